@@ -52,6 +52,8 @@ public sealed partial class ClusterNode
         _watch.Heard(packet.Sender);
         _support.Heard(packet.Sender, packet);
         _views.Heard(packet);
+        if (packet.Polls.Contains(_node.Self))
+            _polls.Polled();
         // A coordinator asks anew who runs what whenever it holds another revision.
         if (packet.Sender == _views.Accepted.Id.Proposer && packet.Revision != before?.Revision)
             _node.Changed = true;

@@ -7,17 +7,18 @@ namespace ClusterPortal.Agent.Core;
 /// <summary>What a node says, and when.</summary>
 public sealed partial class ClusterNode
 {
-    /// <summary>With every keepalive, and the moment there is news; news beyond all measure waits for the keepalive.</summary>
+    /// <summary>With every keepalive, for polls, and the moment there is news; news beyond all measure waits for the keepalive.</summary>
     private void Send()
     {
-        var due = _node.Now >= _nextKeepalive;
-        if (due)
+        if (_polls.NextDeadline < _nextKeepalive)
+            _polls.Plan(); // mostly the echo has come meanwhile
+        if (_node.Now >= _nextKeepalive)
         {
             _news = 0;
             // From the schedule, not from now, so that lateness does not add up; after a pause from now.
             _nextKeepalive = Instant.Max(_nextKeepalive + _node.Keepalive, _node.Now + (_node.Keepalive / 2));
         }
-        else if (!_node.Changed || ++_news > MostNewsPerKeepalive)
+        else if (_node.Now < _polls.NextDeadline && (!_node.Changed || ++_news > MostNewsPerKeepalive))
         {
             return;
         }
@@ -68,6 +69,7 @@ public sealed partial class ClusterNode
             LongestPromise = _support.Longest > LeaseMath.Promise(lease) ? _support.Longest : TimeSpan.Zero,
             Moves = _coordinator.Moves.Words,
             Fenced = _fencing.Words(),
+            Polls = _polls.Send(),
         };
     }
 

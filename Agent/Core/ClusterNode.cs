@@ -24,6 +24,7 @@ public sealed partial class ClusterNode
     private readonly Fencing _fencing;
     private readonly Coordinator _coordinator;
     private readonly HeartbeatWatch _watch;
+    private readonly Polls _polls;
     private readonly Counters _counters = new();
     private readonly Func<int, int> _runningAt;
     private Instant _nextKeepalive;
@@ -65,6 +66,7 @@ public sealed partial class ClusterNode
         _fencing = new Fencing(_node, _groups);
         _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
         _watch = new HeartbeatWatch(_node);
+        _polls = new Polls(_node);
         _runningAt = RunningAt;
         _groups.Follow();
         _groups.Find(start.LeftRunning);
@@ -134,7 +136,7 @@ public sealed partial class ClusterNode
         }
 
         Send();
-        NextDeadline = Instant.Min(Instant.Min(_nextKeepalive, _settleAt), _hadLease ? LeaseEnd : Instant.Never);
+        NextDeadline = Instant.Min(Instant.Min(_nextKeepalive, _polls.NextDeadline), Instant.Min(_settleAt, _hadLease ? LeaseEnd : Instant.Never));
     }
 
     /// <summary>Whether time alone has changed what was settled. Of most that is waited for, silence, packets have put the end off.</summary>

@@ -321,7 +321,7 @@ public sealed class AgentProcess
         }
     }
 
-    private static Heartbeat FirstVersion(Heartbeat packet) => packet with { LongestPromise = TimeSpan.Zero, Moves = [], Fenced = [] };
+    private static Heartbeat FirstVersion(Heartbeat packet) => packet with { LongestPromise = TimeSpan.Zero, Moves = [], Fenced = [], Polls = default };
 
     /// <summary>One write after the other.</summary>
     private void Persist(PersistState persist)

@@ -37,6 +37,9 @@ internal sealed class Peer
 
     public ViewId SupportedView { get; private set; } = ViewId.None;
 
+    /// <summary>By whichever path was first, smoothed over eight packets (RFC 6298 section 2.3).</summary>
+    public TimeSpan RoundTrip { get; private set; }
+
     public PathLog Paths { get; } = new();
 
     public bool Up { get; set; }
@@ -124,7 +127,10 @@ internal sealed class Peer
         EchoedSequence = Math.Max(EchoedSequence, echo.Sequence);
         EchoedSentAt = Instant.Max(EchoedSentAt, sentAt);
         Paths.HeardByPeer = echo.Paths;
-        Paths.Measured(path, now - sentAt - echo.Held);
+        var roundTrip = now - sentAt - echo.Held;
+        Paths.Measured(path, roundTrip);
+        if (roundTrip >= TimeSpan.Zero && roundTrip < packet.Lease) // longer ones tell of a pause, not of the network
+            RoundTrip += new TimeSpan((roundTrip - RoundTrip).Ticks / 8);
         if (!echo.Supported)
             return;
         var until = sent.LeaseEnd(echo.Sequence);

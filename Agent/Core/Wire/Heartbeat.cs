@@ -79,6 +79,9 @@ public sealed record Heartbeat
 
     public IReadOnlyList<FenceWord> Fenced { get; init; } = [];
 
+    /// <summary>Those of <see cref="Up"/> whose echo is getting old: they are to speak before their next keepalive.</summary>
+    public NodeSet Polls { get; init; }
+
     /// <summary>Nodes that the packet speaks of and the roster did not know when it was read; never written.</summary>
     public IReadOnlyList<string> Strangers { get; init; } = [];
 

@@ -19,6 +19,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private TimeSpan _longestPromise;
     private List<MoveWord>? _moves;
     private List<FenceWord>? _fenced;
+    private NodeSet _polls;
     private List<string>? _strangers;
 
     public Heartbeat? Decode(out string? refusal)
@@ -27,7 +28,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             _reader.Refuse(HeartbeatCodec.OtherVersion);
         NodeTable();
         var packet = _reader.Refusal is null ? Body() : null;
-        if (!_reader.AtEnd || _used != AllPlaces)
+        if (!_reader.AtEnd)
             _reader.Refuse(HeartbeatCodec.Malformed);
         if (_indexes[0] < 0)
             _reader.Refuse(HeartbeatCodec.UnknownSender);
@@ -52,6 +53,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.LongestPromise: _longestPromise = _reader.Duration(); break;
                 case HeartbeatAdditions.Moves: Moves(groups, end); break;
                 case HeartbeatAdditions.Fenced: Fenced(end); break;
+                case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
                 default: _reader.Take(length); break;
             }
 
@@ -137,6 +139,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var promises = Promises();
         var groups = Groups();
         var orders = Orders(groups);
+        if (_used != AllPlaces) // before the additions, which an older agent passes over
+            _reader.Refuse(HeartbeatCodec.Malformed);
         Additions(groups);
         return new Heartbeat
         {
@@ -166,6 +170,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             LongestPromise = _longestPromise,
             Moves = _moves ?? [],
             Fenced = _fenced ?? [],
+            Polls = _polls,
             Strangers = _strangers ?? [],
         };
     }
@@ -210,14 +215,15 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var proposer = _reader.Below(_nodes);
         _used |= 1UL << proposer;
         var id = new ViewId(term, proposer, _reader.Fixed());
-        return new View(id, new NodeSet(_reader.Mask(_nodes)));
+        var members = _reader.Mask(_nodes);
+        _used |= members;
+        return new View(id, new NodeSet(members));
     }
 
     private View Known(View places)
     {
         if (places.Id.IsNone)
             return View.None;
-        _used |= places.Members.Bits;
         var members = Known(places.Members.Bits);
         return _indexes[places.Id.Proposer] < 0 || members.Count != places.Members.Count
             ? View.None

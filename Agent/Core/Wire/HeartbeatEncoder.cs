@@ -24,6 +24,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         LongestPromise();
         Moves();
         Fenced();
+        Polls();
         return _writer.Written;
     }
 
@@ -223,6 +224,14 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Wrap(HeartbeatAdditions.Fenced, start);
     }
 
+    private void Polls()
+    {
+        var start = _writer.Written;
+        if ((packet.Polls & _named) is { IsEmpty: false } polled)
+            Set(polled);
+        _writer.Wrap(HeartbeatAdditions.Polls, start);
+    }
+
     private readonly int PlaceOfGroup(string group)
     {
         var place = 0;
@@ -278,4 +287,6 @@ internal static class HeartbeatAdditions
     public const byte Moves = 2;
 
     public const byte Fenced = 3;
+
+    public const byte Polls = 4;
 }

@@ -20,6 +20,8 @@ internal static class PlantedFaults
             "var patience = late < _node.Deadtime - _excused ?", "var patience = FAULT || late < _node.Deadtime - _excused ?"),
         new("A peer is taken for dead while its packets wait to be read", "ClusterNode.cs",
             "Settle(mayAccuse: input is Tick);", "Settle(mayAccuse: FAULT || input is Tick);"),
+        new("A poll is not answered", "ClusterNode.Hearing.cs",
+            "if (packet.Polls.Contains(", "if (!FAULT && packet.Polls.Contains("),
     ];
 
     private static IEnumerable<PlantedFault> Views() =>

@@ -63,7 +63,7 @@ internal static class Packets
         }
     }
 
-    /// <summary>All that was added since the first version.</summary>
+    /// <summary>The additions with the tags 1 to 3.</summary>
     public static Heartbeat Additions => new()
     {
         Sender = 0,
@@ -79,6 +79,9 @@ internal static class Packets
         Moves = [new MoveWord("db", 300, 1), new MoveWord("vip", 1, -1)],
         Fenced = [new FenceWord(1, 0x2222222222222222, Off: true, TimeSpan.FromMilliseconds(1_500))],
     };
+
+    /// <summary>The same, polling host2.</summary>
+    public static Heartbeat Poll => Additions with { Polls = NodeSet.Of(1) };
 
     private static QuorumRule Rule(long revision, params (int Node, int Votes)[] voters) => new(revision, QuorumTraits.None, 0, voters);
 
@@ -144,6 +147,7 @@ internal static class Packets
             LongestPromise = small % 13 == 0 ? lease : TimeSpan.Zero,
             Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveWord(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceWord(echo.Peer, echo.Incarnation, echo.Supported, echo.Held))] : [],
+            Polls = parts.up & parts.partition,
         };
 
     public static Gen<NodeSet> Sets(int nodes) =>
@@ -179,5 +183,5 @@ internal static class Packets
         string.Join(' ', packet.Promises),
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
-        $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)}");
+        $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls}");
 }
