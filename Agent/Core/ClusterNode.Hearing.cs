@@ -47,7 +47,7 @@ public sealed partial class ClusterNode
             _node.Changed = true; // it is waiting for an echo of a live packet
         if (hearing is not (Hearing.New or Hearing.NewIncarnation))
             return hearing == Hearing.Unproven ? Consequence.Any : Consequence.None;
-        for (var i = 0; i < packet.Strangers.Count; i++)
+        for (var i = 0; i < packet.Strangers.Length; i++)
             _node.Learn(packet.Strangers[i]);
         _watch.Heard(packet.Sender);
         _support.Heard(packet.Sender, packet);
@@ -67,7 +67,7 @@ public sealed partial class ClusterNode
     private void NoticeLateness()
     {
         var late = _node.Now - NextDeadline;
-        if (late < _node.Keepalive / 2)
+        if (late < _node.HalfKeepalive)
             return;
         _counters.Count("late-steps");
         if (_node.Now - _node.AwakeSince > _node.Deadtime + late)

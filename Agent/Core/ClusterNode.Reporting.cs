@@ -66,7 +66,7 @@ public sealed partial class ClusterNode
     {
         var peer = _node.Peer(other);
         var paths = new List<PathReport>();
-        for (var i = 0; i < Math.Min(_node.Topology.Paths.Count, PathLog.Most); i++)
+        for (var i = 0; i < _node.PathCount; i++)
             paths.Add(Path(peer, i, now));
         return new PeerReport
         {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
@@ -7,6 +8,9 @@ namespace ClusterPortal.Agent.Core;
 /// <summary>What a node says, and when.</summary>
 public sealed partial class ClusterNode
 {
+    private readonly ImmutableArray<Echo>.Builder _echoes = ImmutableArray.CreateBuilder<Echo>();
+    private readonly ImmutableArray<Promise>.Builder _promises = ImmutableArray.CreateBuilder<Promise>();
+
     /// <summary>With every keepalive, for polls, and the moment there is news; news beyond all measure waits for the keepalive.</summary>
     private void Send()
     {
@@ -16,7 +20,7 @@ public sealed partial class ClusterNode
         {
             _news = 0;
             // From the schedule, not from now, so that lateness does not add up; after a pause from now.
-            _nextKeepalive = Instant.Max(_nextKeepalive + _node.Keepalive, _node.Now + (_node.Keepalive / 2));
+            _nextKeepalive = Instant.Max(_nextKeepalive + _node.Keepalive, _node.Now + _node.HalfKeepalive);
         }
         else if (_node.Now < _polls.NextDeadline && (!_node.Changed || ++_news > MostNewsPerKeepalive))
         {
@@ -73,31 +77,31 @@ public sealed partial class ClusterNode
         };
     }
 
-    private List<Echo> Echoes()
+    private ImmutableArray<Echo> Echoes()
     {
-        var echoes = new List<Echo>(_node.Nodes.Count);
+        _echoes.Clear();
         foreach (var other in _node.Nodes.Without(_node.Self))
         {
             var peer = _node.Peer(other);
             var paths = peer.Paths.Fresh(_node.Now, _node.Deadtime);
             if (peer.Candidate is { } candidate && peer.CandidateHeardAt >= peer.HeardAt)
-                echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Supported: false, _node.Now - peer.CandidateHeardAt, paths));
+                _echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Supported: false, _node.Now - peer.CandidateHeardAt, paths));
             else if (peer.Last is { } last)
-                echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _support.Promise(other, last, peer.HeardAt), _node.Now - peer.HeardAt, paths));
+                _echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _support.Promise(other, last, peer.HeardAt), _node.Now - peer.HeardAt, paths));
         }
 
-        return echoes;
+        return _echoes.ToImmutable();
     }
 
-    private List<Promise> Promises()
+    private ImmutableArray<Promise> Promises()
     {
-        var promises = new List<Promise>();
+        _promises.Clear();
         foreach (var other in _node.Known.Without(_node.Self) - _views.Accepted.Members)
         {
             if (_support.PromisedUntil(other) is var until && until > _node.Now)
-                promises.Add(new Promise(other, until - _node.Now));
+                _promises.Add(new Promise(other, until - _node.Now));
         }
 
-        return promises;
+        return _promises.ToImmutable();
     }
 }

@@ -27,6 +27,7 @@ public sealed partial class ClusterNode
     private readonly Polls _polls;
     private readonly Counters _counters = new();
     private readonly Func<int, int> _runningAt;
+    private readonly Func<int, bool> _acceptedBy;
     private Instant _nextKeepalive;
     private int _news;
     private bool _hadLease;
@@ -67,7 +68,7 @@ public sealed partial class ClusterNode
         _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
         _watch = new HeartbeatWatch(_node);
         _polls = new Polls(_node);
-        _runningAt = RunningAt;
+        (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
         _groups.Follow();
         _groups.Find(start.LeftRunning);
         _mayRunLeaselessUntil = now + quarantine + TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
@@ -260,7 +261,7 @@ public sealed partial class ClusterNode
         _views.Advance(_connectivity.Partition);
         TellPartition();
         _node.Quorum.Advance(_views, _support.Longest);
-        _support.Follow(_views.Accepted, _views.AcceptedBy);
+        _support.Follow(_views.Accepted, _acceptedBy);
         Persist();
         RenewLease();
         _groups.ForgetOldFailures();
@@ -277,7 +278,7 @@ public sealed partial class ClusterNode
         if (member == _node.Self)
             return _groups.Running;
         var (running, words) = (0, _node.Peer(member).Last!.Groups);
-        for (var i = 0; i < words.Count; i++)
+        for (var i = 0; i < words.Length; i++)
             running += words[i].State is GroupState.Stopped or GroupState.Failed ? 0 : 1;
         return running;
     }
@@ -327,7 +328,7 @@ public sealed partial class ClusterNode
         if (_views.Accepted.Id.IsNone)
             return true;
         var proposer = _views.Accepted.Id.Proposer;
-        IReadOnlyList<Order> orders = _coordinator.Orders;
+        var orders = _coordinator.Orders;
         if (!_views.Coordinates)
         {
             if (!_node.Up.Contains(proposer) || _node.Peer(proposer).Last is not { } last
@@ -336,7 +337,7 @@ public sealed partial class ClusterNode
             orders = last.Orders;
         }
 
-        return orders.Count == 0 || _groups.Obey(orders, _views.Accepted, _hadLease ? LeaseEnd : Instant.Past, _support.LeaseEndIn(_views.Accepted.Id));
+        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, _hadLease ? LeaseEnd : Instant.Past, _support.LeaseEndIn(_views.Accepted.Id));
     }
 
     /// <summary>Leaving ends when nothing runs here and, where this node coordinates, everything that can has started elsewhere.</summary>

@@ -42,7 +42,13 @@ internal sealed class NodeContext
     /// <summary>Whose votes count; set once, when the node is made.</summary>
     public Electorate Quorum { get; set; } = null!;
 
+    /// <summary>Those of the topology of which a <see cref="PathLog"/> is kept.</summary>
+    public int PathCount { get; private set; }
+
     public TimeSpan Keepalive { get; private set; }
+
+    /// <summary>By ticks: the operators of <see cref="TimeSpan"/> go through floating point, and every packet asks.</summary>
+    public TimeSpan HalfKeepalive => new(Keepalive.Ticks / 2);
 
     public TimeSpan Deadtime { get; private set; }
 
@@ -108,6 +114,7 @@ internal sealed class NodeContext
             }
         }
 
+        PathCount = Math.Min(topology.Paths.Count, PathLog.Most);
         Keepalive = TimeSpan.FromMilliseconds(topology.Timing.KeepaliveMs);
         Deadtime = TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs);
         Known |= _named;
@@ -150,7 +157,7 @@ internal sealed class NodeContext
 
     public void Emit(string kind, EventSeverity severity, params ReadOnlySpan<(string Name, string Value)> data)
     {
-        var particulars = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var particulars = new SortedList<string, string>(data.Length, StringComparer.Ordinal);
         foreach (var (name, value) in data)
             particulars[name] = value;
         Effects.Add(new EmitEvent(kind, severity, particulars));

@@ -22,8 +22,9 @@ public sealed class AgentProcess
     private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
     private readonly GroupRunner _groups;
     private readonly Action _pump;
+    private HeartbeatReader? _reader;
+    private Instant _timerFor = Instant.Never;
     private bool _pumpPending;
-    private long _timerAt = long.MaxValue;
     private long _diskFreeAt;
     private (long Since, int Count) _ticks;
 
@@ -187,15 +188,17 @@ public sealed class AgentProcess
 
     private void Hear(Datagram packet, int path)
     {
-        if (packet.Heard(Core.Roster, path) is not { Packet: var heartbeat } heard)
+        if (_reader is null || _reader.Roster.Count != Core.Roster.Count)
+            _reader = _cluster.Network.ReaderFor(Core.Roster);
+        if (packet.Read(_reader) is not { } heartbeat)
             return;
         if (_machine.Outdated)
-            heard = heard with { Packet = heartbeat = FirstVersion(heartbeat) };
+            heartbeat = FirstVersion(heartbeat);
         if (_cluster.LogPackets)
             _cluster.Trace.Write(_machine.Name, $"    <= {Core.Roster[heartbeat.Sender]} #{heartbeat.Sequence} path {path}");
         var news = !Core.Believes(heartbeat);
         Lease.Hear(heartbeat);
-        Step(heard);
+        Step(new PacketHeard(heartbeat, path));
         if (news && Core.Believes(heartbeat))
             Lease.Believe(heartbeat);
     }
@@ -221,19 +224,22 @@ public sealed class AgentProcess
     /// <summary>One timer is enough: one that comes too early looks at the deadline again.</summary>
     private void ArmTimer()
     {
-        var at = _machine.Clock.TrueTimeOf(Core.NextDeadline);
-        if (at >= _timerAt || at >= long.MaxValue / 4)
-            return;
-        _timerAt = at;
-        var due = Math.Max(at, _cluster.Scheduler.Now) + _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(1), TimeSpan.FromMicroseconds(200)).Ticks;
+        if (Core.NextDeadline < _timerFor)
+            ArmTimer(Core.NextDeadline);
+    }
+
+    private void ArmTimer(Instant at)
+    {
+        _timerFor = at;
+        var due = Math.Max(_machine.Clock.TrueTimeOf(at), _cluster.Scheduler.Now) + _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(1), TimeSpan.FromMicroseconds(200)).Ticks;
         _cluster.Scheduler.At(due, () => Guarded(() => Ring(at)));
     }
 
-    private void Ring(long at)
+    private void Ring(Instant at)
     {
-        if (at != _timerAt)
+        if (at != _timerFor)
             return;
-        _timerAt = long.MaxValue;
+        _timerFor = Instant.Never;
         if (_machine.Now < Core.NextDeadline)
         {
             ArmTimer();
@@ -310,7 +316,7 @@ public sealed class AgentProcess
         _cluster.Views.Sent(this, packet);
         Lease.Sent(packet);
         var length = HeartbeatCodec.Encode(packet, Core.Roster, _buffer);
-        var datagram = new Datagram(_buffer[..length], _cluster.Paths);
+        var datagram = new Datagram(_buffer[..length]);
         _cluster.Trace.Add(datagram.Bytes);
         if (_cluster.LogPackets)
             _cluster.Trace.Write(_machine.Name, $"    => {PacketText.Of(packet, Core.Roster)}");

@@ -1,3 +1,6 @@
+using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Wire;
+
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>How the network treats packets for now.</summary>
@@ -28,6 +31,7 @@ public sealed class Network
     private readonly bool[] _cut;
     private readonly List<(int From, int To, int Path, Datagram Packet)> _seen = [];
     private readonly Stack<Parcel> _idle = new();
+    private readonly Dictionary<string, HeartbeatReader> _readers = new(StringComparer.Ordinal);
 
     public Network(Scheduler scheduler, Prng random, Trace trace, int nodes, int paths)
     {
@@ -52,6 +56,19 @@ public sealed class Network
     {
         _cut[Place(from, to, path)] = !open;
         _trace.Add(1, from << 16 | to << 8 | path, open ? 1 : 0);
+    }
+
+    /// <summary>One for all whose rosters are alike at this moment.</summary>
+    public HeartbeatReader ReaderFor(Roster roster)
+    {
+        ArgumentNullException.ThrowIfNull(roster);
+        var names = Enumerable.Range(0, roster.Count).Select(node => roster[node]).ToList();
+        var key = string.Join(' ', names);
+        if (_readers.TryGetValue(key, out var reader))
+            return reader;
+        var copy = new Roster();
+        names.ForEach(name => copy.Add(name));
+        return _readers[key] = new HeartbeatReader(copy);
     }
 
     public void HealAll()

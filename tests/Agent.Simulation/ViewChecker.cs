@@ -29,7 +29,7 @@ public sealed class ViewChecker(Cluster cluster)
         _highest[process.Incarnation] = packet.HighestTerm;
         if (packet.HighestTerm > HighestTerm)
             (HighestTerm, LastTerm) = (packet.HighestTerm, cluster.Scheduler.Now);
-        if (packet.Orders.Count > 0 && (packet.Accepted.Id.Proposer != packet.Sender || packet.Accepted.Id.ProposerIncarnation != process.Incarnation))
+        if (packet.Orders.Length > 0 && (packet.Accepted.Id.Proposer != packet.Sender || packet.Accepted.Id.ProposerIncarnation != process.Incarnation))
             throw new InvariantException($"{machine.Name} gives orders in a view that is not its own (invariant 6)");
         if (!packet.Accepted.Id.IsNone)
             Accepted(process, packet.Accepted);

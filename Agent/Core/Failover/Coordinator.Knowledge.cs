@@ -78,7 +78,7 @@ internal sealed partial class Coordinator
             var last = node.Peer(member).Last!;
             if (member == target && last.Revision <= node.Revision && !node.Composition.Same(last.Revision, node.Revision, group.Name))
                 return new Wait("revision", node.Name(member));
-            for (var i = 0; i < last.Groups.Count; i++)
+            for (var i = 0; i < last.Groups.Length; i++)
             {
                 if (last.Groups[i] is var word && word.Group != group.Name && word.State is not (GroupState.Stopped or GroupState.Failed) && node.Composition.MayHold(word, group))
                     return new Wait(last.Revision > node.Revision ? "revision" : "stop-elsewhere", node.Name(member));

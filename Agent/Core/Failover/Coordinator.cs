@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
@@ -23,7 +24,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
     private long _revision;
 
     /// <summary>What the heartbeat carries; empty when this node does not coordinate.</summary>
-    public IReadOnlyList<Order> Orders { get; private set; } = [];
+    public ImmutableArray<Order> Orders { get; private set; } = [];
 
     /// <summary>The plan with its reasons, in the order of the topology.</summary>
     public IReadOnlyList<PlacementReport> Placements { get; private set; } = [];
@@ -117,7 +118,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
 
     private void LayDown()
     {
-        if (Orders.Count == 0 && Placements.Count == 0)
+        if (Orders.Length == 0 && Placements.Count == 0)
             return;
         Orders = [];
         Placements = [];
@@ -249,7 +250,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
                 orders.Add(new Order(group.Name, desk.Number, desk.Target) { Holds = desk.Holds(group) });
         }
 
-        Orders = orders;
+        Orders = [.. orders];
     }
 
     /// <summary>What the coordinator has said of one group in this view.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
@@ -131,7 +132,7 @@ internal sealed class Fencing(NodeContext node, LocalGroups local)
     }
 
     /// <summary>For whoever coordinates next: the nodes whose last known life this node is ending, or knows to have ended.</summary>
-    public IReadOnlyList<FenceWord> Words()
+    public ImmutableArray<FenceWord> Words()
     {
         if (_cases.Count == 0)
             return [];
@@ -146,7 +147,7 @@ internal sealed class Fencing(NodeContext node, LocalGroups local)
                 words.Add(new FenceWord(other, one.Life, Off: true, node.Now - one.DoneAt));
         }
 
-        return words;
+        return [.. words];
     }
 
     /// <summary>What others know to be off is off for this node as well, unless it has heard of a later life.</summary>
@@ -175,7 +176,7 @@ internal sealed class Fencing(NodeContext node, LocalGroups local)
         List<FenceWord>? told = null;
         foreach (var other in node.Up)
         {
-            if (node.Peer(other).Last!.Fenced is { Count: > 0 } words)
+            if (node.Peer(other).Last!.Fenced is { Length: > 0 } words)
                 (told ??= []).AddRange(words);
         }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
@@ -17,6 +18,7 @@ internal sealed partial class LocalGroups(NodeContext node)
     public IReadOnlyList<LocalGroup> All => _all;
 
     private LocalGroup[] _all = [];
+    private ImmutableArray<GroupWord> _words = [];
 
     /// <summary>Nothing is left but what maintenance leaves alone.</summary>
     public bool AllStopped => Array.TrueForAll(_all, group => group.Idle || LeftAlone(group));
@@ -39,7 +41,7 @@ internal sealed partial class LocalGroups(NodeContext node)
     public bool FenceMe => Array.Exists(_all, group => group.FenceMe);
 
     /// <summary>Someone else says it runs what runs here.</summary>
-    public bool AnyRuns(IReadOnlyList<GroupWord> words) =>
+    public bool AnyRuns(ImmutableArray<GroupWord> words) =>
         words.Any(word => word.State is not (GroupState.Stopped or GroupState.Failed) && _groups.TryGetValue(word.Group, out var mine) && !mine.Idle);
 
     public LocalGroup Get(string name)
@@ -99,7 +101,7 @@ internal sealed partial class LocalGroups(NodeContext node)
         node.Maintenance && !node.HasWatchdog && !group.Resources.Any(resource => resource.EndsWithLease);
 
     /// <summary>False when some order could not be followed yet.</summary>
-    public bool Obey(IReadOnlyList<Order> orders, View view, Instant leaseEnd, Instant leaseEndInView)
+    public bool Obey(ImmutableArray<Order> orders, View view, Instant leaseEnd, Instant leaseEndInView)
     {
         var all = true;
         foreach (var order in orders)
@@ -242,11 +244,14 @@ internal sealed partial class LocalGroups(NodeContext node)
         ReleaseStops();
     }
 
-    public IReadOnlyList<GroupWord> Words()
+    /// <summary>The same array for as long as nothing changes.</summary>
+    public ImmutableArray<GroupWord> Words()
     {
-        var words = new GroupWord[_all.Length];
-        for (var i = 0; i < words.Length; i++)
-            words[i] = new GroupWord(_all[i].Name, _all[i].State, _all[i].Obeyed.Term, _all[i].Obeyed.Number, _all[i].FailCount) { Holds = _all[i].Holds };
-        return words;
+        var same = _words.Length == _all.Length;
+        for (var i = 0; same && i < _all.Length; i++)
+            same = _words[i] == WordOf(_all[i]);
+        return same ? _words : _words = [.. _all.Select(WordOf)];
     }
+
+    private static GroupWord WordOf(LocalGroup group) => new(group.Name, group.State, group.Obeyed.Term, group.Obeyed.Number, group.FailCount) { Holds = group.Holds };
 }

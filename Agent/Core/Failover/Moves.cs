@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core.Failover;
@@ -10,7 +11,7 @@ internal sealed class Moves(NodeContext node)
 {
     private readonly SortedDictionary<string, MoveWord> _words = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<MoveWord> Words { get; private set; } = [];
+    public ImmutableArray<MoveWord> Words { get; private set; } = [];
 
     /// <summary>-1: nowhere in particular.</summary>
     public int TargetOf(string group) => _words.TryGetValue(group, out var word) ? word.Target : -1;
@@ -26,7 +27,7 @@ internal sealed class Moves(NodeContext node)
         foreach (var other in node.Up)
         {
             var told = node.Peer(other).Last!.Moves;
-            for (var i = 0; i < told.Count; i++)
+            for (var i = 0; i < told.Length; i++)
             {
                 if (IsNews(told[i]))
                     Take(told[i]);

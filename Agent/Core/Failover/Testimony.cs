@@ -51,7 +51,7 @@ internal sealed class Testimony
             return (node.Incarnation, node.Peer(other).Last?.Incarnation ?? 0);
         if (node.Peer(member).Last is not { } last)
             return default;
-        for (var i = 0; i < last.Echoes.Count; i++)
+        for (var i = 0; i < last.Echoes.Length; i++)
         {
             if (last.Echoes[i].Peer == other)
                 return (last.Incarnation, last.Echoes[i].Incarnation);

@@ -22,9 +22,10 @@ internal sealed class HeartbeatWatch(NodeContext node)
 
         foreach (var other in node.Nodes.Without(node.Self))
         {
-            for (var i = 0; i < Math.Min(node.Topology.Paths.Count, PathLog.Most); i++)
+            var paths = node.Peer(other).Paths;
+            for (var i = 0; i < node.PathCount; i++)
             {
-                if (node.Peer(other).Paths is var paths && paths.HeardAt(i) is { } heardAt && (paths.SaidUp(i) || heardAt + node.Deadtime > node.Now))
+                if (paths.HeardAt(i) is { } heardAt && (paths.SaidUp(i) || heardAt + node.Deadtime > node.Now))
                     next = Instant.Min(next, paths.SaidUp(i) ? heardAt + node.Deadtime : node.Now);
             }
         }
@@ -78,12 +79,12 @@ internal sealed class HeartbeatWatch(NodeContext node)
     }
 
     /// <summary>What did not come while this node itself stood still counts against nobody.</summary>
-    private Instant Due(Peer peer) => Instant.Max(peer.HeardAt, node.AwakeSince) + (node.Keepalive * (peer.Missed + 1)) + (node.Keepalive / 2);
+    private Instant Due(Peer peer) => Instant.Max(peer.HeardAt, node.AwakeSince) + new TimeSpan(node.Keepalive.Ticks * (peer.Missed + 1)) + node.HalfKeepalive;
 
     private void TellPaths(int other)
     {
         var paths = node.Peer(other).Paths;
-        for (var i = 0; i < Math.Min(node.Topology.Paths.Count, PathLog.Most); i++)
+        for (var i = 0; i < node.PathCount; i++)
         {
             if (paths.HeardAt(i) is not { } heardAt)
                 continue;

@@ -23,21 +23,16 @@ internal sealed class PathLog
         if (entry.Received > 0 && entry.Incarnation == incarnation && sequence <= entry.Sequence)
         {
             if (entry.Sequence - sequence is var late && late < (ulong)entry.Sent)
-                entry = entry with { Came = entry.Came | (1UL << (int)late) }; // overtaken, not lost
+                entry.Came |= 1UL << (int)late; // overtaken, not lost
             return false;
         }
 
         var goesOn = entry.Received > 0 && entry.Incarnation == incarnation;
         var step = goesOn ? (int)Math.Min(sequence - entry.Sequence, Window) : 1;
-        entry = entry with
-        {
-            Incarnation = incarnation,
-            Sequence = sequence,
-            HeardAt = now,
-            Received = entry.Received + 1,
-            Came = goesOn && step < Window ? (entry.Came << step) | 1 : 1,
-            Sent = goesOn ? Math.Min(entry.Sent + step, Window) : 1,
-        };
+        (entry.Incarnation, entry.Sequence, entry.HeardAt) = (incarnation, sequence, now);
+        entry.Received++;
+        entry.Came = goesOn && step < Window ? (entry.Came << step) | 1 : 1;
+        entry.Sent = goesOn ? Math.Min(entry.Sent + step, Window) : 1;
         return true;
     }
 
@@ -47,7 +42,7 @@ internal sealed class PathLog
             return;
         ref var entry = ref _entries[path];
         if (entry.RoundTrip > TimeSpan.Zero)
-            entry.Jitter += ((roundTrip - entry.RoundTrip).Duration() - entry.Jitter) / 16;
+            entry.Jitter += new TimeSpan(((roundTrip - entry.RoundTrip).Duration() - entry.Jitter).Ticks / 16);
         entry.RoundTrip = roundTrip;
     }
 
@@ -84,9 +79,9 @@ internal sealed class PathLog
     private record struct Entry(ulong Incarnation, ulong Sequence, Instant HeardAt, long Received, TimeSpan RoundTrip, TimeSpan Jitter, bool SaidUp)
     {
         /// <summary>Bit i: the packet i before the newest came; the newest is bit 0.</summary>
-        public ulong Came { get; init; }
+        public ulong Came { get; set; }
 
         /// <summary>How many of these bits count.</summary>
-        public int Sent { get; init; }
+        public int Sent { get; set; }
     }
 }

@@ -57,7 +57,7 @@ internal sealed class Peer
     {
         if (Last is null)
             return null;
-        for (var i = 0; i < Last.Groups.Count; i++)
+        for (var i = 0; i < Last.Groups.Length; i++)
         {
             if (Last.Groups[i] is var word && word.Group == group)
                 return word;

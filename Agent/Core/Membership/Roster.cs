@@ -16,6 +16,8 @@ public sealed class Roster
 
     public string this[int node] => _names[node];
 
+    internal ReadOnlySpan<byte> Utf8(int node) => _onTheWire[node];
+
     /// <summary>-1 when unknown.</summary>
     public int IndexOf(string name) => _names.IndexOf(name);
 

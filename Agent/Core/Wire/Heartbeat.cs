@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
@@ -62,35 +64,35 @@ public sealed record Heartbeat
     /// <summary>Ping groups that answer, less those that do not; 0 when none is declared.</summary>
     public short PingScore { get; init; }
 
-    public IReadOnlyList<Echo> Echoes { get; init; } = [];
+    public ImmutableArray<Echo> Echoes { get; init; } = [];
 
     /// <summary>Nodes outside the accepted view to which a promise still holds.</summary>
-    public IReadOnlyList<Promise> Promises { get; init; } = [];
+    public ImmutableArray<Promise> Promises { get; init; } = [];
 
-    public IReadOnlyList<GroupWord> Groups { get; init; } = [];
+    public ImmutableArray<GroupWord> Groups { get; init; } = [];
 
     /// <summary>Only from the coordinator of the accepted view.</summary>
-    public IReadOnlyList<Order> Orders { get; init; } = [];
+    public ImmutableArray<Order> Orders { get; init; } = [];
 
     /// <summary>The longest promise the sender ever gave, where that is longer than the one for <see cref="Lease"/>; else zero.</summary>
     public TimeSpan LongestPromise { get; init; }
 
-    public IReadOnlyList<MoveWord> Moves { get; init; } = [];
+    public ImmutableArray<MoveWord> Moves { get; init; } = [];
 
-    public IReadOnlyList<FenceWord> Fenced { get; init; } = [];
+    public ImmutableArray<FenceWord> Fenced { get; init; } = [];
 
     /// <summary>Those of <see cref="Up"/> whose echo is getting old: they are to speak before their next keepalive.</summary>
     public NodeSet Polls { get; init; }
 
     /// <summary>Nodes that the packet speaks of and the roster did not know when it was read; never written.</summary>
-    public IReadOnlyList<string> Strangers { get; init; } = [];
+    public ImmutableArray<string> Strangers { get; init; } = [];
 
     /// <summary>What the sender last heard of a node; null: nothing of this incarnation.</summary>
     public Echo? EchoOf(int node, ulong incarnation)
     {
-        for (var i = 0; i < Echoes.Count; i++)
+        foreach (ref readonly var echo in Echoes.AsSpan())
         {
-            if (Echoes[i] is var echo && echo.Peer == node)
+            if (echo.Peer == node)
                 return echo.Incarnation == incarnation ? echo : null;
         }
 
@@ -106,16 +108,16 @@ public sealed record Heartbeat
             && Standby == earlier.Standby && FenceMe == earlier.FenceMe && Farewell == earlier.Farewell && Watchdog == earlier.Watchdog
             && PingScore == earlier.PingScore && ReachesPing == earlier.ReachesPing
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SamePromised(earlier.Promises)
-            && LongestPromise == earlier.LongestPromise && Fenced.Count == 0 && earlier.Fenced.Count == 0
+            && LongestPromise == earlier.LongestPromise && Fenced.Length == 0 && earlier.Fenced.Length == 0
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 
     /// <summary>Promises to the same nodes: each packet says anew what is left of them, and who waits for their end knows when it comes.</summary>
-    private bool SamePromised(IReadOnlyList<Promise> earlier)
+    private bool SamePromised(ImmutableArray<Promise> earlier)
     {
-        if (Promises.Count != earlier.Count)
+        if (Promises.Length != earlier.Length)
             return false;
-        for (var i = 0; i < earlier.Count; i++)
+        for (var i = 0; i < earlier.Length; i++)
         {
             if (Promises[i].Node != earlier[i].Node)
                 return false;
@@ -124,21 +126,8 @@ public sealed record Heartbeat
         return true;
     }
 
-    private static bool Same<T>(IReadOnlyList<T> a, IReadOnlyList<T> b)
-        where T : IEquatable<T>
-    {
-        if (ReferenceEquals(a, b))
-            return true;
-        if (a.Count != b.Count)
-            return false;
-        for (var i = 0; i < a.Count; i++)
-        {
-            if (!a[i].Equals(b[i]))
-                return false;
-        }
-
-        return true;
-    }
+    private static bool Same<T>(ImmutableArray<T> a, ImmutableArray<T> b)
+        where T : IEquatable<T> => a == b || a.AsSpan().SequenceEqual(b.AsSpan());
 }
 
 /// <summary>
@@ -148,6 +137,7 @@ public sealed record Heartbeat
 /// </summary>
 /// <param name="Held">Time between hearing that packet and sending this one.</param>
 /// <param name="Paths">Bit i: heard within deadtime on the path of index i of the topology.</param>
+[StructLayout(LayoutKind.Auto)]
 public readonly record struct Echo(int Peer, ulong Incarnation, ulong Sequence, bool Supported, TimeSpan Held, byte Paths);
 
 /// <param name="Remaining">Of the promise, by the sender's clock when it sent.</param>

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using System.Collections.Immutable;
 using System.Text;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
@@ -20,7 +20,29 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private List<MoveWord>? _moves;
     private List<FenceWord>? _fenced;
     private NodeSet _polls;
+    private Range _sequence;
+    private Range _fresh;
+    private ulong _freshPlaces;
     private List<string>? _strangers;
+
+    /// <summary>Of the packet that was read.</summary>
+    public readonly PacketLayout Layout => new(_indexes, _nodes, _sequence, _fresh, _freshPlaces);
+
+    /// <summary>
+    /// The short way for a packet that has the bytes of an earlier one but for its sequence, echoes and promises; null when it is no such packet.
+    /// </summary>
+    public Heartbeat? DecodeLike(Heartbeat earlier, ReadOnlySpan<byte> earlierBytes, in PacketLayout layout)
+    {
+        (_indexes, _nodes) = (layout.Indexes, layout.Nodes);
+        _reader.Expect(earlierBytes[..layout.Sequence.Start]);
+        var sequence = Sequence();
+        _reader.Expect(earlierBytes[layout.Sequence.End..layout.Fresh.Start]);
+        var (echoes, promises) = Fresh();
+        _reader.Expect(earlierBytes[layout.Fresh.End..]);
+        return _reader.Refusal is null && _reader.AtEnd && _freshPlaces == layout.FreshPlaces
+            ? earlier with { Sequence = sequence, Echoes = echoes, Promises = promises }
+            : null;
+    }
 
     public Heartbeat? Decode(out string? refusal)
     {
@@ -119,7 +141,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     {
         var flags = _reader.Below(HeartbeatFlags.Known + 1);
         var incarnation = _reader.Fixed();
-        var sequence = _reader.Number();
+        var sequence = Sequence();
         var revision = (long)_reader.Number(long.MaxValue);
         var revisionHash = _reader.Fixed();
         var lease = _reader.Duration();
@@ -135,8 +157,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var proposed = (flags & HeartbeatFlags.SameView) != 0 ? accepted : ReadView();
         if ((flags & HeartbeatFlags.SameView) == 0 && proposed == accepted)
             _reader.Refuse(HeartbeatCodec.Malformed);
-        var echoes = Echoes();
-        var promises = Promises();
+        var (echoes, promises) = Fresh();
         var groups = Groups();
         var orders = Orders(groups);
         if (_used != AllPlaces) // before the additions, which an older agent passes over
@@ -165,14 +186,28 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             PingScore = pingScore,
             Echoes = echoes,
             Promises = promises,
-            Groups = groups,
-            Orders = orders,
+            Groups = [.. groups],
+            Orders = [.. orders],
             LongestPromise = _longestPromise,
-            Moves = _moves ?? [],
-            Fenced = _fenced ?? [],
+            Moves = _moves?.ToImmutableArray() ?? [],
+            Fenced = _fenced?.ToImmutableArray() ?? [],
             Polls = _polls,
-            Strangers = _strangers ?? [],
+            Strangers = _strangers?.ToImmutableArray() ?? [],
         };
+    }
+
+    private ulong Sequence()
+    {
+        var (start, sequence) = (_reader.Position, _reader.Number());
+        _sequence = start.._reader.Position;
+        return sequence;
+    }
+
+    private (ImmutableArray<Echo> Echoes, ImmutableArray<Promise> Promises) Fresh()
+    {
+        var (start, echoes, promises) = (_reader.Position, Echoes(), Promises());
+        _fresh = start.._reader.Position;
+        return (echoes, promises);
     }
 
     private VoteState Votes()
@@ -254,35 +289,39 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         return _indexes[place];
     }
 
-    private List<Echo> Echoes()
+    private ImmutableArray<Echo> Echoes()
     {
         var count = _reader.Below(HeartbeatCodec.MaxNodes + 1);
-        var echoes = new List<Echo>(count);
+        Span<Echo> echoes = stackalloc Echo[count];
+        var known = 0;
         ulong seen = 0;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
             var peer = NewPlace(ref seen);
             var echo = new Echo(peer, _reader.Fixed(), _reader.Number(), _reader.Below(2) == 1, _reader.Duration(), _reader.Byte());
             if (peer >= 0)
-                echoes.Add(echo);
+                echoes[known++] = echo;
         }
 
-        return echoes;
+        _freshPlaces |= seen;
+        return ImmutableArray.Create(echoes[..known]);
     }
 
-    private List<Promise> Promises()
+    private ImmutableArray<Promise> Promises()
     {
         var count = _reader.Below(HeartbeatCodec.MaxNodes + 1);
-        var promises = new List<Promise>(count);
+        Span<Promise> promises = stackalloc Promise[count];
+        var known = 0;
         ulong seen = 0;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
             var promise = new Promise(NewPlace(ref seen), _reader.Duration());
             if (promise.Node >= 0)
-                promises.Add(promise);
+                promises[known++] = promise;
         }
 
-        return promises;
+        _freshPlaces |= seen;
+        return ImmutableArray.Create(promises[..known]);
     }
 
     private List<GroupWord> Groups()
@@ -358,11 +397,5 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         _used |= 1UL << place;
         target = _indexes[place];
         return target >= 0;
-    }
-
-    [InlineArray(Roster.Capacity)]
-    private struct RosterTable
-    {
-        private sbyte _first;
     }
 }

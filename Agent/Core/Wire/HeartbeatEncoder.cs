@@ -38,11 +38,11 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
             used = used.With(packet.Accepted.Id.Proposer);
         if (!packet.Proposed.Id.IsNone)
             used = used.With(packet.Proposed.Id.Proposer);
-        for (var i = 0; i < packet.Echoes.Count; i++)
+        for (var i = 0; i < packet.Echoes.Length; i++)
             used = used.With(packet.Echoes[i].Peer);
-        for (var i = 0; i < packet.Promises.Count; i++)
+        for (var i = 0; i < packet.Promises.Length; i++)
             used = used.With(packet.Promises[i].Node);
-        for (var i = 0; i < packet.Orders.Count; i++)
+        for (var i = 0; i < packet.Orders.Length; i++)
             used = packet.Orders[i].Target < 0 ? used : used.With(packet.Orders[i].Target);
 
         used = used.Without(packet.Sender);
@@ -54,7 +54,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
 
     private void Name(int node)
     {
-        _writer.Name(roster[node]);
+        _writer.Name(roster.Utf8(node));
         _named = _named.With(node);
         _places[node] = (byte)_nodes++;
     }
@@ -97,14 +97,10 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Number((ulong)rule.Elsewhere);
         Set(rule.Nodes);
         // In the order of the packet's table, as the set.
-        for (var place = 0; place < _nodes; place++)
-        {
-            foreach (var node in rule.Nodes)
-            {
-                if (_places[node] == place)
-                    _writer.Number((ulong)rule.VotesOf(node));
-            }
-        }
+        if (rule.Nodes.Contains(packet.Sender))
+            _writer.Number((ulong)rule.VotesOf(packet.Sender));
+        foreach (var node in rule.Nodes.Without(packet.Sender))
+            _writer.Number((ulong)rule.VotesOf(node));
     }
 
     private void Views()
@@ -126,8 +122,8 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
 
     private void Echoes()
     {
-        _writer.Byte((byte)packet.Echoes.Count);
-        for (var i = 0; i < packet.Echoes.Count; i++)
+        _writer.Byte((byte)packet.Echoes.Length);
+        for (var i = 0; i < packet.Echoes.Length; i++)
         {
             var echo = packet.Echoes[i];
             _writer.Byte(_places[echo.Peer]);
@@ -141,8 +137,8 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
 
     private void Promises()
     {
-        _writer.Byte((byte)packet.Promises.Count);
-        for (var i = 0; i < packet.Promises.Count; i++)
+        _writer.Byte((byte)packet.Promises.Length);
+        for (var i = 0; i < packet.Promises.Length; i++)
         {
             _writer.Byte(_places[packet.Promises[i].Node]);
             _writer.Duration(packet.Promises[i].Remaining);
@@ -151,8 +147,8 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
 
     private void Groups()
     {
-        _writer.Byte((byte)packet.Groups.Count);
-        for (var i = 0; i < packet.Groups.Count; i++)
+        _writer.Byte((byte)packet.Groups.Length);
+        for (var i = 0; i < packet.Groups.Length; i++)
         {
             var word = packet.Groups[i];
             _writer.Name(word.Group);
@@ -167,13 +163,13 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     /// <summary>A group that has a word is named by that word's place, any other by its name.</summary>
     private void Orders()
     {
-        _writer.Byte((byte)packet.Orders.Count);
-        for (var i = 0; i < packet.Orders.Count; i++)
+        _writer.Byte((byte)packet.Orders.Length);
+        for (var i = 0; i < packet.Orders.Length; i++)
         {
             var order = packet.Orders[i];
             var place = PlaceOfGroup(order.Group);
             _writer.Byte((byte)place);
-            if (place == packet.Groups.Count)
+            if (place == packet.Groups.Length)
                 _writer.Name(order.Group);
             _writer.Number(order.Number);
             _writer.Byte(order.Target < 0 ? HeartbeatFlags.Nowhere : _places[order.Target]);
@@ -193,11 +189,11 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     private void Moves()
     {
         var start = _writer.Written;
-        for (var i = 0; i < packet.Moves.Count; i++)
+        for (var i = 0; i < packet.Moves.Length; i++)
         {
             var move = packet.Moves[i];
             var group = PlaceOfGroup(move.Group);
-            if (group == packet.Groups.Count || (move.Target >= 0 && !_named.Contains(move.Target)))
+            if (group == packet.Groups.Length || (move.Target >= 0 && !_named.Contains(move.Target)))
                 continue;
             _writer.Byte((byte)group);
             _writer.Number(move.Number);
@@ -210,7 +206,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     private void Fenced()
     {
         var start = _writer.Written;
-        for (var i = 0; i < packet.Fenced.Count; i++)
+        for (var i = 0; i < packet.Fenced.Length; i++)
         {
             var word = packet.Fenced[i];
             if (!_named.Contains(word.Node))
@@ -235,7 +231,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     private readonly int PlaceOfGroup(string group)
     {
         var place = 0;
-        while (place < packet.Groups.Count && packet.Groups[place].Group != group)
+        while (place < packet.Groups.Length && packet.Groups[place].Group != group)
             place++;
         return place;
     }

@@ -29,7 +29,20 @@ internal ref struct WireReader(ReadOnlySpan<byte> source)
         return _source.Slice(Position - length, length);
     }
 
-    public byte Byte() => Take(1) is [var value] ? value : (byte)0;
+    public byte Byte()
+    {
+        if (Refusal is null && !AtEnd)
+            return _source[Position++];
+        Refuse(HeartbeatCodec.Truncated);
+        return 0;
+    }
+
+    /// <summary>Exactly these bytes, else malformed.</summary>
+    public void Expect(ReadOnlySpan<byte> bytes)
+    {
+        if (!Take(bytes.Length).SequenceEqual(bytes))
+            Refuse(HeartbeatCodec.Malformed);
+    }
 
     /// <summary>A byte below the limit, else malformed and zero.</summary>
     public int Below(int limit)

@@ -38,13 +38,19 @@ internal ref struct WireWriter(Span<byte> destination)
     public void Duration(TimeSpan value) => Number((ulong)Math.Clamp(value.Ticks, 0, HeartbeatCodec.MaxDuration.Ticks));
 
     /// <summary>One byte of length, then UTF-8.</summary>
+    public void Name(ReadOnlySpan<byte> value)
+    {
+        if (value.Length is 0 or > HeartbeatCodec.MaxNameLength)
+            throw new ArgumentException($"The name \"{Encoding.UTF8.GetString(value)}\" has {value.Length} bytes; a heartbeat takes 1 to {HeartbeatCodec.MaxNameLength}.", nameof(value));
+        Byte((byte)value.Length);
+        value.CopyTo(_destination[Written..]);
+        Written += value.Length;
+    }
+
     public void Name(string value)
     {
-        var length = Encoding.UTF8.GetByteCount(value);
-        if (length is 0 or > HeartbeatCodec.MaxNameLength)
-            throw new ArgumentException($"The name \"{value}\" has {length} bytes; a heartbeat takes 1 to {HeartbeatCodec.MaxNameLength}.", nameof(value));
-        Byte((byte)length);
-        Written += Encoding.UTF8.GetBytes(value, _destination[Written..]);
+        var behindLength = _destination[(Written + 1)..];
+        Name(behindLength[..Encoding.UTF8.GetBytes(value, behindLength)]);
     }
 
     /// <summary>Makes all that was written since a place one addition to the packet: its tag, its length, itself. Nothing written, no addition.</summary>

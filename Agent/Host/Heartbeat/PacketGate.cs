@@ -35,10 +35,7 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     private readonly byte[] _body = new byte[HeartbeatCodec.MaxLength];
     private readonly (uint Key, Instant At)[] _spoken = new (uint, Instant)[Roster.Capacity];
     private readonly List<int> _sealWith = [];
-    private readonly byte[] _heardBody = new byte[HeartbeatCodec.MaxLength];
-    private Packet? _heard;
-    private int _heardLength;
-    private int _heardWith;
+    private HeartbeatReader? _reader;
     private SealKey[] _keys = [];
     private int _sendWith = -1;
     private int _bodyLength;
@@ -102,7 +99,9 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
             return null;
         }
 
-        var packet = Decode(opened.Body, roster, out refusal);
+        if (_reader?.Roster != roster)
+            _reader = new HeartbeatReader(roster);
+        var packet = _reader.Read(opened.Body, out refusal);
         if (packet is null)
             return Refuse(refusal);
         clock.Heard(opened.Order);
@@ -112,19 +111,6 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     }
 
     public void RefuseTooLong() => Refuse(PacketSeal.Oversized);
-
-    // What one path brought the others bring again a moment later: it is read once.
-    private Packet? Decode(ReadOnlySpan<byte> body, Roster roster, out string? refusal)
-    {
-        refusal = null;
-        if (_heard is not null && _heardWith == roster.Count && body.SequenceEqual(_heardBody.AsSpan(0, _heardLength)))
-            return _heard;
-        if (HeartbeatCodec.Decode(body, roster, out refusal) is not { } packet)
-            return null;
-        body.CopyTo(_heardBody);
-        (_heard, _heardLength, _heardWith) = (packet, body.Length, roster.Count);
-        return packet;
-    }
 
     // The one to send with last: who has both keys hears it last, and answers with it alone from then on.
     private void Prepare()

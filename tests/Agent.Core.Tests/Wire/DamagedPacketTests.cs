@@ -24,13 +24,17 @@ public sealed class DamagedPacketTests(ITestOutputHelper output)
         var corpus = new List<byte[]>();
         foreach (var packet in (Heartbeat[])[Packets.First, Packets.Takeover, Packets.Poll])
             corpus.Add(buffer[..HeartbeatCodec.Encode(packet, roster, buffer)]);
-        var listener = new Listener();
+        var (listener, reader) = (new Listener(), new HeartbeatReader(roster));
         int refused = 0, read = 0;
         for (var i = 0; i < Executions; i++)
         {
-            var bytes = Damage(random, random.Pick(corpus), random.Pick(corpus));
+            var whole = random.Pick(corpus);
+            var bytes = Damage(random, whole, random.Pick(corpus));
             var heard = HeartbeatCodec.Decode(bytes, roster, out var refusal);
             Assert.True(heard is null == refusal is not null, Convert.ToHexString(bytes));
+            reader.Read(whole, out _); // what it remembers must change nothing
+            var remembering = reader.Read(bytes, out var alike);
+            Assert.Equal(refusal, alike);
             if (heard is null)
             {
                 refused++;
@@ -38,6 +42,7 @@ public sealed class DamagedPacketTests(ITestOutputHelper output)
             }
 
             read++;
+            Assert.Equal(Packets.Text(heard), Packets.Text(remembering!));
             var again = buffer[..HeartbeatCodec.Encode(heard, roster, buffer)];
             Assert.Equal(Packets.Text(heard), Packets.Text(HeartbeatCodec.Decode(again, roster, out _)!));
             listener.Hear(heard);
