@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Shared.Topology;
 
@@ -11,7 +12,7 @@ public static class Expectation
     {
         ArgumentNullException.ThrowIfNull(cluster);
         var cliques = QuorateCliques(cluster);
-        return cluster.Topology.Groups.Where(group => !group.Disabled && !group.OnEveryMember)
+        return Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled && !group.OnEveryMember)
             .Select(group => Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group)).FirstOrDefault(unmet => unmet is not null);
     }
 
@@ -26,6 +27,17 @@ public static class Expectation
         var cliques = new List<NodeSet>();
         Grow(NodeSet.None, healthy, NodeSet.None, links, cliques);
         return cliques.FindAll(clique => Members(cluster, clique).TrueForAll(member => Quorate(cluster, member, clique)));
+    }
+
+    /// <summary>Everybody takes those for up, and those alone, with whom a link works both ways.</summary>
+    private static string? Misjudged(Cluster cluster)
+    {
+        var links = cluster.Links();
+        return (from machine in cluster.Machines
+                where machine is { Healthy: true, Declared: true }
+                from peer in machine.Agent!.Core.Report(machine.Now).Peers
+                where cluster[peer.Node].Declared && peer.Up != links[machine.Index].Contains(cluster.IndexOf(peer.Node))
+                select $"{machine.Name} takes {peer.Node} for {(peer.Up ? "up" : "dead")}").FirstOrDefault();
     }
 
     private static string? Unmet(Cluster cluster, Group group, List<NodeSet> cliques)
@@ -43,6 +55,8 @@ public static class Expectation
             return $"{group.Name} runs nowhere though {string.Join(" or ", cliques.Select(clique => Show(cluster, clique)))} could run it";
         if (owners.Count == 1 && !cliques.Exists(clique => clique.Contains(cluster[owners[0]].Index)))
             return $"{group.Name} runs on {owners[0]}, which is in no quorate partition";
+        if (owners.Count == 1 && !SomeoneCan(cluster, group, NodeSet.Of(cluster.IndexOf(owners[0]))))
+            return $"{group.Name} runs on {owners[0]}, which is standby or has no role for it";
         return null;
     }
 
@@ -83,6 +97,10 @@ public static class Expectation
         }
     }
 
+    /// <summary>Counted here a second time: the core's own count is what is being judged.</summary>
+    internal static bool Quorate(ClusterNode core, NodeSet nodes) =>
+        core.QuorumRules.All(rule => 2 * rule.Votes(nodes) > (rule.Traits.HasFlag(QuorumTraits.AnyVote) ? 0 : rule.Total));
+
     /// <summary>By the votes that the machine's agent counts.</summary>
     private static bool Quorate(Cluster cluster, Machine by, NodeSet machines)
     {
@@ -94,7 +112,7 @@ public static class Expectation
                 set = set.With(node);
         }
 
-        return core.QuorumRules.All(rule => rule.Quorate(set));
+        return Quorate(core, set);
     }
 
     private static bool SomeoneCan(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique).Exists(machine =>

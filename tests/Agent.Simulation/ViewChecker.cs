@@ -33,6 +33,8 @@ public sealed class ViewChecker(Cluster cluster)
             throw new InvariantException($"{machine.Name} gives orders in a view that is not its own (invariant 6)");
         if (!packet.Accepted.Id.IsNone)
             Accepted(process, packet.Accepted);
+        if (packet.Orders.Length > 0 && _views[(packet.Accepted.Id.Term, machine.Name, process.Incarnation)].Accepted.Count < packet.Accepted.Members.Count)
+            throw new InvariantException($"{machine.Name} gives orders in a view that not all members have accepted (invariant 6)");
     }
 
     /// <summary>

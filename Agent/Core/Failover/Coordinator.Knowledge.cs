@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -11,7 +12,7 @@ internal sealed partial class Coordinator
     private Standing Survey(Group group)
     {
         if (!_desks.TryGetValue(group.Name, out var desk))
-            _desks.Add(group.Name, desk = new Desk { AskedAtSequence = views.AcceptedAtSequence });
+            _desks.Add(group.Name, desk = new Desk { AskedAtSequence = _askedAtSequence });
         var standing = new Standing(group);
         foreach (var member in views.Accepted.Members)
         {
@@ -33,16 +34,13 @@ internal sealed partial class Coordinator
         return standing;
     }
 
-    private GroupState StateAt(int member, string group) =>
-        member == node.Self ? local.Get(group).State : node.Peer(member).WordOf(group)?.State ?? GroupState.Stopped;
+    /// <summary>Who says nothing of a group has it stopped, and has obeyed nothing.</summary>
+    private GroupWord WordAt(int member, string group) => member == node.Self ? local.Get(group).Word : node.Peer(member).WordOf(group) ?? default;
 
-    private bool Obeyed(int target, string group, uint number)
-    {
-        var (term, obeyed) = target == node.Self
-            ? local.Get(group).Obeyed
-            : node.Peer(target).WordOf(group) is { } word ? (word.ObeyedTerm, word.ObeyedNumber) : default;
-        return term > _view.Term || (term == _view.Term && obeyed >= number);
-    }
+    private GroupState StateAt(int member, string group) => WordAt(member, group).State;
+
+    private bool Obeyed(int target, string group, uint number) =>
+        WordAt(target, group) is var word && (word.ObeyedTerm > _view.Term || (word.ObeyedTerm == _view.Term && word.ObeyedNumber >= number));
 
     /// <summary>All that run it have something that cannot be stopped, or must not be: nobody touches it.</summary>
     private Wait? Stuck(string group, NodeSet runners)
@@ -166,12 +164,7 @@ internal sealed partial class Coordinator
         };
     }
 
-    private int FailCount(int member, string group)
-    {
-        if (member == node.Self)
-            return local.Get(group).FailCount;
-        return views.Accepted.Members.Contains(member) ? node.Peer(member).WordOf(group)?.FailCount ?? 0 : 0;
-    }
+    private int FailCount(int member, string group) => views.Accepted.Members.Contains(member) ? WordAt(member, group).FailCount : 0;
 
     /// <summary>How one group stands in the view. Nodes are indexes of the roster.</summary>
     private sealed class Standing(Group group)

@@ -23,6 +23,9 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
     private ViewId _view = ViewId.None;
     private long _revision;
 
+    /// <summary>For a group that is new: under an older view or revision, what it holds may have been ordered by another name.</summary>
+    private ulong _askedAtSequence;
+
     /// <summary>What the heartbeat carries; empty when this node does not coordinate.</summary>
     public ImmutableArray<Order> Orders { get; private set; } = [];
 
@@ -53,7 +56,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             _desks.Clear();
             _outsiders.Forget();
             Orders = [];
-            _view = views.Accepted.Id;
+            _reports.Clear();
+            (_view, _revision, _askedAtSequence) = (views.Accepted.Id, node.Revision, views.AcceptedAtSequence);
         }
 
         if (!views.Installed)
@@ -139,7 +143,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
                 (desk.Given, desk.AskedAtSequence) = (false, node.Sent.Next);
         }
 
-        _revision = node.Revision;
+        (_revision, _askedAtSequence) = (node.Revision, node.Sent.Next);
         _reports.Clear();
     }
 
@@ -163,10 +167,28 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return new Wait("dependents", dependent.Group.Name);
         if (!keeps && WaitsWhileItRuns(group, standing) is { } outside)
             return outside;
-        Give(group, desk, keeps ? standing.Keeper : -1, standing.Runners, again: false);
+        Give(group, desk, keeps ? standing.Keeper : -1, standing.Runners, starts: false);
         if (!keeps)
             return new Wait("stop-elsewhere", node.Name(node.First(standing.Runners)));
+        if (standing.Runners.Count == 1 && !desk.Starts && Resume(group, desk, standing) is { } wait)
+            return wait;
         return standing.Runners.Count == 1 && !standing.Settling ? Wait.None : new Wait("start", node.Name(standing.Keeper));
+    }
+
+    /// <summary>
+    /// A group that is starting and was never ordered: an earlier life of the agent left its services running. Its addresses wait for all that any start
+    /// of them waits for.
+    /// </summary>
+    private Wait? Resume(Group group, Desk desk, Standing standing)
+    {
+        if (WordAt(standing.Keeper, group.Name) is not { State: GroupState.Starting, ObeyedTerm: 0 } word)
+            return null;
+        if (word.Holds != desk.Holds(group))
+            return new Wait("revision", node.Name(standing.Keeper));
+        var wait = HeldElsewhere(group, standing.Keeper) ?? _outsiders.MayRun(group with { Resources = [.. group.Resources.Where(resource => resource.EndsWithLease)] });
+        if (wait is null)
+            Give(group, desk, standing.Keeper, standing.Runners, starts: true);
+        return wait;
     }
 
     /// <summary>
@@ -185,16 +207,16 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         if (target < 0)
         {
             if (!desk.Given || desk.Target >= 0)
-                Give(group, desk, -1, standing.Runners, again: false);
+                Give(group, desk, -1, standing.Runners, starts: false);
             return group.Disabled ? Wait.None : new Wait("no-candidate");
         }
 
-        if (desk.Given && desk.Target == target && !Obeyed(target, group.Name, desk.Number))
+        if (desk.Given && desk.Starts && desk.Target == target && !Obeyed(target, group.Name, desk.Number))
             return new Wait("start", node.Name(target));
         if (desk.Given && desk.Target >= 0 && desk.Target != target)
         {
             // The old order may still be on its way: take it back, and hear that everyone knows.
-            Give(group, desk, -1, standing.Runners, again: false);
+            Give(group, desk, -1, standing.Runners, starts: false);
             return new Wait("reports", node.Name(desk.Target));
         }
 
@@ -204,7 +226,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return wait;
         if (_outsiders.MayRun(group) is { } outside)
             return outside;
-        Give(group, desk, target, standing.Runners, again: true);
+        Give(group, desk, target, standing.Runners, starts: true);
         return new Wait("start", node.Name(target));
     }
 
@@ -223,12 +245,13 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         return needed;
     }
 
-    private void Give(Group group, Desk desk, int target, NodeSet runners, bool again)
+    private void Give(Group group, Desk desk, int target, NodeSet runners, bool starts)
     {
-        if (desk.Given && desk.Target == target && !again)
+        if (desk.Given && desk.Target == target && !starts)
             return;
         desk.Given = true;
         desk.Target = target;
+        desk.Starts = starts;
         desk.Number++;
         // A start elsewhere needs everyone's word that was given knowing of this order.
         desk.AskedAtSequence = node.Sent.Next;
@@ -247,7 +270,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         foreach (var group in node.Topology.Groups)
         {
             if (_desks.TryGetValue(group.Name, out var desk) && desk.Given)
-                orders.Add(new Order(group.Name, desk.Number, desk.Target) { Holds = desk.Holds(group) });
+                orders.Add(new Order(group.Name, desk.Number, desk.Target) { Holds = desk.Starts ? desk.Holds(group) : 0 });
         }
 
         Orders = [.. orders];
@@ -259,6 +282,9 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         public bool Given { get; set; }
 
         public int Target { get; set; } = -1;
+
+        /// <summary>The target may start it; else it only keeps what it runs. Nobody has asked for that whether something else holds the same.</summary>
+        public bool Starts { get; set; }
 
         public uint Number { get; set; }
 

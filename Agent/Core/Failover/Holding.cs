@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Failover;
 /// </summary>
 public static class Holding
 {
-    /// <summary>FNV-1a over the identities of the resources.</summary>
+    /// <summary>FNV-1a over the identities of the resources; never 0, which means nothing.</summary>
     public static uint Of(IReadOnlyList<Resource> resources)
     {
         ArgumentNullException.ThrowIfNull(resources);
@@ -20,6 +20,6 @@ public static class Holding
             hash = (hash ^ '\n') * 16_777_619;
         }
 
-        return hash;
+        return Math.Max(hash, 1);
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -17,8 +18,8 @@ internal sealed class LocalGroup(string name)
         set => (field, _holds) = (value, Holding.Of(value));
     } = [];
 
-    /// <summary>What others must know of it while it runs.</summary>
-    public uint Holds => Idle ? 0 : _holds;
+    /// <summary>What others must know of it.</summary>
+    public GroupWord Word => new(Name, State, Obeyed.Term, Obeyed.Number, FailCount) { Holds = Idle ? 0 : _holds };
 
     private uint _holds;
 

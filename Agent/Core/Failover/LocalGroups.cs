@@ -249,9 +249,7 @@ internal sealed partial class LocalGroups(NodeContext node)
     {
         var same = _words.Length == _all.Length;
         for (var i = 0; same && i < _all.Length; i++)
-            same = _words[i] == WordOf(_all[i]);
-        return same ? _words : _words = [.. _all.Select(WordOf)];
+            same = _words[i] == _all[i].Word;
+        return same ? _words : _words = [.. _all.Select(group => group.Word)];
     }
-
-    private static GroupWord WordOf(LocalGroup group) => new(group.Name, group.State, group.Obeyed.Term, group.Obeyed.Number, group.FailCount) { Holds = group.Holds };
 }

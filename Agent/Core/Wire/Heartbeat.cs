@@ -168,6 +168,6 @@ public readonly record struct GroupWord(string Group, GroupState State, ulong Ob
 /// <param name="Target">-1: stopped everywhere.</param>
 public readonly record struct Order(string Group, uint Number, int Target)
 {
-    /// <summary>What the coordinator means by the group (<see cref="Failover.Holding"/>): who means something else does not start it.</summary>
+    /// <summary>What the coordinator means by the group (<see cref="Failover.Holding"/>): who means something else does not start it. 0: the target keeps it if it runs, and starts nothing.</summary>
     public uint Holds { get; init; }
 }

@@ -25,6 +25,7 @@ internal static class Rehearsal
             RevisionHash = 1,
             Persisted = new StatePersisted(0, TimeSpan.Zero),
         }, now)).ToArray();
+        var readers = Array.ConvertAll(nodes, node => new HeartbeatReader(node.Roster));
         var buffer = new byte[HeartbeatCodec.MaxLength];
         var inputs = new Queue<(int Node, NodeInput Input)>();
         for (var turn = 0; turn < Keepalives; turn++, now += TimeSpan.FromMilliseconds(topology.Timing.KeepaliveMs))
@@ -33,11 +34,11 @@ internal static class Rehearsal
                 inputs.Enqueue((i, Tick.Instance));
             // Nodes that are as they should be fall silent until the next keepalive; a bound all the same.
             for (var steps = 0; steps < 10_000 && inputs.TryDequeue(out var next); steps++)
-                Step(nodes, next.Node, next.Input, now, buffer, inputs);
+                Step(nodes, readers, next.Node, next.Input, now, buffer, inputs);
         }
     }
 
-    private static void Step(ClusterNode[] nodes, int node, NodeInput input, Instant now, byte[] buffer, Queue<(int, NodeInput)> inputs)
+    private static void Step(ClusterNode[] nodes, HeartbeatReader[] readers, int node, NodeInput input, Instant now, byte[] buffer, Queue<(int, NodeInput)> inputs)
     {
         var effects = new List<Effect>();
         nodes[node].Step(input, now, effects);
@@ -49,7 +50,7 @@ internal static class Rehearsal
                     var length = HeartbeatCodec.Encode(send.Packet, nodes[node].Roster, buffer);
                     for (var other = 0; other < nodes.Length; other++)
                     {
-                        if (other != node && HeartbeatCodec.Decode(buffer.AsSpan(0, length), nodes[other].Roster, out _) is { } heard)
+                        if (other != node && readers[other].Read(buffer.AsSpan(0, length), out _) is { } heard)
                             inputs.Enqueue((other, new PacketHeard(heard, 0)));
                     }
 

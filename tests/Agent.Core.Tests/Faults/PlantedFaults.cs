@@ -114,6 +114,12 @@ internal static class PlantedFaults
             "if (desk.Given && desk.Target >= 0 && desk.Target != target)", "if (!FAULT && desk.Given && desk.Target >= 0 && desk.Target != target)"),
         new("An address that runs under another name starts once more", "Failover/Coordinator.Knowledge.cs",
             "&& node.Composition.MayHold(word, group))", "&& !FAULT && node.Composition.MayHold(word, group))"),
+        new("An order to keep a group starts it where it has stopped meanwhile", "Failover/Coordinator.cs",
+            "Holds = desk.Starts ?", "Holds = FAULT || desk.Starts ?"),
+        new("A renamed group starts while an order under its old name is on its way", "Failover/Coordinator.Knowledge.cs",
+            "AskedAtSequence = _askedAtSequence", "AskedAtSequence = FAULT ? views.AcceptedAtSequence : _askedAtSequence"),
+        new("The address of a service that was left running waits for nothing", "Failover/Coordinator.cs",
+            "if (wait is null)", "if (FAULT || wait is null)"),
         new("The wish of an operator dies with the coordinator", "Failover/Moves.cs",
             "                if (IsNews(told[i]))", "                if (!FAULT && IsNews(told[i]))"),
     ];

@@ -71,6 +71,16 @@ internal sealed partial class Storm
         Publish(string.Join("; ", groups.Select(group => $"group {group.Name} of {group.Resources}")));
     }
 
+    /// <summary>One address, another name. Not where rules name the group, or where something may be left blocked under the old name.</summary>
+    private void Rename()
+    {
+        var at = _random.Below(_cluster.Groups.Count);
+        var (name, resources) = _cluster.Groups[at];
+        var other = name.EndsWith('b') ? name[..^1] : name + "b";
+        _cluster.Groups[at] = (other, resources);
+        Publish($"no group {name}; group {other} of {resources}; {other} prefers {Anyone} 10");
+    }
+
     /// <summary>Somebody works on a node, and is done when the storm is over.</summary>
     private void Maintain()
     {

@@ -19,6 +19,8 @@ internal sealed partial class Storm
         Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, Split, Bridge, Heal, Flap, Foul, LoseDisk, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
         Action[] fencing = [FenceTrouble, FenceByHand];
         AddSome(always);
+        if (!cluster.NeedsAll)
+            AddSome([Rename]);
         if (cluster.HasServices)
             AddSome([StopTrouble]);
         if (cluster.AllFenced)
