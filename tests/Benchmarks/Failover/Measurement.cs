@@ -9,7 +9,8 @@ public sealed class Measurement(Probe client, Probe neighbour, TimeSpan deadtime
     public async Task RunAsync(Fault fault, Series failover, Series failback, CancellationToken cancellationToken)
     {
         await ServedByAsync(Lab.Master, cancellationToken);
-        await Task.Delay((deadtime / 3) + TimeSpan.FromMilliseconds(500), cancellationToken);
+        // At any moment between two keepalives: after a fixed wait every run would strike at the same one.
+        await Task.Delay((deadtime / 3 * Random.Shared.NextDouble()) + TimeSpan.FromMilliseconds(500), cancellationToken);
         await MeasureAsync(fault.Strike, fault.Moves ? Lab.Backup : null, failover, cancellationToken);
         await MeasureAsync(fault.Heal, Lab.Master, failback, cancellationToken);
     }

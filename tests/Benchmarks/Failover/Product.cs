@@ -21,8 +21,11 @@ public sealed class Product(Lab lab, PortalClient portal, string agentProgram, s
     /// <value>From saving the timing to the last agent's word that it holds it.</value>
     public List<TimeSpan> TimesToApply { get; } = [];
 
-    public async Task StartAsync(TimeSpan keepalive, CancellationToken cancellationToken) =>
+    public async Task StartAsync(TimeSpan keepalive, CancellationToken cancellationToken)
+    {
         TimesToApply.Add(await portal.SetTimingAsync(keepalive, cancellationToken));
+        await Task.Delay(TimeSpan.FromSeconds(5), cancellationToken); // leases of the timing before outlast it
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

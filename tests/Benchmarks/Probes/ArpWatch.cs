@@ -62,6 +62,7 @@ public sealed class ArpWatch : IDisposable
 
     private void Ask()
     {
+        OwnMachine.Pretend();
         while (true)
         {
             lock (_lock)
@@ -91,6 +92,7 @@ public sealed class ArpWatch : IDisposable
 
     private void Receive()
     {
+        OwnMachine.Pretend();
         var frame = new byte[256];
         while (true)
         {

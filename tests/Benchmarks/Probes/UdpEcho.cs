@@ -12,12 +12,14 @@ public static class UdpEcho
 {
     public static void Run(int port)
     {
+        OwnMachine.Pretend();
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         socket.Bind(new IPEndPoint(IPAddress.Any, port));
         var name = Encoding.UTF8.GetBytes(Environment.MachineName);
         var answer = new byte[8 + name.Length];
         name.CopyTo(answer, 8);
         var from = new SocketAddress(AddressFamily.InterNetwork);
+        socket.SendTo(new byte[1], SocketFlags.None, new IPEndPoint(IPAddress.Loopback, port).Serialize()); // the first client finds the code ready
         while (true)
         {
             if (socket.ReceiveFrom(answer.AsSpan(0, 8), SocketFlags.None, from) == 8)

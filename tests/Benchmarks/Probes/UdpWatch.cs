@@ -8,12 +8,12 @@ using System.Text;
 namespace ClusterPortal.Benchmarks.Probes;
 
 /// <summary>
-/// A client: a datagram every 2 ms to the virtual address. "read" answers <c>gapMs node sent answered sinceAnswerMs</c>: the longest time
+/// A client: a datagram every millisecond to the virtual address. "read" answers <c>gapMs node sent answered sinceAnswerMs</c>: the longest time
 /// between two answers since "begin", who answered last, how many were sent and answered, and how long the last answer is ago.
 /// </summary>
 public sealed class UdpWatch : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _lock = new();
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
@@ -61,13 +61,11 @@ public sealed class UdpWatch : IDisposable
 
     private void Send()
     {
+        OwnMachine.Pretend();
         var datagram = new byte[8];
-        var start = Stopwatch.GetTimestamp();
         for (long i = 0; ; i++)
         {
-            var wait = (Interval * i) - Stopwatch.GetElapsedTime(start);
-            if (wait > TimeSpan.Zero)
-                Thread.Sleep(wait);
+            Thread.Sleep(Interval);
             BinaryPrimitives.WriteInt64LittleEndian(datagram, i);
             lock (_lock)
                 _sent++;
@@ -88,6 +86,7 @@ public sealed class UdpWatch : IDisposable
 
     private void Receive()
     {
+        OwnMachine.Pretend();
         var answer = new byte[128];
         var from = new SocketAddress(AddressFamily.InterNetwork);
         while (true)

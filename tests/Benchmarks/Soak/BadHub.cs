@@ -53,6 +53,7 @@ internal sealed class BadHub : IDisposable
 
     private void CarryForEver()
     {
+        OwnMachine.Pretend();
         var buffer = new byte[2048];
         var ready = new List<Socket>();
         while (!_ending)
@@ -67,7 +68,7 @@ internal sealed class BadHub : IDisposable
 
             ready.Clear();
             ready.AddRange(_cables);
-            Socket.Select(ready, null, null, wait < LongestDelay ? wait : LongestDelay);
+            Socket.Select(ready, null, null, TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds))); // less than one would not wait at all
             foreach (var cable in ready)
                 Spread(_cables.IndexOf(cable), buffer.AsSpan(0, cable.Receive(buffer)));
         }
