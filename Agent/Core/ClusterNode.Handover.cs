@@ -25,6 +25,7 @@ public sealed partial class ClusterNode
             LongestLeaseEnd = _node.Sent.LongestLeaseEnd,
             HighestTerm = _views.Floor,
             Standby = _node.Standby,
+            Ping = new PingScoreChanged(_node.PingScore) { QuorumGroupAnswers = _node.ReachesPing },
             Promises = promises,
             Peers = Peers(),
             Groups = groups,
@@ -48,6 +49,8 @@ public sealed partial class ClusterNode
     private void TakeOver(NodeHandover handover)
     {
         _node.Standby |= handover.Standby;
+        if (handover.Ping is { } ping)
+            SetPingScore(ping);
         LeaseEnd = handover.LeaseEnd;
         _hadLease = LeaseEnd > Instant.Past; // one that has ended meanwhile ends with the first step, and all that runs
         if (handover.LongestLeaseEnd > _node.Now)

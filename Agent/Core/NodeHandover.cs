@@ -21,6 +21,9 @@ public sealed record NodeHandover
     /// <value>Also when a failure made it so, which no disk knows.</value>
     public bool Standby { get; init; }
 
+    /// <value>What the ping groups answered last: who seemed to reach none would lose its groups. Null: an older agent does not say.</value>
+    public PingScoreChanged? Ping { get; init; }
+
     /// <value>Until when this node takes part in no takeover from another, by its name.</value>
     public required IReadOnlyDictionary<string, Instant> Promises { get; init; }
 
