@@ -85,8 +85,11 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
         _pings = new PingWatch(parts.Ping, Events, score => _loop?.Post(score));
         SayStarted();
         TakeoverRehearsal.Play();
-        if (Memory.Topology is { } topology)
-            Rehearsal.Play(topology);
+        if (Memory.Topology is not { } topology)
+            return;
+        Rehearsal.Play(topology);
+        foreach (var address in ServiceAddresses.OfNode(topology, Node))
+            ServiceAddresses.Resolve(address with { Interface = null }, parts.Kernel, out _); // the first reading of links and routes is slow too
     }
 
     public EventLog Events { get; }

@@ -54,6 +54,8 @@ internal static partial class RunCommand
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
         using var loggers = AgentLogging.Create();
+        var log = loggers.CreateLogger("ClusterPortal.Agent.Host");
+        LogStarting(log, AgentVersion.Text, identity.Node); // the first line is slow: not while the place changes hands
         using var kernel = new LinuxKernel();
         PortalLink? link = null;
         await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(), kernel, new MemoryIpvs(), PingAsker.Ask, loggers) { Watchdog = watchdog, Time = time })
@@ -63,9 +65,7 @@ internal static partial class RunCommand
         var portal = identity.Portal is { } address ? PortalAddress.Parse(address) : null;
         using var key = portal is null ? null : state.ReadKey();
         link = portal is not null && key is not null && !StandIn.Here ? new PortalLink(identity, portal, key, daemon.Events, daemon, loggers, time) : null;
-        var handover = StandIn.TakePlace(state);
-        using var control = new ControlServer(state.ControlSocket, request => daemon.Control(request, Describe(portal, link)));
-        daemon.Start(handover);
+        using var control = Start(daemon, state, request => daemon.Control(request, Describe(portal, link)));
         using var end = new CancellationTokenSource();
         var linked = link?.RunAsync(end.Token) ?? Task.CompletedTask;
         SystemdNotify.Ready($"{identity.Node} of {identity.Cluster}");
@@ -78,7 +78,6 @@ internal static partial class RunCommand
         }
 
         SystemdNotify.Stopping();
-        var log = loggers.CreateLogger("ClusterPortal.Agent.Host");
         if (!daemon.HandOver(LongestHandover))
             LogHandoverTooLong(log, LongestHandover.TotalSeconds);
         daemon.SayStopped("stopped");
@@ -86,6 +85,21 @@ internal static partial class RunCommand
         await end.CancelAsync();
         await linked;
         return End.Stopped;
+    }
+
+    // The control socket keeps a second agent out, so it comes first; but who was given the place has a lease to renew.
+    private static ControlServer Start(AgentDaemon daemon, StateDirectory state, Func<ControlRequest, ControlResponse> answer)
+    {
+        if (StandIn.TakePlace(state) is { } handover)
+        {
+            daemon.Start(handover);
+            StandIn.Reap(handover.Process);
+            return new ControlServer(state.ControlSocket, answer);
+        }
+
+        var control = new ControlServer(state.ControlSocket, answer);
+        daemon.Start();
+        return control;
     }
 
     private static string Describe(PortalAddress? portal, PortalLink? link) =>
@@ -108,6 +122,9 @@ internal static partial class RunCommand
         while (link is { Connected: true } && daemon.Events.Pending > 0 && !longest.IsCancellationRequested)
             await Task.Delay(TimeSpan.FromMilliseconds(10), time, longest.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    [LoggerMessage(LogLevel.Information, "clusterportal-agent {Version} starts as {Node}")]
+    private static partial void LogStarting(ILogger log, string version, string node);
 
     [LoggerMessage(LogLevel.Warning, "not everything was handed over within {Seconds} s: what is left ends with the lease")]
     private static partial void LogHandoverTooLong(ILogger log, double seconds);

@@ -33,17 +33,18 @@ public static class StandIn
     public static AgentHandover? TakePlace(StateDirectory state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        RealTime.TryRaise(RealTime.BelowTheLoop);
         try
         {
-            var handover = JsonSerializer.Deserialize(ControlClient.Ask(state.Path, new ControlRequest("take-over")).Text ?? "null", HostJson.Default.AgentHandover);
-            if (handover is not null)
-                new Thread(() => ProcessImage.Reap(handover.Process)) { Name = "reaper", IsBackground = true }.Start();
-            return handover;
+            ControlClient.Ask(state.Path, new ControlRequest("incarnation")); // the first question is slow, and during the next nobody renews the lease
+            RealTime.TryRaise(RealTime.BelowTheLoop);
+            return JsonSerializer.Deserialize(ControlClient.Ask(state.Path, new ControlRequest("take-over")).Text ?? "null", HostJson.Default.AgentHandover);
         }
         catch (AgentException e) when (e.ExitCode == ExitCodes.NotRunning)
         {
             return null;
         }
     }
+
+    /// <summary>Waits for the end of the process that gave its place, where that is a child of this one.</summary>
+    public static void Reap(int process) => new Thread(() => ProcessImage.Reap(process)) { Name = "reaper", IsBackground = true }.Start();
 }
