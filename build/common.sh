@@ -23,5 +23,6 @@ wait_for() {
 # The value of a string property of flat JSON on standard input.
 json_string() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' | head -n 1; }
 
-# For millions of simulated steps: fewer and larger collections, and the framework compiled for this processor. A quarter faster; no setting of a project does the same.
-simulating() { DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 "$@"; }
+# For millions of simulated steps: fewer and larger collections, the framework compiled for this processor, and a longer profile before code is optimised.
+# No setting of a project does the same.
+simulating() { DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }

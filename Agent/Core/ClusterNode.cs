@@ -337,7 +337,7 @@ public sealed partial class ClusterNode
             orders = last.Orders;
         }
 
-        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, _hadLease ? LeaseEnd : Instant.Past, _support.LeaseEndIn(_views.Accepted.Id));
+        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, _hadLease && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past, _support.LeaseEndIn(_views.Accepted.Id));
     }
 
     /// <summary>Leaving ends when nothing runs here and, where this node coordinates, everything that can has started elsewhere.</summary>

@@ -152,13 +152,19 @@ public sealed class Cluster
         {
             foreach (var b in Machines)
             {
-                if (a.Healthy && b.Healthy && (a == b || Network.Open(a.Index, b.Index) && Network.Open(b.Index, a.Index)))
+                if (a.Healthy && b.Healthy && (a == b || (Hears(a, b) && Hears(b, a))))
                     links[a.Index] = links[a.Index].With(b.Index);
             }
         }
 
         return links;
     }
+
+    /// <summary>Nobody listens to a node that is removed and whose vote it does not count.</summary>
+    private bool Hears(Machine listener, Machine speaker) =>
+        Network.Open(speaker.Index, listener.Index)
+        && (listener.Topology.Nodes.Any(node => node.Name == speaker.Name)
+            || (listener.Agent!.Core is var core && core.QuorumRules.Any(rule => core.Roster.Names(rule.Nodes).Contains(speaker.Name))));
 }
 
 internal static class RosterText

@@ -1,5 +1,7 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -9,35 +11,82 @@ namespace ClusterPortal.Agent.Simulation;
 /// </summary>
 internal sealed class DecisionChecker(AgentProcess process)
 {
-    private ViewId _accepted = ViewId.None;
+    private View _accepted = View.None;
+    private Heartbeat _sent = new();
 
     /// <summary>After each step, with what it wants done.</summary>
     public void Stepped(List<Effect> effects)
     {
-        var view = process.Core.AcceptedView;
-        if (view.Id != _accepted && !Expectation.Quorate(process.Core, view.Members))
-            throw new InvariantException($"{process.Machine.Name} accepts the view {process.Core.Roster.Show(view.Members)}, which has no quorum (invariant 6)");
-        _accepted = view.Id;
         foreach (var effect in effects)
         {
             if (effect is StartGroup start)
                 Starts(start);
+            if (effect is not SendHeartbeat { Packet: var packet })
+                continue;
+            if (packet.Accepted != _accepted)
+                Accepts(packet);
+            if (packet.Groups != _sent.Groups)
+                Reports(packet);
+            if (packet.Orders != _sent.Orders && (packet.Accepted, packet.Revision) == (_sent.Accepted, _sent.Revision))
+                Orders(packet);
+            _sent = packet;
+        }
+
+        _accepted = process.Core.AcceptedView;
+    }
+
+    private void Accepts(Heartbeat packet)
+    {
+        var (members, votes) = (packet.Accepted.Members, packet.Votes);
+        if (!Expectation.Quorate(votes.Agreed, members) || !Expectation.Quorate(votes.Pending ?? votes.Agreed, members))
+            throw Broken($"accepts the view {process.Core.Roster.Show(members)}, which has no quorum", 6);
+        if (votes is { Since: 0, Agreed.Exclusive: true } && 2 * (members & votes.Agreed.Nodes).Count <= votes.Agreed.Nodes.Count)
+            throw Broken("remembers no agreement, and accepts a view of a minority by heads", 6);
+        if (votes.Agreed.Traits.HasFlag(QuorumTraits.PingDecides) && members.Count == 1 && !packet.ReachesPing)
+            throw Broken("makes a view of its own without reaching the gateway", 6);
+        if (members != packet.Partition)
+            throw Broken("accepts a view that is not the partition that it sees", 6);
+        if (!packet.Promises.IsEmpty && packet.Echoes.Any(echo => echo.Supported && !_accepted.Members.Contains(echo.Peer)))
+            throw Broken("supports a new member while a promise to a node outside is open", 2);
+    }
+
+    private void Reports(Heartbeat packet)
+    {
+        foreach (var word in packet.Groups)
+        {
+            if (Idle(word) && process.StateOf(word.Group) == GroupState.Stopping)
+                throw Broken($"says that {word.Group} is stopped, which it is not", 1);
+            if (!Idle(word) && word.ObeyedTerm > 0 && _sent.Groups.Any(was => Idle(was) && (was.Group, was.ObeyedTerm, was.ObeyedNumber) == (word.Group, word.ObeyedTerm, word.ObeyedNumber)))
+                throw Broken($"starts {word.Group} without a new order", 4);
+        }
+    }
+
+    private void Orders(Heartbeat packet)
+    {
+        foreach (var order in packet.Orders)
+        {
+            if (order.Holds != 0 && _sent.Orders.Any(was => was.Group == order.Group && was.Holds != 0 && was.Target != order.Target && Math.Min(was.Target, order.Target) >= 0))
+                throw Broken($"orders {order.Group} to a second node without taking the first order back", 1);
         }
     }
 
     private void Starts(StartGroup start)
     {
         if (start.LeaseEnd <= process.Machine.Now)
-            throw new InvariantException($"{process.Machine.Name} starts {start.Group} without the right to run (invariant 2)");
+            throw Broken($"starts {start.Group} without the right to run", 2);
         if (!RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
             return;
         var members = process.Core.Roster.Names(process.Core.AcceptedView.Members);
         foreach (var other in process.Cluster.Machines)
         {
             if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent) && agent.Core.LeaseEnd + other.Kernel.Lateness > other.Now)
-                throw new InvariantException($"{process.Machine.Name} starts {start.Group} while {other.Name}, outside its view, has the right to run (invariant 2)");
+                throw Broken($"starts {start.Group} while {other.Name}, outside its view, has the right to run", 2);
         }
     }
+
+    private InvariantException Broken(string what, int invariant) => new($"{process.Machine.Name} {what} (invariant {invariant})");
+
+    private static bool Idle(GroupWord word) => word.State is GroupState.Stopped or GroupState.Failed;
 
     private static bool RestsOnPromises(AgentProcess agent) => agent.Core.QuorumRules.All(rule => rule.Traits == QuorumTraits.None);
 }

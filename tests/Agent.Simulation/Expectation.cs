@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Shared.Topology;
 
@@ -34,9 +33,9 @@ public static class Expectation
     {
         var links = cluster.Links();
         return (from machine in cluster.Machines
-                where machine is { Healthy: true, Declared: true }
+                where machine.Healthy
                 from peer in machine.Agent!.Core.Report(machine.Now).Peers
-                where cluster[peer.Node].Declared && peer.Up != links[machine.Index].Contains(cluster.IndexOf(peer.Node))
+                where peer.Up != links[machine.Index].Contains(cluster.IndexOf(peer.Node))
                 select $"{machine.Name} takes {peer.Node} for {(peer.Up ? "up" : "dead")}").FirstOrDefault();
     }
 
@@ -51,7 +50,7 @@ public static class Expectation
             return owners.Count > 0 && !Quorate(cluster, cluster[owners[0]], cluster.Links()[cluster[owners[0]].Index]) ? $"{group.Name} runs on {owners[0]} without quorum" : null;
         }
 
-        if (owners.Count == 0 && cliques.TrueForAll(clique => SomeoneCan(cluster, group, clique)))
+        if (owners.Count == 0 && cliques.TrueForAll(clique => SomeoneCan(cluster, group, clique)) && !cluster.Topology.Nodes.Any(node => node.Maintenance))
             return $"{group.Name} runs nowhere though {string.Join(" or ", cliques.Select(clique => Show(cluster, clique)))} could run it";
         if (owners.Count == 1 && !cliques.Exists(clique => clique.Contains(cluster[owners[0]].Index)))
             return $"{group.Name} runs on {owners[0]}, which is in no quorate partition";
@@ -98,8 +97,7 @@ public static class Expectation
     }
 
     /// <summary>Counted here a second time: the core's own count is what is being judged.</summary>
-    internal static bool Quorate(ClusterNode core, NodeSet nodes) =>
-        core.QuorumRules.All(rule => 2 * rule.Votes(nodes) > (rule.Traits.HasFlag(QuorumTraits.AnyVote) ? 0 : rule.Total));
+    internal static bool Quorate(QuorumRule rule, NodeSet nodes) => 2 * rule.Votes(nodes) > (rule.Traits.HasFlag(QuorumTraits.AnyVote) ? 0 : rule.Total);
 
     /// <summary>By the votes that the machine's agent counts.</summary>
     private static bool Quorate(Cluster cluster, Machine by, NodeSet machines)
@@ -112,7 +110,7 @@ public static class Expectation
                 set = set.With(node);
         }
 
-        return Quorate(core, set);
+        return core.QuorumRules.All(rule => Quorate(rule, set));
     }
 
     private static bool SomeoneCan(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique).Exists(machine =>

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -151,6 +152,23 @@ public sealed class Machine(Cluster cluster, int index, string name)
     };
 
     public void Write(StatePersisted state) => _disk = state;
+
+    /// <summary>
+    /// Without this disk, those who do not know the agreed votes would be a quorum beside those who do: by earlier votes, or by heads as a new cluster.
+    /// docs/protocol.md assumes that it is not lost then.
+    /// </summary>
+    public bool IsLastToRemember()
+    {
+        var remembering = cluster.Machines.Where(machine => machine != this && machine._disk?.Votes is { Since: > 0 } or { Pending: not null }).ToList();
+        var mostForgot = 2 * remembering.Count <= cluster.Machines.Count;
+        return cluster.Machines.Any(other => other._disk?.Votes is { } votes
+            && ((KnowsLaterThan(votes.Agreed) && AreQuorum(cluster.Machines.Where(machine => machine == this || !machine.KnowsLaterThan(votes.Agreed)), votes.Agreed))
+                || (mostForgot && (AreQuorum(remembering, votes.Agreed) || AreQuorum(remembering, votes.Pending ?? votes.Agreed)))));
+    }
+
+    private static bool AreQuorum(IEnumerable<Machine> machines, RuleRecord rule) => 2 * machines.Sum(machine => rule.Votes.GetValueOrDefault(machine.Name)) > rule.Votes.Values.Sum();
+
+    private bool KnowsLaterThan(RuleRecord old) => _disk?.Votes is { } votes && (votes.Pending ?? (votes.Since > 0 ? votes.Agreed : old)).Revision > old.Revision;
 
     public void LoseDisk()
     {

@@ -195,6 +195,23 @@ internal sealed class Fencing(NodeContext node, LocalGroups local)
     private bool IsStillOff(Case one) =>
         node.Quorum.Exclusive || LeaseMath.OnAnotherClock(node.Now - one.DoneAt) < TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs);
 
+    /// <summary>
+    /// The other side of <see cref="IsStillOff"/>: a node outside that has never supported this life may have fenced the one before, and counts on this node
+    /// to start nothing.
+    /// </summary>
+    public bool MayCountAsOff(NodeSet view)
+    {
+        if (node.Quorum.Exclusive || node.Now - node.Started >= TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs) || !node.CanBeFenced(node.Self))
+            return false;
+        foreach (var other in node.Nodes - view)
+        {
+            if (node.Peer(other).SupportedUntil == Instant.Past)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>A member is having the node cut off, or had it done so lately that it may not be back yet.</summary>
     private bool AnotherSees(int other)
     {

@@ -161,7 +161,7 @@ internal sealed class Electorate
         foreach (var other in _node.Up)
         {
             var told = _node.Peer(other).Last!.Votes;
-            if (IsLater(told, _wanted))
+            if (IsLater(told, _wanted) && MayTakeOver(told))
                 _wanted = told with { PendingTerm = 0, Pending = null };
             else if (_wanted.NamesStrangers)
                 _wanted = _wanted.NamedBy(told);
@@ -185,6 +185,14 @@ internal sealed class Electorate
     /// <summary>Two agreements have one name only where a majority lost its disks and began anew: then the newer revision's counts, so that all come to the same.</summary>
     private static bool IsLater(VoteState told, VoteState than) =>
         told.Since > than.Since || (told.Since == than.Since && told.Since > 0 && told.Agreed.Revision > than.Agreed.Revision);
+
+    /// <summary>
+    /// A node without memory may itself have agreed to the votes that its revision declares, and the teller may have missed that. So it goes back to older
+    /// votes only while it hears a quorum by the declared ones, or by those it began with: that would know.
+    /// </summary>
+    private bool MayTakeOver(VoteState told) =>
+        _wanted.Since > 0 || told.Agreed.Revision >= _declared.Revision || told.Agreed.Equals(_declared)
+        || _declared.Quorate(_node.Up.With(_node.Self)) || Quorate(_node.Up.With(_node.Self));
 
     private void Coordinate(ViewAgreement views)
     {

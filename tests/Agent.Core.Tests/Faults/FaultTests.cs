@@ -7,11 +7,14 @@ using ClusterPortal.Agent.Core.Tests.Scenarios;
 namespace ClusterPortal.Agent.Core.Tests.Faults;
 
 /// <summary>
-/// A proof is worth what it notices. docs/faults.md names each fault and the story that catches it; <c>REWRITE_FAULTS=1000 dotnet test tests/Agent.Core.Tests
+/// A proof is worth what it notices. docs/faults.md names each fault and the story and the random history that catch it; <c>REWRITE_FAULTS=1000 dotnet test tests/Agent.Core.Tests
 /// --filter FaultTests</c> looks for the plainest one again, and for the first of so many random histories, and writes the table anew.
 /// </summary>
 public sealed partial class FaultTests
 {
+    /// <summary>A change of the core changes every history: where the table's seed notices no more, so many others are tried.</summary>
+    private const ulong Histories = 1_000;
+
     private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Source())!, "../../.."));
     private static readonly string Table = Path.Combine(Root, "docs/faults.md");
 
@@ -22,16 +25,20 @@ public sealed partial class FaultTests
         var stories = ScenarioTests.Stories().ToDictionary(story => story.Name, story => story.Text, StringComparer.Ordinal);
         if (ulong.TryParse(Environment.GetEnvironmentVariable("REWRITE_FAULTS"), CultureInfo.InvariantCulture, out var histories))
             Rewrite(core, stories, histories);
-        var rows = Row().Matches(File.ReadAllText(Table)).ToDictionary(row => row.Groups["fault"].Value, row => row.Groups["story"].Value, StringComparer.Ordinal);
+        var rows = Row().Matches(File.ReadAllText(Table)).ToDictionary(row => row.Groups["fault"].Value, row => (Story: row.Groups["story"], Seed: row.Groups["seed"]), StringComparer.Ordinal);
         Assert.Equal(PlantedFaults.All.Select(fault => fault.Name), rows.Keys);
 
         var missed = new ConcurrentBag<string>();
         Parallel.ForEach(PlantedFaults.All, fault =>
         {
-            if (core.Play(fault, stories[rows[fault.Name]]) is null)
-                missed.Add($"\"{fault.Name}\" is not noticed by {rows[fault.Name]}");
+            var (story, seed) = rows[fault.Name];
+            if (story.Success ? core.Play(fault, stories[story.Value]) is null : !seed.Success)
+                missed.Add($"\"{fault.Name}\" is not noticed by the story {story}");
+            if (seed.Success && core.Play(fault, ulong.Parse(seed.Value, CultureInfo.InvariantCulture)) is null && FirstHistory(core, fault, Histories) is null)
+                missed.Add($"\"{fault.Name}\" is noticed by none of {Histories} histories any more");
         });
-        Assert.Empty(missed);
+        Assert.True(missed.IsEmpty, string.Join('\n', missed));
+        Assert.True(rows.Values.Count(row => row.Seed.Success) >= 40, "random histories notice too few faults");
     }
 
     private static void Rewrite(FaultyCore core, Dictionary<string, string> stories, ulong histories)
@@ -39,13 +46,13 @@ public sealed partial class FaultTests
         var rows = new ConcurrentDictionary<PlantedFault, string>();
         Parallel.ForEach(PlantedFaults.All, fault => rows[fault] =
             stories.Select(story => (story.Key, Seen: core.Play(fault, story.Value))).Where(story => story.Seen is not null)
-                .OrderBy(story => Plainly(story.Seen!)).Select(story => $"`{story.Key}` | {Line(story.Seen!)}").FirstOrDefault("nothing |") + $" | {FirstHistory(core, fault, histories)}");
+                .OrderBy(story => Plainly(story.Seen!)).Select(story => $"`{story.Key}` | {Line(story.Seen!)}").FirstOrDefault("no story |") + $" | {FirstHistory(core, fault, histories) ?? $"none of {histories}"}");
         var text = File.ReadAllText(Table);
         var head = text[..(text.IndexOf("|---", StringComparison.Ordinal) + "|---|---|---|---|\n".Length)];
         File.WriteAllText(Table, head + string.Concat(PlantedFaults.All.Select(fault => $"| {fault.Name} | {rows[fault]} |\n")));
     }
 
-    private static string FirstHistory(FaultyCore core, PlantedFault fault, ulong most)
+    private static string? FirstHistory(FaultyCore core, PlantedFault fault, ulong most)
     {
         for (ulong seed = 1; seed <= most; seed++)
         {
@@ -53,7 +60,7 @@ public sealed partial class FaultTests
                 return seed.ToString(CultureInfo.InvariantCulture);
         }
 
-        return $"none of {most}";
+        return null;
     }
 
     /// <summary>Two owners say more than another log.</summary>
@@ -71,7 +78,7 @@ public sealed partial class FaultTests
 
     private static string Source([CallerFilePath] string path = "") => path;
 
-    [GeneratedRegex(@"^\| (?<fault>[^|]+) \| `(?<story>[^`]+)` \|", RegexOptions.Multiline | RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(@"^\| (?<fault>[^|]+) \| (?:`(?<story>[^`]+)`|no story) \|[^|]*\|(?: (?<seed>\d+) \|)?", RegexOptions.Multiline | RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Row();
 
     [GeneratedRegex(@"^line \d+: (?<what>.+)$", RegexOptions.Multiline | RegexOptions.CultureInvariant, matchTimeoutMilliseconds: 10_000)]

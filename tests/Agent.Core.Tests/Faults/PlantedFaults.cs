@@ -20,8 +20,8 @@ internal static class PlantedFaults
             "var patience = late < _node.Deadtime - _excused ?", "var patience = FAULT || late < _node.Deadtime - _excused ?"),
         new("A peer is taken for dead while its packets wait to be read", "ClusterNode.cs",
             "Settle(mayAccuse: input is Tick);", "Settle(mayAccuse: FAULT || input is Tick);"),
-        new("A poll is not answered", "ClusterNode.Hearing.cs",
-            "if (packet.Polls.Contains(", "if (!FAULT && packet.Polls.Contains("),
+        new("Nobody polls a peer whose echo is getting old", "Membership/Polls.cs",
+            "is var end && end > node.Now", "is var end && !FAULT && end > node.Now"),
     ];
 
     private static IEnumerable<PlantedFault> Views() =>
@@ -93,6 +93,8 @@ internal static class PlantedFaults
             "_closedAt = _node.Now + longestPromise;", "_closedAt = FAULT ? _node.Now : _node.Now + longestPromise;"),
         new("A node without memory needs no majority by heads", "Quorum/Electorate.cs",
             "if (state.Since == 0 && state.Agreed.Exclusive)", "if (!FAULT && state.Since == 0 && state.Agreed.Exclusive)"),
+        new("A node without memory goes back to older votes on one node's word", "Quorum/Electorate.cs",
+            "&& MayTakeOver(told))", "&& (FAULT || MayTakeOver(told)))"),
         new("With quorum by ping nobody has to reach the gateway", "Quorum/Electorate.cs",
             "if (!Has(rule, QuorumTraits.PingDecides) ||", "if (FAULT || !Has(rule, QuorumTraits.PingDecides) ||"),
     ];
@@ -152,6 +154,8 @@ internal static class PlantedFaults
             "&& one.Lives!.Holds(view) &&", "&& (FAULT || one.Lives!.Holds(view)) &&"),
         new("Who was fenced is off for ever, though one vote is enough for it to begin again", "Failover/Fencing.cs",
             "&& IsStillOff(one))", "&& (FAULT || IsStillOff(one)))"),
+        new("A fenced node starts groups while others still count it as off", "Failover/Fencing.cs",
+            "if (node.Peer(other).SupportedUntil ==", "if (!FAULT && node.Peer(other).SupportedUntil =="),
         new("A node is fenced again by the next coordinator", "Failover/Fencing.cs",
             "if (AnotherSees(other))", "if (!FAULT && AnotherSees(other))"),
         new("A watchdog counts as having struck when the lease is over", "Failover/Outsiders.cs",

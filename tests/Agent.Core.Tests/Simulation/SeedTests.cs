@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Tests.Simulation;
 /// <summary>Random histories of five simulated minutes; <c>./portal soak simulate</c> plays as many as one likes.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 3_000;
+    private const int Seeds = 5_000;
 
     [Fact]
     public void Every_invariant_holds_in_every_history()

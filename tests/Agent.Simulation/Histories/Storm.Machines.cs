@@ -20,7 +20,7 @@ internal sealed partial class Storm
         if (!_oneDisk || _forgot.Count == 0 || _forgot.Contains(node))
         {
             _forgot.Add(node);
-            _tale.Say($"lose the disk of {node}");
+            _tale.Say($"lose the disk of {node} if enough others remember the votes");
         }
 
         _tale.Later(UpTo(80), $"power on {node}");

@@ -29,6 +29,11 @@ internal static class Actions
         known.Add("thaw the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Resume()));
         known.Add("somebody deletes the gate of {node}", (s, a) => Each(a[0], node => s.Cluster[node].Kernel.CloseAll()));
         known.Add("lose the disk of {node}", (s, a) => s.Cluster[a[0]].LoseDisk());
+        known.Add("lose the disk of {node} if enough others remember the votes", (s, a) =>
+        {
+            if (!s.Cluster[a[0]].IsLastToRemember())
+                s.Cluster[a[0]].LoseDisk();
+        });
 
         known.Add("cut {node} from {nodes...}", (s, a) => Each(a[1], node => s.Cluster.Cut(a[0], node)));
         known.Add("cut {node} to {node} one way", (s, a) => s.Cluster.Network.Set(s.Cluster.IndexOf(a[0]), s.Cluster.IndexOf(a[1]), open: false));
