@@ -46,12 +46,14 @@ app.UseSameSiteWrites();
 app.UseRateLimiter();
 app.UseAuthorization();
 app.UseAntiforgery();
+app.UseMiddleware<StreamGuard>();
 app.UseMiddleware<Idempotency>();
 ApiDescription.Use(app);
 
 app.MapStaticAssets().AllowAnonymous();
 app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
 app.MapHub<AgentHub>("/hubs/agent");
+app.MapHub<LiveHub>(LiveHub.Path).WithMetadata(new Streams());
 AccountPages.Map(app);
 OperationsApi.Map(app);
 ApiRoutes.Map(app);

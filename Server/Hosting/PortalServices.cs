@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using ClusterPortal.Client;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
@@ -20,8 +21,11 @@ namespace ClusterPortal.Server.Hosting;
 /// <summary>Everything but the database.</summary>
 public static class PortalServices
 {
-    /// <summary>A report of a large director is some hundred kilobytes; nothing an agent may say is longer.</summary>
-    private const int MaxHubMessage = 512 * 1024;
+    /// <summary>The longest that an agent says in one piece is a service with all its real servers: this is room for 20,000.</summary>
+    private const int MaxAgentMessage = 8 * 1024 * 1024;
+
+    /// <summary>What a browser sends at once, such as a pasted document.</summary>
+    private const int MaxPageMessage = 512 * 1024;
 
     public static void Add(IServiceCollection services, IConfiguration configuration)
     {
@@ -107,12 +111,13 @@ public static class PortalServices
         });
         services.AddSignalR(o =>
         {
-            o.MaximumReceiveMessageSize = MaxHubMessage;
+            o.MaximumReceiveMessageSize = MaxPageMessage;
             o.KeepAliveInterval = TimeSpan.FromSeconds(5);
             o.ClientTimeoutInterval = TimeSpan.FromSeconds(15);
-        }).AddJsonProtocol(o =>
+        }).AddHubOptions<AgentHub>(o => o.MaximumReceiveMessageSize = MaxAgentMessage).AddJsonProtocol(o =>
         {
             o.PayloadSerializerOptions.TypeInfoResolverChain.Insert(0, ContractJson.Default);
+            o.PayloadSerializerOptions.TypeInfoResolverChain.Add(new DefaultJsonTypeInfoResolver()); // for the live hub
             o.PayloadSerializerOptions.AllowOutOfOrderMetadataProperties = true;
             o.PayloadSerializerOptions.RespectNullableAnnotations = true; // a null where none belongs is refused at the door
             o.PayloadSerializerOptions.DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull;

@@ -4,7 +4,7 @@ using ClusterPortal.Client.Model;
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
-/// The newest value, and a way to wait for a newer one. Readers hold their own place in a chain of values: a slow one skips to
+/// The newest value, and a way to wait for a newer one. Readers hold their own place: a slow one skips to
 /// the newest, one that goes away is forgotten with it, and nothing is lost between reading what is now and waiting for what comes.
 /// One writer.
 /// </summary>
@@ -14,7 +14,8 @@ public sealed class Broadcast<T>(T first)
     {
         public T Value { get; } = value;
 
-        public TaskCompletionSource<Link> Next { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        /// <summary>True: there is a newer one; false: there will be none. Not that one itself, or a reader would keep all values since its first.</summary>
+        public TaskCompletionSource<bool> Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
     private volatile Link _newest = new(first);
@@ -26,8 +27,11 @@ public sealed class Broadcast<T>(T first)
         var next = new Link(value);
         var before = _newest;
         _newest = next;
-        before.Next.SetResult(next);
+        before.Replaced.SetResult(true);
     }
+
+    /// <summary>Nothing more is published: all feeds end.</summary>
+    public void End() => _newest.Replaced.TrySetResult(false);
 
     public Feed<T> Watch()
     {
@@ -37,9 +41,8 @@ public sealed class Broadcast<T>(T first)
 
     private async IAsyncEnumerable<T> After(Link link, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        while (true)
+        while (await link.Replaced.Task.WaitAsync(cancellationToken))
         {
-            await link.Next.Task.WaitAsync(cancellationToken);
             link = _newest;
             yield return link.Value;
         }

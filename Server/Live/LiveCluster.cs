@@ -84,6 +84,7 @@ public sealed class LiveCluster : IAsyncDisposable
         await _ending.CancelAsync();
         _changes.Writer.TryComplete();
         await _consumer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _snapshots.End();
         _ending.Dispose();
     }
 
