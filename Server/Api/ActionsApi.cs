@@ -42,6 +42,8 @@ public static class ActionsApi
         actions.MapPost("/demonstration", Demonstrate).WithSummary("Play with the demonstration: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
             .WithDescription("Only where the portal was started with a demonstration.").WithMetadata(new BodyExample(Examples.Demonstration));
 
+        actions.MapPost("/{action}", (string action) => Problems.NotFound($"There is no action \"{action}\": /swagger lists them.")).ExcludeFromDescription();
+
         var operations = api.MapGroup("/clusters/{cluster}/operations").WithTags("Actions");
         operations.MapGet("/", List).WithSummary("Operations, newest first").WithDescription("The next page: before=startedAt of the last one.").RequireAuthorization(Roles.Viewer);
         operations.MapGet("/{operation:guid}", Get).WithSummary("One operation with its progress").RequireAuthorization(Roles.Viewer);

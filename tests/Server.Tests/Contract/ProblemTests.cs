@@ -26,6 +26,9 @@ public sealed class ProblemTests(PortalFixture portal)
     public Task A_body_that_is_not_understood_is_answered_with_the_place(string path, string body, string pointer) => ExpectAsync(HttpMethod.Post, path, body, HttpStatusCode.BadRequest, "bad-request", pointer);
 
     [Fact]
+    public Task An_unknown_action_is_not_found() => ExpectAsync(HttpMethod.Post, "clusters/{cluster}/actions/stand-by", "{}", HttpStatusCode.NotFound, "not-found", null);
+
+    [Fact]
     public async Task Events_are_chosen_by_the_words_that_they_carry()
     {
         var cluster = Samples.Name();
