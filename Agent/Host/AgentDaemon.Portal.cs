@@ -62,7 +62,7 @@ public sealed partial class AgentDaemon
         var counters = _counters.Snapshot();
         foreach (var (name, value) in latest?.Counters ?? new SortedDictionary<string, long>(StringComparer.Ordinal))
             counters[name] = value;
-        var report = (latest ?? new NodeReport { Node = Node, Incarnation = IncarnationText, Sequence = 0, At = default, AgentVersion = "" }) with
+        return (latest ?? new NodeReport { Node = Node, Incarnation = IncarnationText, Sequence = 0, At = default, AgentVersion = "" }) with
         {
             Sequence = Interlocked.Increment(ref _reports),
             At = _parts.Time.GetUtcNow(),
@@ -80,7 +80,6 @@ public sealed partial class AgentDaemon
             Warnings = Warnings(),
             Preflight = _machine.Findings,
         };
-        return ReportAssembly.Fit(report);
     }
 
     public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => _board.WaitAsync(longest, cancellationToken);

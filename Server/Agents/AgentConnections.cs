@@ -17,6 +17,8 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
 
     public HubCallerContext Context => context;
 
+    public ReportJoiner Joiner { get; } = new();
+
     /// <value>The newest; null: none yet.</value>
     public NodeReport? Report { get; set; }
 

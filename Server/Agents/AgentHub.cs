@@ -70,10 +70,17 @@ public sealed class AgentHub(AgentDirectory agents, AgentConnections connections
         var agent = Me.Agent;
         if (!agent.IsProbe)
         {
-            Me.Report = report with { Node = agent.Node };
+            Me.Report = Me.Joiner.Join(report) with { Node = agent.Node };
             live.Find(agent.ClusterId)?.Reported(Me.Report, time.GetUtcNow());
         }
 
+        return Task.CompletedTask;
+    }
+
+    public Task Rows(ReportRows rows)
+    {
+        if (!Me.Agent.IsProbe)
+            Me.Joiner.Take(rows);
         return Task.CompletedTask;
     }
 

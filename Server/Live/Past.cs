@@ -63,7 +63,7 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
     /// <summary>What people would see change: not counters and ages.</summary>
     private static string LookOf(ClusterStatus status) => string.Join('\n', status.Nodes.Select(n => n.Report is not { } r ? $"{n.Name} {n.Connected}" :
         $"{n.Name} {n.Connected} {r.RevisionNumber} {r.Membership.Quorate} {r.Membership.Coordinator} {r.Membership.Standby} {string.Join(' ', r.Membership.Partition)} "
-        + $"{string.Join(' ', r.Groups.Select(g => $"{g.Group}:{g.State}"))} {string.Join(' ', r.Addresses.Select(a => $"{a.Address}:{a.GateOpen}"))} {string.Join(' ', r.Checks.Select(c => $"{c.RealServer}:{c.State}"))}"))
+        + $"{string.Join(' ', r.Groups.Select(g => $"{g.Group}:{g.State}"))} {string.Join(' ', r.Addresses.Select(a => $"{a.Address}:{a.GateOpen}"))} {string.Join(' ', r.Checks.Where(c => c.State != CheckState.Up).Select(c => $"{c.Service}:{c.RealServer}:{c.State}"))}"))
         + $"\n{status.Cluster.Revision} {string.Join(' ', status.Operations.Select(o => $"{o.Id}:{o.State}"))}";
 
     [LoggerMessage(LogLevel.Debug, "No picture was taken: {Reason}")]

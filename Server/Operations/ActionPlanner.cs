@@ -147,7 +147,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             : Answers.Ok(new ActionPlan(target) { Nodes = coordinators, Command = new(default, request.Kind, Target: target) });
     }
 
-    /// <summary>From the node that is named, which need not be a director; else from all that check. Each of them checks every service, though it reports only some.</summary>
+    /// <summary>From the node that is named, which need not be a director; else from all that check.</summary>
     private Answer<ActionPlan> RunCheck(VirtualService service) => request.Node is { } node
         ? NoNode("/node", node) ?? From(service, status.Nodes.Where(n => n.Name == node), $"The agent of {node} is not connected.")
         : From(service, status.Nodes.Where(n => n.Report?.Checks.Count > 0), $"No director of {service.Name} is connected.");

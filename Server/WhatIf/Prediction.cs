@@ -104,7 +104,7 @@ public sealed class Prediction
     }
 
     private bool IsUp(VirtualService service, RealServer server) => !_status.Nodes.SelectMany(n => n.Report?.Checks ?? [])
-        .Any(c => c.Service == service.Name && c.RealServer == IpvsCompiler.ServerName(service, server) && c.State == CheckState.Down);
+        .Any(c => c.State == CheckState.Down && c.Service == service.Name && c.RealServer == IpvsCompiler.ServerName(service, server));
 
     /// <summary>The topology under which groups start where they really run, and those that run nowhere do not start.</summary>
     private ClusterTopology Pinned() => _topology with

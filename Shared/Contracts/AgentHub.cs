@@ -9,6 +9,9 @@ public interface IAgentHub
     /// <summary>The node's own picture, once a second and at each change. Only the newest counts.</summary>
     Task Report(NodeReport report);
 
+    /// <summary>Services and checks for the next <see cref="Report"/>, which then comes without any.</summary>
+    Task Rows(ReportRows rows);
+
     /// <summary>History, in order, at most 200 at a time and under 60 kB. Answers the highest sequence stored durably: what is above is sent again.</summary>
     Task<long> Events(IReadOnlyList<NodeEvent> events);
 }

@@ -20,6 +20,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(EnrollResponse))]
 [JsonSerializable(typeof(ChallengeResponse))]
 [JsonSerializable(typeof(NodeReport))]
+[JsonSerializable(typeof(ReportRows))]
 [JsonSerializable(typeof(NodeEvent))]
 [JsonSerializable(typeof(IReadOnlyList<NodeEvent>))]
 [JsonSerializable(typeof(List<NodeEvent>))]

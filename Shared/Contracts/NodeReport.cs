@@ -314,6 +314,9 @@ public sealed record ServiceReport
 
     public Ipvs.IpvsStatistics? Statistics { get; init; }
 
+    /// <value>When the counters were read, by the clock of <see cref="NodeReport.At"/>: in a large table many seconds before that.</value>
+    public DateTimeOffset? ReadAt { get; init; }
+
     /// <value>What the kernel refuses of it and why; it is tried again by and by.</value>
     public IReadOnlyList<string> Refused { get; init; } = [];
 

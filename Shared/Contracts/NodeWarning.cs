@@ -47,6 +47,6 @@ public static class NodeWarning
     /// <summary>(the kernel's words)</summary>
     public const string WatchdogRefused = "watchdog-refused";
 
-    /// <summary>The report was too long for one message: some of it is left out.</summary>
+    /// <summary>There were too many warnings or lines of drift: the later ones are left out.</summary>
     public const string ReportTrimmed = "report-trimmed";
 }

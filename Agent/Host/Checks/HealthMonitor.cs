@@ -16,9 +16,6 @@ public sealed class HealthMonitor : IAsyncDisposable
 
     private const int ProcessesAtOnce = 32;
 
-    /// <summary>A node's report is one message of under 60 kB.</summary>
-    private const int MostReports = 200;
-
     /// <summary>Multiples of it, modulo 1, are spread evenly however many there are.</summary>
     private const double GoldenRatio = 0.6180339887;
 
@@ -82,25 +79,8 @@ public sealed class HealthMonitor : IAsyncDisposable
         return Volatile.Read(ref _watches).GetValueOrDefault((service.Name, IpvsCompiler.ServerName(service, server)))?.IsUp;
     }
 
-    /// <summary>The newest results; where there are too many, those of servers that answer are left out first.</summary>
-    public IReadOnlyList<CheckReport> Reports()
-    {
-        // Asked for every second: nothing is sorted for it.
-        var reports = new List<CheckReport>();
-        var up = new List<ServerWatch>();
-        foreach (var watch in Volatile.Read(ref _watches).Values)
-        {
-            if (reports.Count == MostReports)
-                break;
-            if (watch.IsUp is not true)
-                reports.Add(watch.Report);
-            else if (up.Count < MostReports)
-                up.Add(watch);
-        }
-
-        reports.AddRange(up.Take(MostReports - reports.Count).Select(w => w.Report));
-        return reports;
-    }
+    /// <summary>The newest results, in the order of the topology.</summary>
+    public IReadOnlyList<CheckReport> Reports() => [.. Volatile.Read(ref _watches).Values.Select(watch => watch.Report)];
 
     public async ValueTask DisposeAsync()
     {

@@ -7,6 +7,8 @@ namespace ClusterPortal.Agent.Host.Control;
 /// <summary>A report as <c>clusterportal-agent status</c> prints it.</summary>
 public static class StatusText
 {
+    private const int MostChecks = 200;
+
     public static string Of(NodeReport report, string cluster, string portal)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -24,8 +26,10 @@ public static class StatusText
             Line(text, "group", $"{group.Group} {group.State.ToString().ToLowerInvariant()}{(group.Error is { } error ? ": " + error : "")}");
         foreach (var address in report.Addresses)
             Line(text, "address", $"{address.Address} on {address.Interface ?? "?"}: {(address.Set ? "set" : "not set")}, gate {(address.GateOpen ? "open" : "closed")}");
-        foreach (var check in report.Checks)
+        foreach (var check in report.Checks.OrderBy(check => check.State == CheckState.Up).Take(MostChecks))
             Line(text, "check", $"{check.Service} {check.RealServer} {check.State.ToString().ToLowerInvariant()}: {check.Detail}");
+        if (report.Checks.Count > MostChecks)
+            Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
         foreach (var ping in report.Pings)
             Line(text, "ping", $"{ping.Group} {(ping.Reachable ? "answers" : "DOES NOT ANSWER")}");
         foreach (var warning in report.Warnings)

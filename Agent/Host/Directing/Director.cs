@@ -263,7 +263,7 @@ public sealed partial class Director : IAsyncDisposable
         _tell.Found(findings);
         KeepDaemons();
         Remember();
-        var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf) with
+        var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf, TimeProvider.System.GetUtcNow()) with
         {
             Drift = findings.Drift,
             SyncDaemons = _memory.Notes.SyncDaemons.Count == 0 ? [] : IpvsadmTools.Daemons(_ipvs.SyncDaemons()).Split('\n', StringSplitOptions.RemoveEmptyEntries),

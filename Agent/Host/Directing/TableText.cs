@@ -19,7 +19,7 @@ public static class TableText
     };
 
     /// <param name="refused">What the kernel refuses of a service.</param>
-    public static TableReport Report(TableKind kind, DeclaredServices services, IpvsReading reading, Func<IpvsServiceKey, IReadOnlyList<string>> refused)
+    public static TableReport Report(TableKind kind, DeclaredServices services, IpvsReading reading, Func<IpvsServiceKey, IReadOnlyList<string>> refused, DateTimeOffset readAt)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(reading);
@@ -30,7 +30,7 @@ public static class TableText
         // A service that the kernel refuses is shown too: empty, with the reason.
         var missing = services.All.Where(s => !there.Contains(s.Key) && refused(s.Key).Count > 0)
             .Select(s => IpvsCompiler.Compile(s.Service, (_, _) => true) with { Destinations = [] });
-        return new TableReport { Kind = kind, Services = [.. reading.Table.Services.Concat(missing).Select(s => Service(services, reading, s) with { Refused = refused(s.Service.Key) })] };
+        return new TableReport { Kind = kind, Services = [.. reading.Table.Services.Concat(missing).Select(s => Service(services, reading, s) with { Refused = refused(s.Service.Key), ReadAt = readAt })] };
     }
 
     private static ServiceReport Service(DeclaredServices services, IpvsReading reading, IpvsServiceEntry entry)

@@ -90,9 +90,14 @@ public sealed partial class PortalLink(AgentIdentity identity, PortalAddress por
 
     private async Task ReportAsync(HubConnection connection, CancellationToken cancellationToken)
     {
+        var (splitter, reportedAt) = (new ReportSplitter(), time.GetTimestamp());
         while (true)
         {
-            await connection.InvokeAsync(nameof(IAgentHub.Report), duties.Report(), cancellationToken).WaitAsync(AnswerTimeout, time, cancellationToken);
+            var (rows, report) = splitter.Split(duties.Report(), time.GetElapsedTime(reportedAt));
+            reportedAt = time.GetTimestamp();
+            foreach (var some in rows)
+                await connection.InvokeAsync(nameof(IAgentHub.Rows), some, cancellationToken).WaitAsync(AnswerTimeout, time, cancellationToken);
+            await connection.InvokeAsync(nameof(IAgentHub.Report), report, cancellationToken).WaitAsync(AnswerTimeout, time, cancellationToken);
             await Task.Delay(ShortestReportInterval, time, cancellationToken);
             await duties.WaitForChangeAsync(ReportInterval - ShortestReportInterval, cancellationToken);
         }

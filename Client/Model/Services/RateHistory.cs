@@ -5,18 +5,19 @@ namespace ClusterPortal.Client.Model.Services;
 /// <summary>New connections a second of each real server, as seen since a page was opened.</summary>
 public sealed class RateHistory
 {
-    /// <summary>Two minutes at a report a second.</summary>
+    /// <summary>Six minutes at a reading every three seconds.</summary>
     public const int Points = 120;
 
     private readonly Dictionary<string, Queue<double>> _rates = new(StringComparer.Ordinal);
     private DateTimeOffset? _newest;
 
-    /// <summary>Takes a row's figures once for each report.</summary>
+    /// <summary>Takes a row's figures once for each reading.</summary>
     public void Take(ServiceRow row)
     {
-        if (!row.Fresh || row.At == _newest)
+        var at = row.Report?.ReadAt ?? row.At;
+        if (!row.Fresh || at == _newest)
             return;
-        _newest = row.At;
+        _newest = at;
         foreach (var server in row.Servers.Where(s => s.Report?.Statistics is not null))
         {
             if (!_rates.TryGetValue(server.Remote, out var rates))

@@ -8,7 +8,7 @@ namespace ClusterPortal.Client.Model.Services;
 /// <param name="Local">As ipvsadm prints it.</param>
 /// <param name="Director">Who holds the address, or else whose table is shown; null: nobody.</param>
 /// <param name="Kind">Where that table is.</param>
-/// <param name="At">When the director's word came.</param>
+/// <param name="At">When the director read the counters; states and weights are as new as its last report.</param>
 /// <param name="Fresh">It is recent enough to vouch for.</param>
 public sealed record ServiceRow(
     string Name,

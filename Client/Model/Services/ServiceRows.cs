@@ -50,9 +50,10 @@ public static class ServiceRows
     {
         var fresh = director is { Fresh: true };
         var report = director?.Service(service);
-        var checks = director?.Checks(service).ToList() ?? [];
+        var checks = (director?.Checks(service) ?? []).ToLookup(c => c.RealServer, StringComparer.Ordinal);
+        var lines = (report?.Destinations ?? []).ToLookup(d => d.Remote, StringComparer.Ordinal);
         var local = service.Fwmark?.ToString(CultureInfo.InvariantCulture) ?? Endpoint(service.Address ?? "", service.Port);
-        var servers = service.RealServers.Select(s => Server(service, s, report, checks, fresh)).ToList();
+        var servers = service.RealServers.Select(s => Server(service, s, lines, checks, fresh)).ToList();
         if (report is not null)
         {
             var declared = servers.Select(s => s.Remote).ToHashSet(StringComparer.Ordinal);
@@ -68,11 +69,14 @@ public static class ServiceRows
             report?.Flags ?? "",
             director?.Node.Name,
             director?.Node.Report!.Table.Kind ?? TableKind.None,
-            director?.Node.ReportedAt,
+            director is null ? null : ReadAt(director.Node, report),
             fresh,
             report,
             servers);
     }
+
+    /// <summary>By the portal's clock, whatever the node's shows.</summary>
+    private static DateTimeOffset? ReadAt(NodeStatus node, ServiceReport? service) => node.ReportedAt - (node.Report!.At - service?.ReadAt ?? TimeSpan.Zero);
 
     private static ServiceRow Foreign(NodeStatus node, ServiceReport service) => new(
         service.Local,
@@ -83,16 +87,16 @@ public static class ServiceRows
         service.Flags,
         node.Name,
         node.Report!.Table.Kind,
-        node.ReportedAt,
+        ReadAt(node, service),
         Fresh: true,
         service,
         [.. service.Destinations.Select(d => Undeclared(d, fresh: true))]);
 
-    private static ServerRow Server(VirtualService service, RealServer server, ServiceReport? report, List<CheckReport> checks, bool fresh)
+    private static ServerRow Server(VirtualService service, RealServer server, ILookup<string, DestinationReport> lines, ILookup<string, CheckReport> checks, bool fresh)
     {
         var remote = Remote(service, server);
-        var line = report?.Destinations.FirstOrDefault(d => d.Remote == remote);
-        var check = checks.Find(c => c.RealServer == remote);
+        var line = lines[remote].FirstOrDefault();
+        var check = checks[remote].FirstOrDefault();
         var (state, grade, why) = Judge(server, line, check, fresh);
         return new ServerRow(remote, line?.Forward ?? Forward(server.Forwarding), (int?)line?.Weight ?? server.Weight, line, check, state, grade, why);
     }

@@ -98,7 +98,7 @@ internal static class ChecksBenchmark
         for (var since = Stopwatch.StartNew(); !services.TrueForAll(s => s.RealServers.All(r => monitor.IsUp(s, r) == isUp)); await Task.Delay(10))
         {
             if (since.Elapsed > Patience)
-                throw new TimeoutException($"Not all servers are {(isUp ? "up" : "down")} after {Patience}: {monitor.Reports()[0].Detail}");
+                throw new TimeoutException($"Not all servers are {(isUp ? "up" : "down")} after {Patience}: {monitor.Reports().FirstOrDefault(r => r.FailuresInARow > 0)?.Detail}");
         }
     }
 
