@@ -23,6 +23,10 @@ public sealed partial class NavMenu
     public static readonly IReadOnlyList<(string Section, string Key, string Letter)> Portal =
         [("new", "Nav_New", "i"), ("access", "Nav_Access", "u"), ("audit", "Nav_Audit", "a"), ("help", "Nav_Help", "h")];
 
+    /// <summary>On a narrow screen the pages are folded away until asked for, and again on the next page.</summary>
+    private bool _open;
+    private string? _shown;
+
     [Parameter, EditorRequired]
     public Place Place { get; set; } = null!;
 
@@ -34,6 +38,8 @@ public sealed partial class NavMenu
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
+
+    protected override void OnParametersSet() => (_open, _shown) = (_open && _shown == Place.ReturnTo, Place.ReturnTo);
 
     private RenderFragment Link(string href, string section, string key, string letter) => builder =>
     {

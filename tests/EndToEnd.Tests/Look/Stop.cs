@@ -29,6 +29,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("node-silent", Pair + "nodes/lvs-master"),
         new("services", Pair + "services"),
         new("services-many", "/clusters/shops/services", WalkAsync),
+        new("menu", "/clusters/split/groups", GoByMenuAsync),
         new("service", Pair + "services/http"),
         new("service-large", "/clusters/large/services/http"),
         new("connectivity", "/clusters/split/connectivity"),
@@ -67,12 +68,24 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         await page.Locator(".editor h3").WaitForAsync();
     }
 
+    /// <summary>By the menu, which a phone folds away again on the next page; then it is left open.</summary>
+    private static async Task GoByMenuAsync(IPage page)
+    {
+        var menu = page.Locator("button.menu");
+        if (!await menu.IsVisibleAsync())
+            return;
+        await menu.ClickAsync();
+        await page.Locator("nav [data-key=d]").ClickAsync();
+        await page.Locator("button.menu[aria-expanded=false]").ClickAsync();
+        await page.Locator("nav [data-key=d][aria-current]").WaitForAsync();
+    }
+
     /// <summary>The keyboard goes on into rows that were not drawn before.</summary>
     private static async Task WalkAsync(IPage page)
     {
         for (var i = 0; i < 2_000; i++)
         {
-            if (await page.EvaluateAsync<int>("() => Number(document.activeElement.closest('tr')?.getAttribute('aria-rowindex') ?? 0)") == 60)
+            if (await page.EvaluateAsync<int>("() => Number(document.activeElement.closest('tr')?.getAttribute('aria-rowindex') ?? 0)") >= 60)
                 return;
             await page.Keyboard.PressAsync("j");
         }
