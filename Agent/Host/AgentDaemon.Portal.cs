@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -78,7 +79,7 @@ public sealed partial class AgentDaemon
             KeyIds = Memory.Keys is { } ring ? [ring.SendWith, .. ring.Keys.Select(k => (int)k.Id).Where(id => id != ring.SendWith)] : [],
             LoopLateness = _loop?.Lateness.Buckets ?? [],
             Warnings = Warnings(),
-            Preflight = _machine.Findings,
+            Preflight = (Memory.Topology, latest, _loop) is ({ } topology, { Peers: var peers }, { } loop) ? [.. _machine.Findings, Preflight.OfPorts(topology, peers, loop.PathWarnings)] : _machine.Findings,
         };
     }
 

@@ -30,6 +30,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>The watchdog's device and its timeout; null: none is used.</value>
     public (string Device, TimeSpan Timeout)? Watchdog { get; init; }
 
+    /// <value>Whether a host name has an address; null: names are not looked at.</value>
+    public Func<string, bool>? Resolves { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }
 
@@ -81,7 +84,7 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
         _leftOvers = new LeftOverPrograms(_programs, keep: parts.Watchdog is null, parts.Loggers.CreateLogger<LeftOverPrograms>());
         _fencing = new FenceRunner(parts.Loggers.CreateLogger<FenceRunner>());
         _fenceWatch = new FenceWatch(Node, parts.Time, _board.Changed);
-        _machine = new MachineWatch(Node, parts.Kernel, () => Memory.Topology, _board.Changed);
+        _machine = new MachineWatch(Node, parts.Kernel, parts.Resolves is { } resolves ? new NameWatch(resolves) : null, () => Memory.Topology, _board.Changed);
         _pings = new PingWatch(parts.Ping, Events, score => _loop?.Post(score));
         SayStarted();
         TakeoverRehearsal.Play();

@@ -74,6 +74,12 @@ public static class PreflightCheck
     /// <summary>It calls itself as its node is called.</summary>
     public const string Name = "name";
 
+    /// <summary>The names of all nodes resolve there.</summary>
+    public const string Resolution = "resolution";
+
+    /// <summary>Its heartbeat paths are open, and bring the packets of the others.</summary>
+    public const string Ports = "ports";
+
     /// <summary>Its clock is synchronised.</summary>
     public const string Time = "time";
 

@@ -3,6 +3,7 @@ using System.Runtime;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Linux;
@@ -58,7 +59,7 @@ internal static partial class RunCommand
         LogStarting(log, AgentVersion.Text, identity.Node); // the first line is slow: not while the place changes hands
         using var kernel = new LinuxKernel();
         PortalLink? link = null;
-        await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(), kernel, new MemoryIpvs(), PingAsker.Ask, loggers) { Watchdog = watchdog, Time = time })
+        await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(), kernel, new MemoryIpvs(), PingAsker.Ask, loggers) { Watchdog = watchdog, Resolves = NameWatch.SystemResolves, Time = time })
         {
             PortalIsAway = () => link is not { Connected: true },
         };

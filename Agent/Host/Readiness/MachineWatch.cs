@@ -6,15 +6,18 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Readiness;
 
 /// <summary>Looks at the machine once a minute, on a thread of its own, so that what somebody has mended shows soon.</summary>
-internal sealed class MachineWatch(string node, IKernel kernel, Func<ClusterTopology?> topology, Action changed) : IDisposable
+internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names, Func<ClusterTopology?> topology, Action changed) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    /// <summary>Somebody who has just enrolled the machine waits for what depends on the topology.</summary>
+    private static readonly TimeSpan UntilDeclared = TimeSpan.FromSeconds(3);
 
     private readonly Worker _worker = new("machine");
     private IReadOnlyList<PreflightFinding> _findings = [];
 
     /// <summary>Readable from any thread.</summary>
-    public IReadOnlyList<PreflightFinding> Findings => Volatile.Read(ref _findings);
+    public IReadOnlyList<PreflightFinding> Findings => names?.Finding is { } resolution ? [.. Volatile.Read(ref _findings), resolution] : Volatile.Read(ref _findings);
 
     /// <summary>At once, and from then on.</summary>
     public void Start() => _worker.Post(Look);
@@ -23,13 +26,16 @@ internal sealed class MachineWatch(string node, IKernel kernel, Func<ClusterTopo
 
     private void Look()
     {
-        var found = Preflight.Of(MachineFacts.Read(kernel), node, topology());
-        if (!found.SequenceEqual(Findings))
+        var declared = topology();
+        var found = Preflight.Of(MachineFacts.Read(kernel), node, declared);
+        if (!found.SequenceEqual(_findings))
         {
             Volatile.Write(ref _findings, found);
             changed();
         }
 
-        _worker.PostAt(LeaseClock.Now + Interval, Look);
+        if (declared is not null)
+            names?.Ask([.. declared.Nodes.Select(n => n.Name)]);
+        _worker.PostAt(LeaseClock.Now + (declared is null ? UntilDeclared : Interval), Look);
     }
 }

@@ -34,6 +34,27 @@ public static class Preflight
         return findings;
     }
 
+    /// <param name="unresolved">The first node whose name has no address here; null: all have.</param>
+    public static PreflightFinding OfNames(string? unresolved) => unresolved is null
+        ? Good(PreflightCheck.Resolution, $"the names of all nodes resolve")
+        : Warn(PreflightCheck.Resolution, $"The name {unresolved} does not resolve here. Add the nodes to /etc/hosts or DNS where scripts or fence agents use their names. Heartbeats go by address.");
+
+    /// <summary>By what has really arrived: of a firewall nothing else can be known.</summary>
+    /// <param name="unusable">The warnings of paths that could not be opened.</param>
+    public static PreflightFinding OfPorts(ClusterTopology topology, IReadOnlyList<PeerReport> peers, IReadOnlyList<string> unusable)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial))
+        {
+            if (unusable.Any(warning => warning.StartsWith($"{NodeWarning.PathUnusable} {path.Name}:", StringComparison.Ordinal)))
+                return Warn(PreflightCheck.Ports, $"UDP port {path.Port} of path {path.Name} cannot be opened; the node's warning says why. ss -ulpn shows who has it.");
+            if (peers.Count > 0 && peers.SelectMany(peer => peer.Paths).All(heard => heard.Path != path.Name || heard.State == PathState.Unknown))
+                return Warn(PreflightCheck.Ports, $"Nothing has arrived on path {path.Name} yet. If other agents run, let UDP port {path.Port} through the firewalls.");
+        }
+
+        return Good(PreflightCheck.Ports, $"heartbeats arrive on every path");
+    }
+
     private static PreflightFinding Good(string check, Sentence detail) => new(check, "good", Sentence.Text(detail));
 
     private static PreflightFinding Warn(string check, Sentence detail) => new(check, "warn", Sentence.Text(detail));

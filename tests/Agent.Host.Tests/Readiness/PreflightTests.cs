@@ -41,6 +41,26 @@ public sealed class PreflightTests
     public void Only_a_director_needs_ipvs() =>
         Assert.DoesNotContain(Preflight.Of(Ready with { Name = "web1", HasIpvs = false }, "web1", Topology), f => f.Check == PreflightCheck.Modules);
 
+    [Theory]
+    [InlineData(PathState.Up, "path-unusable other: gone", "heartbeats arrive")]
+    [InlineData(PathState.Unknown, "path-unusable other: gone", "let UDP port 694 through")]
+    [InlineData(PathState.Unknown, "path-unusable lan: Address already in use", "ss -ulpn")]
+    public void A_port_that_is_taken_is_told_from_one_that_is_filtered(PathState state, string warning, string advice)
+    {
+        var topology = Topology with { Paths = [new HeartbeatPath { Name = "lan", Kind = PathKind.Unicast }] };
+        var peer = new PeerReport { Node = "web1", Paths = [new PathReport { Path = "lan", State = state }] };
+        Assert.Contains(advice, Preflight.OfPorts(topology, [peer], [warning]).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_name_that_does_not_resolve_is_told()
+    {
+        var names = new NameWatch(name => name == "lb1");
+        names.Ask(["lb1", "web1"]);
+        Assert.True(SpinWait.SpinUntil(() => names.Finding is not null, TimeSpan.FromMinutes(1)));
+        Assert.StartsWith("The name web1 does not resolve", names.Finding!.Detail, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Facts_are_read_from_this_machine()
     {
