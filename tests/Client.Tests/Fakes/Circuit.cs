@@ -9,6 +9,9 @@ namespace ClusterPortal.Client.Tests.Fakes;
 /// <summary>A browser's circuit in one language, with a portal that is not there and a clock that stands still.</summary>
 public abstract class Circuit : BunitContext
 {
+    // A deadline, not a measure of speed: bUnit's own second is missed on a busy machine.
+    static Circuit() => DefaultWaitTimeout = TimeSpan.FromSeconds(30);
+
     protected Circuit()
     {
         Use("en");
