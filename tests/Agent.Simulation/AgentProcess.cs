@@ -21,7 +21,6 @@ public sealed class AgentProcess
     private readonly List<Action> _onResume = [];
     private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
     private readonly GroupRunner _groups;
-    private readonly DecisionChecker _decisions;
     private readonly Action _pump;
     private HeartbeatReader? _reader;
     private Instant _timerFor = Instant.Never;
@@ -37,7 +36,7 @@ public sealed class AgentProcess
         Core = new ClusterNode(start, machine.Now);
         Lease = new LeaseWitness(this);
         _groups = new GroupRunner(this);
-        _decisions = new DecisionChecker(this);
+        Decisions = new DecisionChecker(this);
         _pump = Pump;
         ArmTimer();
     }
@@ -52,6 +51,8 @@ public sealed class AgentProcess
 
     /// <value>What this node's right to run really is, reckoned from the packets alone.</value>
     public LeaseWitness Lease { get; }
+
+    internal DecisionChecker Decisions { get; }
 
     public bool Alive { get; private set; } = true;
 
@@ -211,7 +212,7 @@ public sealed class AgentProcess
         if (input is StatePersisted)
             Lease.Reckon(); // other votes may count from now on
         Core.Step(input, _machine.Now, _produced);
-        _decisions.Stepped(_produced);
+        Decisions.Stepped(_produced);
         foreach (var effect in _produced)
         {
             if (_effects.Count == 0 && (effect is SendHeartbeat or EmitEvent || (effect is RenewLease && BeforeNextCall is null)))

@@ -14,6 +14,9 @@ internal sealed class DecisionChecker(AgentProcess process)
     private View _accepted = View.None;
     private Heartbeat _sent = new();
 
+    /// <summary>Nobody promised that: a node that was removed while one vote was enough comes back with it, until it hears better.</summary>
+    private Instant _byOwnVoteUntil = Instant.Past;
+
     /// <summary>After each step, with what it wants done.</summary>
     public void Stepped(List<Effect> effects)
     {
@@ -29,6 +32,8 @@ internal sealed class DecisionChecker(AgentProcess process)
                 Reports(packet);
             if (packet.Orders != _sent.Orders && (packet.Accepted, packet.Revision) == (_sent.Accepted, _sent.Revision))
                 Orders(packet);
+            if (packet.Votes is { Agreed.Exclusive: false, Pending: null })
+                _byOwnVoteUntil = process.Machine.Now + packet.Lease;
             _sent = packet;
         }
 
@@ -79,7 +84,8 @@ internal sealed class DecisionChecker(AgentProcess process)
         var members = process.Core.Roster.Names(process.Core.AcceptedView.Members);
         foreach (var other in process.Cluster.Machines)
         {
-            if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent) && agent.Core.LeaseEnd + other.Kernel.Lateness > other.Now)
+            if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent)
+                && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + other.Kernel.Lateness > other.Now)
                 throw Broken($"starts {start.Group} while {other.Name}, outside its view, has the right to run", 2);
         }
     }
