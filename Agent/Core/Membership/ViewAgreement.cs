@@ -89,6 +89,8 @@ internal sealed class ViewAgreement
         var before = Accepted;
         AcceptBest(partition);
         Propose(partition);
+        if (Accepted.Members != _refusedMembers && Installed)
+            (_refusedMembers, _retryAt) = (NodeSet.None, Instant.Past); // that partition, should it come again, is news and no repetition
         TellInstalled();
         return Accepted != before;
     }
