@@ -71,10 +71,10 @@ public sealed class Keepalived(Lab lab, string folder) : IContender, IDisposable
         await StartOnAsync(Lab.Master, cancellationToken);
     }
 
-    // The address that the killed daemon left is there still; a new one takes it for its own.
+    // The address that the killed daemon left is there still, unless its child was quick enough to tidy up; a new one would take it for its own.
     private async Task AgainAsync(CancellationToken cancellationToken)
     {
-        await lab.DemoAsync(cancellationToken, "run", Lab.Master, "ip", "address", "delete", $"{Address}/24", "dev", "eth0");
+        await lab.DemoAsync(cancellationToken, "run", Lab.Master, "ip", "address", "flush", "dev", "eth0", "to", $"{Address}/32");
         await StartOnAsync(Lab.Master, cancellationToken);
     }
 
