@@ -29,12 +29,15 @@ public sealed class LeaseWitness(AgentProcess process)
         get
         {
             Reckon();
-            return _process.Core.QuorumRules.All(rule => rule.Traits.HasFlag(QuorumTraits.GoesOn)) ? Instant.Never : _until;
+            return GoesOn ? Instant.Never : _until;
         }
     }
 
     /// <summary>Promises only grow, so it is enough to count them when somebody asks, and before other votes count.</summary>
-    public void Reckon() => _until = Instant.Max(_until, WithQuorum(_promisedUntil));
+    /// <remarks>What a node gave itself while it could go on without quorum lasts: a change of that waits for longer.</remarks>
+    public void Reckon() => _until = Instant.Max(Instant.Max(_until, WithQuorum(_promisedUntil)), GoesOn ? _process.Core.LeaseEnd : Instant.Past);
+
+    private bool GoesOn => _process.Core.QuorumRules.All(rule => rule.Traits.HasFlag(QuorumTraits.GoesOn));
 
     /// <summary>
     /// The least that was due to the node, as it was known some time ago: a host needs a moment to act. A packet may ask for more than the

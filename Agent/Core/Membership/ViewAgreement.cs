@@ -105,8 +105,20 @@ internal sealed class ViewAgreement
             var proposed = _node.Peer(other).Last!.Proposed;
             if (!proposed.Id.IsNone && proposed.Id.Proposer == other && proposed.Id.ProposerIncarnation == _node.Peer(other).Last!.Incarnation
                 && proposed.Members == partition && _node.First(partition) == other && Acceptable(proposed))
-                Accept(proposed);
+                Answer(proposed, stood: !_node.Peer(other).Last!.Orders.IsEmpty);
         }
+    }
+
+    /// <summary>
+    /// A view that has orders has stood before: an earlier life of this node accepted it, and the disk was lost since. Its orders rest on what that life
+    /// said, so the term is refused and the view proposed anew.
+    /// </summary>
+    private void Answer(View proposed, bool stood)
+    {
+        if (stood)
+            (Floor, _node.Changed) = (proposed.Id.Term, true);
+        else
+            Accept(proposed);
     }
 
     private bool Acceptable(View view) =>
