@@ -22,7 +22,11 @@ public sealed record ServiceRow(
     DateTimeOffset? At,
     bool Fresh,
     ServiceReport? Report,
-    IReadOnlyList<ServerRow> Servers);
+    IReadOnlyList<ServerRow> Servers)
+{
+    /// <value>How old <see cref="At"/> may be before it is greyed.</value>
+    public TimeSpan Bound => Fresh ? Freshness.CountersBound : Freshness.ReportBound;
+}
 
 /// <summary>A real server of a service.</summary>
 /// <param name="Remote">address:port.</param>
