@@ -13,6 +13,7 @@ public sealed class LinuxKernel : IKernel
     private readonly NetlinkClient _route = new(NetlinkConstants.Route);
     private readonly LinuxGate _gate;
     private readonly LinuxIpvs _ipvs;
+    private readonly LinuxAnnouncer _announcer;
 
     /// <summary>For the network namespace of the calling thread.</summary>
     /// <exception cref="KernelException">No netlink sockets: not even reading would work.</exception>
@@ -24,7 +25,7 @@ public sealed class LinuxKernel : IKernel
         Routes = new LinuxRoutes(_route, links);
         _gate = new LinuxGate(links);
         _ipvs = new LinuxIpvs();
-        Announcer = new LinuxAnnouncer(links);
+        _announcer = new LinuxAnnouncer(links);
         Tunnels = new LinuxTunnels(_route, links);
     }
 
@@ -42,12 +43,13 @@ public sealed class LinuxKernel : IKernel
 
     public ITunnels Tunnels { get; }
 
-    public IAnnouncer Announcer { get; }
+    public IAnnouncer Announcer => _announcer;
 
     public void Dispose()
     {
         _route.Dispose();
         _gate.Dispose();
         _ipvs.Dispose();
+        _announcer.Dispose();
     }
 }

@@ -72,7 +72,8 @@ public static class IpvsProbe
     {
         const string asked = "listen for a real server's answer";
         var ipv6 = service.AddressFamily is AddressFamily.InterNetworkV6;
-        using var wire = new PacketSocket(interfaceIndex: 0, (ushort)(ipv6 ? 0x86dd : 0x0800), asked); // linux/if_ether.h; 0: every interface
+        using var wire = new PacketSocket(asked);
+        wire.Listen(interfaceIndex: 0, (ushort)(ipv6 ? 0x86dd : 0x0800), asked); // linux/if_ether.h; 0: every interface
         using var waiter = new EventLoopWaiter(capacity: 1);
         waiter.Add(wire.Handle);
         using var client = new Socket(service.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
