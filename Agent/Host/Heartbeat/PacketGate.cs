@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
@@ -10,8 +9,7 @@ using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
 namespace ClusterPortal.Agent.Host.Heartbeat;
 
 /// <summary>
-/// Seals what is sent and opens what was received. While a ring has several keys, packets are sealed with the one to send with, and also with any that
-/// somebody still speaks with: so a key is rotated without a moment at which two members do not understand each other. What is forged, cut, too long, of another cluster, of an unknown key or
+/// Seals what is sent and opens what was received. What is forged, cut, too long, of another cluster, of an unknown key or
 /// node is counted under <c>refused-</c> and its word, and goes no further; what is repeated the core counts. Used by the loop's thread alone.
 /// </summary>
 public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters counters)
@@ -29,11 +27,8 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
         [HeartbeatCodec.UnknownSender] = "refused-unknown-sender",
     };
 
-    /// <summary>How long a member that has fallen silent is still spoken to with its key.</summary>
-    private static readonly TimeSpan KeyRemembered = TimeSpan.FromMinutes(1);
-
     private readonly byte[] _body = new byte[HeartbeatCodec.MaxLength];
-    private readonly (uint Key, Instant At)[] _spoken = new (uint, Instant)[Roster.Capacity];
+    private readonly KeyChoice _choice = new();
     private readonly List<int> _sealWith = [];
     private HeartbeatReader? _reader;
     private SealKey[] _keys = [];
@@ -105,37 +100,16 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
         if (packet is null)
             return Refuse(refusal);
         clock.Heard(opened.Order);
-        if (_keys.Length > 1)
-            _spoken[packet.Sender] = (opened.KeyId, LeaseClock.Now);
+        _choice.Heard(packet.Sender, opened.KeyId, LeaseClock.Now);
         return packet;
     }
 
     public void RefuseTooLong() => Refuse(PacketSeal.Oversized);
 
-    // The one to send with last: who has both keys hears it last, and answers with it alone from then on.
     private void Prepare()
     {
         _order = clock.Current;
-        _sealWith.Clear();
-        for (var i = 0; i < _keys.Length && _keys.Length > 1; i++)
-        {
-            if (i != _sendWith && SomebodySpeaksWith(_keys[i].Id))
-                _sealWith.Add(i);
-        }
-
-        _sealWith.Add(_sendWith);
-    }
-
-    private bool SomebodySpeaksWith(uint key)
-    {
-        var since = LeaseClock.Now - KeyRemembered;
-        foreach (var (spoken, at) in _spoken)
-        {
-            if (spoken == key && at > since)
-                return true;
-        }
-
-        return false;
+        _choice.Choose(_keys, _sendWith, LeaseClock.Now, _sealWith);
     }
 
     private Packet? Refuse(string? word)
