@@ -11,12 +11,12 @@ soak() {
   esac
 }
 
-# Random histories of five simulated minutes, each from its seed. The ledger has what each commit has done: the same command goes on where the last
+# Random histories of five simulated minutes, each from its seed. The ledger has what each commit of the simulated code has done: the same command goes on where the last
 # one ended, however it ended.
 soak_simulate() {
-  local histories=${1:-100000} cores=${2:-$(nproc)} folder=${PORTAL_DATA:-$root/.portal}/soak commit
-  commit=$(git -C "$root" rev-parse --short HEAD 2>/dev/null || say unknown)
-  [ -z "$(git -C "$root" status --porcelain -- Agent/Core Shared tests/Agent.Simulation 2>/dev/null)" ] || commit+=-changed
+  local histories=${1:-100000} cores=${2:-$(nproc)} folder=${PORTAL_DATA:-$root/.portal}/soak commit simulated=(Agent/Core Shared tests/Agent.Simulation)
+  commit=$(git -C "$root" log -1 --format=%h -- "${simulated[@]}" 2>/dev/null || say unknown)
+  [ -z "$(git -C "$root" status --porcelain -- "${simulated[@]}" 2>/dev/null)" ] || commit+=-changed
   check_sdk
   mkdir -p "$folder"
   folder=$(realpath "$folder")
