@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core;
@@ -5,6 +6,11 @@ namespace ClusterPortal.Agent.Core;
 /// <summary>One process of an agent takes the place of another.</summary>
 public sealed partial class ClusterNode
 {
+    private Instant _longLeaseUntil = Instant.Past;
+
+    /// <summary>After <see cref="RestartPlanned"/>: the lease outlasts the silence of a handover, or nobody has given one that does.</summary>
+    public bool ReadyForRestart(Instant now) => LeaseEnd > now + (LeaseMath.ForRestart * 3 / 4) || now >= _longLeaseUntil;
+
     /// <summary>
     /// Null while a group is being started or stopped: ask again after the next step. After an answer this node may neither be stepped nor heard
     /// again: what it says would break the promises of the next.
@@ -33,6 +39,9 @@ public sealed partial class ClusterNode
         };
     }
 
+    private TimeSpan WantedLease() =>
+        _node.Now < _longLeaseUntil && _node.Deadtime + PromiseMargin < LeaseMath.ForRestart ? LeaseMath.ForRestart - PromiseMargin : _node.Deadtime;
+
     private List<PeerHandover> Peers()
     {
         var buffer = new byte[HeartbeatCodec.MaxLength];
@@ -55,10 +64,12 @@ public sealed partial class ClusterNode
         _hadLease = LeaseEnd > Instant.Past; // one that has ended meanwhile ends with the first step, and all that runs
         if (handover.LongestLeaseEnd > _node.Now)
             _views.GoOnAbove(handover.HighestTerm);
+        // The silence of a handover in time accuses nobody.
+        var excused = LeaseEnd > _node.Now ? _node.Now - (_node.Deadtime / 2) : Instant.Past;
         foreach (var peer in handover.Peers)
         {
             if (HeartbeatCodec.Decode(peer.Packet, Roster, out _) is { } last)
-                _node.Peer(last.Sender).Resume(last, peer.HeardAt, peer.EchoedSentAt);
+                _node.Peer(last.Sender).Resume(last, peer.HeardAt, Instant.Max(peer.EchoedSentAt, excused));
         }
 
         _node.Sent.Outlasts(handover.LongestLeaseEnd);

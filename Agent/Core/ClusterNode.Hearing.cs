@@ -34,6 +34,13 @@ public sealed partial class ClusterNode
         }
 
         var peer = _node.Peer(packet.Sender);
+        // Where one vote is enough, who is not listened to would begin by itself.
+        if (peer.MayRunOnAnotherKernel(packet, _node.Now) && _node.Quorum.Exclusive)
+        {
+            _counters.Count("other-boot");
+            return Consequence.None;
+        }
+
         var before = peer.Last;
         var hearing = peer.Hear(packet, heard.Path, _node.Now, _node.Self, _node.Incarnation, _node.Sent, _node.Deadtime);
         _counters.Count(hearing switch
@@ -52,6 +59,8 @@ public sealed partial class ClusterNode
         _watch.Heard(packet.Sender);
         _support.Heard(packet.Sender, packet);
         _views.Heard(packet);
+        if (before is null || (hearing == Hearing.NewIncarnation && _support.Forgetful))
+            _views.Met(packet);
         if (packet.Polls.Contains(_node.Self))
             _polls.Polled();
         // A coordinator asks anew who runs what whenever it holds another revision.

@@ -41,7 +41,7 @@ public sealed partial class ClusterNode
     {
         // Never shorter than what may be left of an older, longer lease: whoever forgot a promise to me learns its length from this.
         var left = Instant.Max(_node.Sent.LongestLeaseEnd, LeaseEnd) - _node.Now;
-        var wanted = _node.Deadtime;
+        var wanted = WantedLease();
         var lease = (left > wanted ? left : wanted) + PromiseMargin;
         var sequence = _node.Sent.Add(_node.Now, wanted);
         return new Heartbeat
@@ -74,6 +74,7 @@ public sealed partial class ClusterNode
             Moves = _coordinator.Moves.Words,
             Fenced = _fencing.Words(),
             Polls = _polls.Send(),
+            Boot = _boot,
         };
     }
 

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core;
 
@@ -28,6 +29,8 @@ public sealed partial class ClusterNode
     private readonly Counters _counters = new();
     private readonly Func<int, int> _runningAt;
     private readonly Func<int, bool> _acceptedBy;
+    private readonly uint _boot;
+    private readonly TimeSpan _addressesLinger;
     private Instant _nextKeepalive;
     private int _news;
     private bool _hadLease;
@@ -50,7 +53,7 @@ public sealed partial class ClusterNode
         _node = new NodeContext(start, Roster) { Now = now, Started = now, Standby = start.Standby };
         Revision = start.Revision;
         RevisionHash = start.RevisionHash;
-        PromiseMargin = start.PromiseMargin;
+        (_boot, _addressesLinger) = (start.Boot, start.AddressesLinger);
         Watchdog = start.Watchdog;
         var rule = new QuorumRule(start.Topology, Roster, start.Revision);
         var quarantine = Quarantine(start, rule);
@@ -100,7 +103,8 @@ public sealed partial class ClusterNode
 
     private ulong RevisionHash { get; set; }
 
-    private TimeSpan PromiseMargin { get; }
+    /// <summary>What others promise beyond deadtime.</summary>
+    private TimeSpan PromiseMargin => _node.Topology.Safety == Safety.Fast ? TimeSpan.Zero : _addressesLinger;
 
     private TimeSpan Watchdog { get; }
 
@@ -171,6 +175,7 @@ public sealed partial class ClusterNode
             case NodeFenced fenced when Roster.IndexOf(fenced.Node) is >= 0 and var other: _fencing.Fenced(other); break;
             case FenceFailed failed when Roster.IndexOf(failed.Node) is >= 0 and var other: _fencing.Failed(other, failed.Error); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
+            case RestartPlanned: (_longLeaseUntil, _node.Changed) = (_node.Now + LeaseMath.ForRestart, true); break;
             case StopRequested: Leave(); break;
             default: break;
         }
@@ -210,10 +215,10 @@ public sealed partial class ClusterNode
     /// So it is where nobody's quorum keeps a booting machine, whose network may come up
     /// late, from taking over from the other.
     /// </summary>
-    private static TimeSpan Quarantine(NodeStart start, QuorumRule rule)
+    private TimeSpan Quarantine(NodeStart start, QuorumRule rule)
     {
         var initdead = TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
-        var longest = start.Persisted?.LongestPromise ?? LeaseMath.Promise(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + start.PromiseMargin);
+        var longest = start.Persisted?.LongestPromise ?? LeaseMath.Promise(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + PromiseMargin);
         return initdead > longest && (!Remembers(start) || OneVoteIsEnough(start, rule)) ? initdead : longest;
     }
 
@@ -311,7 +316,7 @@ public sealed partial class ClusterNode
         var ceiling = _views.CeilingWanted();
         var longest = _support.LongestWanted();
         var names = _support.NamesWanted();
-        var waited = _support.HasWaited();
+        var waited = _support.HasWaited(_views.Accepted);
         if (_node.Quorum.ToWrite() is null && ceiling == 0 && longest == TimeSpan.Zero && !names && !waited)
             return;
         _node.Effects.Add(new PersistState(new StatePersisted(_views.CeilingAsked, _support.Longest)

@@ -79,3 +79,6 @@ public sealed record NodeFenced(string Node) : NodeInput;
 
 /// <summary>No device could cut the node off.</summary>
 public sealed record FenceFailed(string Node, string Error) : NodeInput;
+
+/// <summary>Another process is about to take this one's place; <see cref="ClusterNode.ReadyForRestart"/> says when.</summary>
+public sealed record RestartPlanned : NodeInput;

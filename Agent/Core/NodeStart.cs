@@ -11,6 +11,9 @@ public sealed record NodeStart
     /// <value>Random, never used before.</value>
     public required ulong Incarnation { get; init; }
 
+    /// <value>The same for all processes that set their addresses in one kernel since its boot, and another for any other; 0: not known.</value>
+    public uint Boot { get; init; }
+
     public required ClusterTopology Topology { get; init; }
 
     public required long Revision { get; init; }
@@ -32,7 +35,7 @@ public sealed record NodeStart
     public IReadOnlyList<string> LeftRunning { get; init; } = [];
 
     /// <value>Zero where the kernel has a gate. Else what the address's lifetime may outlast the lease by: others promise that much longer (safety strict).</value>
-    public TimeSpan PromiseMargin { get; init; }
+    public TimeSpan AddressesLinger { get; init; }
 
     /// <value>
     /// How long after it was fed last the armed watchdog resets this machine; zero: there is none. Fed only while

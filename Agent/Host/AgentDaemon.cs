@@ -62,6 +62,7 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
     private readonly Director _director;
     private readonly PingWatch _pings;
     private readonly ILogger _log;
+    private readonly uint _boot;
     private volatile AgentLoop? _loop;
     private KernelWatch? _watch;
     private WatchdogKeeper? _watchdog;
@@ -73,6 +74,7 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(parts);
         _parts = parts;
+        _boot = BootId.Short(parts.Kernel);
         _log = parts.Loggers.CreateLogger<AgentDaemon>();
         Events = new EventLog(() => EventSpool.Open(parts.State.EventsFolder), new HybridClock(parts.Time), parts.Time, parts.Loggers.CreateLogger("event"));
         Memory = new AgentMemory(parts.State, parts.Identity, Events);
@@ -267,7 +269,6 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
             Directing = _director.Directing,
             Loggers = _parts.Loggers,
         };
-        var lifetime = AgentLoop.AddressLifetime(topology);
         _loop = new AgentLoop(parts, new NodeStart
         {
             Name = Node,
@@ -280,8 +281,8 @@ public sealed partial class AgentDaemon : IPortalDuties, IAsyncDisposable
             Handover = _handover,
             LeftRunning = _leftOvers.Running,
             Watchdog = _watchdog?.ResetsWithin ?? TimeSpan.Zero,
-            // Without a gate a dead agent's address stays for its lifetime, and the kernel may be a second late.
-            PromiseMargin = _gate.Supported || topology.Safety == Safety.Fast ? TimeSpan.Zero : lifetime + TimeSpan.FromSeconds(1),
+            AddressesLinger = _gate.Supported ? TimeSpan.Zero : AddressKeeper.Linger,
+            Boot = _boot,
         });
         _loop.Start();
         _duplicates.Start();

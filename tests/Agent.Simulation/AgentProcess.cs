@@ -20,6 +20,8 @@ public sealed class AgentProcess
     private readonly List<Effect> _produced = [];
     private readonly List<Action> _onResume = [];
     private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
+    private readonly KeyChoice _keys = new();
+    private readonly List<int> _sealWith = [];
     private readonly GroupRunner _groups;
     private readonly Action _pump;
     private HeartbeatReader? _reader;
@@ -193,8 +195,9 @@ public sealed class AgentProcess
     {
         if (_reader is null || _reader.Roster.Count != Core.Roster.Count)
             _reader = _cluster.Network.ReaderFor(Core.Roster);
-        if (packet.Read(_reader) is not { } heartbeat)
+        if (!_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
             return;
+        _keys.Heard(heartbeat.Sender, packet.Key, _machine.Now);
         if (_machine.Outdated)
             heartbeat = FirstVersion(heartbeat);
         if (_cluster.LogPackets)
@@ -317,13 +320,20 @@ public sealed class AgentProcess
     {
         if (_machine.Outdated)
             packet = FirstVersion(packet);
-        _cluster.Views.Sent(this, packet);
+        if (!_machine.IsClone || !packet.Accepted.Id.IsNone) // terms that nobody listens to do not count
+            _cluster.Views.Sent(this, packet);
         Lease.Sent(packet);
-        var length = HeartbeatCodec.Encode(packet, Core.Roster, _buffer);
-        var datagram = new Datagram(_buffer[..length]);
-        _cluster.Trace.Add(datagram.Bytes);
+        var bytes = _buffer[..HeartbeatCodec.Encode(packet, Core.Roster, _buffer)];
+        _cluster.Trace.Add(bytes);
         if (_cluster.LogPackets)
             _cluster.Trace.Write(_machine.Name, $"    => {PacketText.Of(packet, Core.Roster)}");
+        _keys.Choose(_machine.Keys.Held, _machine.Keys.SendWith, _machine.Now, _sealWith);
+        foreach (var key in _sealWith)
+            Send(new Datagram(bytes, _machine.Keys.Held[key].Id));
+    }
+
+    private void Send(Datagram datagram)
+    {
         for (var to = 0; to < _cluster.Machines.Count; to++)
         {
             for (var path = 0; to != _machine.Index && path < _cluster.Paths; path++)
@@ -331,7 +341,7 @@ public sealed class AgentProcess
         }
     }
 
-    private static Heartbeat FirstVersion(Heartbeat packet) => packet with { LongestPromise = TimeSpan.Zero, Moves = [], Fenced = [], Polls = default };
+    private static Heartbeat FirstVersion(Heartbeat packet) => packet with { LongestPromise = TimeSpan.Zero, Moves = [], Fenced = [], Polls = default, Boot = 0 };
 
     /// <summary>One write after the other.</summary>
     private void Persist(PersistState persist)

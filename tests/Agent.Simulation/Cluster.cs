@@ -19,7 +19,7 @@ public sealed class Cluster
         Trace = new Trace(Scheduler, log);
         Network = new Network(Scheduler, _random.Fork(), Trace, topology.Nodes.Count, paths)
         {
-            Deliver = (to, path, packet) => Machines![to].Agent?.Enqueue(packet, path),
+            Deliver = (to, path, packet) => Machines![to].Receive(packet, path),
         };
         HostRandom = _random.Fork();
         KernelLateness = TimeSpan.FromMilliseconds(_random.Below(5));
@@ -45,6 +45,14 @@ public sealed class Cluster
     public ClusterTopology Topology => _revisions[^1];
 
     public int Paths { get; }
+
+    /// <value>The newest ring, as the portal has it.</value>
+    internal Keys Keys { get; set; } = Keys.First;
+
+    internal uint Boots { get; set; }
+
+    /// <value>Clones too.</value>
+    public IEnumerable<Machine> AllMachines => Machines.Concat(Machines.Select(machine => machine.Clone).OfType<Machine>());
 
     public Prng HostRandom { get; }
 
@@ -125,7 +133,7 @@ public sealed class Cluster
         var declared = Topology.Groups.First(g => g.Name == group);
         var addresses = declared.Resources.OfType<IpResource>().Select(address => address.Identity).ToList();
         var services = addresses.Count > 0 ? [] : declared.Resources.Where(resource => !resource.EndsWithLease).Select(resource => resource.Identity).ToList();
-        return [.. Machines.Where(machine => addresses.Exists(address => machine.Kernel.Answers(address, machine.Now)) || services.Exists(machine.Kernel.Services.Contains)).Select(machine => machine.Name)];
+        return [.. AllMachines.Where(machine => addresses.Exists(address => machine.Kernel.Answers(address, machine.Now)) || services.Exists(machine.Kernel.Services.Contains)).Select(machine => machine.Name)];
     }
 
     public int AddRevision(ClusterTopology topology)

@@ -6,12 +6,15 @@ namespace ClusterPortal.Agent.Simulation;
 /// A packet on its way. Receivers whose rosters are alike read the same thing in it, so it is decoded once for all of them: nobody changes
 /// a heartbeat.
 /// </summary>
-public sealed class Datagram(byte[] bytes)
+public sealed class Datagram(byte[] bytes, uint key)
 {
     private HeartbeatReader? _readBy;
     private Heartbeat? _reading;
 
     public ReadOnlySpan<byte> Bytes => bytes;
+
+    /// <value>The number of the key that it is sealed with.</value>
+    public uint Key => key;
 
     /// <summary>Null: the sender is unknown to this reader.</summary>
     /// <exception cref="InvariantException">What one node encodes another must be able to read.</exception>

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -85,12 +86,15 @@ internal sealed class DecisionChecker(AgentProcess process)
         foreach (var other in process.Cluster.Machines)
         {
             if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent)
-                && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + other.Kernel.Lateness > other.Now)
+                && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + Outlasts(other) > other.Now)
                 throw Broken($"starts {start.Group} while {other.Name}, outside its view, has the right to run", 2);
         }
     }
 
     private InvariantException Broken(string what, int invariant) => new($"{process.Machine.Name} {what} (invariant {invariant})");
+
+    /// <summary>With safety fast nobody waits for the lifetime of an address.</summary>
+    private TimeSpan Outlasts(Machine other) => other.Topology.Safety == Safety.Fast ? process.Cluster.KernelLateness : other.Kernel.Lateness;
 
     private static bool Idle(GroupWord word) => word.State is GroupState.Stopped or GroupState.Failed;
 

@@ -27,9 +27,9 @@ public sealed class GateChecker(Cluster cluster)
         if (_owners.TryGetValue(address, out var last) && last != process.Machine.Index)
             Moves++;
         _owners[address] = process.Machine.Index;
-        foreach (var other in cluster.Machines)
+        foreach (var other in cluster.AllMachines)
         {
-            if (!cluster.BearsSplits && other.Index != process.Machine.Index && other.Kernel.Answers(address, other.Now))
+            if (!cluster.BearsSplits && other != process.Machine && other.Kernel.Answers(address, other.Now))
                 throw new InvariantException($"{address} answers on {other.Name} and on {process.Machine.Name} (invariant 1)");
         }
 

@@ -194,7 +194,7 @@ internal sealed class GroupRunner(AgentProcess process)
 
     private void Run(Resource service)
     {
-        var other = _cluster.Machines.FirstOrDefault(machine => machine != _machine && machine.Kernel.Services.Contains(service.Identity));
+        var other = _cluster.AllMachines.FirstOrDefault(machine => machine != _machine && machine.Kernel.Services.Contains(service.Identity));
         if (other is not null && service is { Exclusive: true, OnEveryMember: false })
             throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
         _machine.Kernel.Services.Add(service.Identity);

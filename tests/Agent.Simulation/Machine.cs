@@ -1,14 +1,13 @@
 using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>A machine: clock, kernel, disk, and an agent while one runs.</summary>
-public sealed class Machine(Cluster cluster, int index, string name)
+public sealed partial class Machine(Cluster cluster, int index, string name)
 {
-    private StatePersisted? _disk;
     private int _revision;
+    private uint _boot;
 
     /// <summary>One process has given up its place, and the next is not there yet: a revision waits for it, and nobody else gets the place.</summary>
     private AgentProcess? _predecessor;
@@ -50,11 +49,19 @@ public sealed class Machine(Cluster cluster, int index, string name)
     /// <value>The revision held names it: else it takes no part.</value>
     public bool Declared => Topology.Nodes.Any(node => node.Name == name);
 
+    internal Keys Keys { get; set; } = Keys.First;
+
+    public void Receive(Datagram packet, int path)
+    {
+        Agent?.Enqueue(packet, path);
+        Clone?.Receive(packet, path);
+    }
+
     public void PowerOn(int ratePpm)
     {
         if (Powered)
             return;
-        Powered = true;
+        (Powered, _boot) = (true, ++cluster.Boots);
         Clock = new NodeClock(cluster.Scheduler.Now, TimeSpan.FromSeconds(3 + index).Ticks, ratePpm);
         Kernel = new Kernel { Lateness = cluster.KernelLateness + Lifetime };
         cluster.Trace.Add(3, index);
@@ -148,36 +155,9 @@ public sealed class Machine(Cluster cluster, int index, string name)
         Persisted = _disk,
         Standby = Standby,
         Watchdog = WatchdogTimeout,
-        PromiseMargin = Lifetime,
+        AddressesLinger = Lifetime,
+        Boot = _boot,
     };
-
-    public void Write(StatePersisted state) => _disk = state;
-
-    /// <summary>
-    /// Without this disk, those who do not know the agreed votes would be a quorum beside those who do: by earlier votes, or by heads as a new cluster.
-    /// docs/protocol.md assumes that it is not lost then.
-    /// </summary>
-    public bool IsLastToRemember()
-    {
-        var remembering = cluster.Machines.Where(machine => machine != this && machine._disk?.Votes is { Since: > 0 } or { Pending: not null }).ToList();
-        var mostForgot = 2 * remembering.Count <= cluster.Machines.Count;
-        return cluster.Machines.Any(other => other._disk?.Votes is { } votes
-            && ((KnowsLaterThan(votes.Agreed) && AreQuorum(cluster.Machines.Where(machine => machine == this || !machine.KnowsLaterThan(votes.Agreed)), votes.Agreed))
-                || (mostForgot && (AreQuorum(remembering, votes.Agreed) || AreQuorum(remembering, votes.Pending ?? votes.Agreed)))));
-    }
-
-    private static bool AreQuorum(IEnumerable<Machine> machines, RuleRecord rule) => 2 * machines.Sum(machine => rule.Votes.GetValueOrDefault(machine.Name)) > rule.Votes.Values.Sum();
-
-    private bool KnowsLaterThan(RuleRecord old) => _disk?.Votes is { } votes && (votes.Pending ?? (votes.Since > 0 ? votes.Agreed : old)).Revision > old.Revision;
-
-    public void LoseDisk()
-    {
-        cluster.Trace.Add(7, index);
-        cluster.Trace.Write(name, $"DISK LOST");
-        _disk = null;
-        Standby = false;
-        cluster.Views.Forgotten(name);
-    }
 
     /// <summary>The newest revision arrives from the portal.</summary>
     public void TakeRevision(int revision)

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core.Membership;
@@ -70,6 +71,13 @@ internal sealed class Peer
     public void Resume(Heartbeat last, Instant heardAt, Instant echoedSentAt) => (Last, HeardAt, EchoedSentAt) = (last, heardAt, echoedSentAt);
 
     public Instant UpUntil(TimeSpan deadtime) => EchoedSentAt + deadtime;
+
+    /// <summary>
+    /// A new agent clears up its own kernel alone. From another boot it may be a clone, whose "stopped" says nothing of the original: that has to be silent
+    /// for as long as a promise lasts.
+    /// </summary>
+    public bool MayRunOnAnotherKernel(Heartbeat packet, Instant now) =>
+        Last is { Boot: not 0, Farewell: false } last && packet.Boot != last.Boot && packet.Boot != 0 && HeardAt + LeaseMath.Promise(last.Lease) > now;
 
     /// <summary>What became of a packet.</summary>
     public Hearing Hear(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent, TimeSpan deadtime)

@@ -65,6 +65,16 @@ internal sealed class ViewAgreement
     /// <summary>Terms that others are at: mine will have to go above.</summary>
     public void Heard(Wire.Heartbeat packet) => _highestHeard = Math.Max(_highestHeard, packet.HighestTerm);
 
+    /// <summary>
+    /// The first packet believed of a peer. Views are proposed only to nodes that hear the proposer, so whatever it has proposed by now was meant for an
+    /// earlier life of this node, and its orders may rest on what that life said. Those terms are refused, whatever the disk remembers.
+    /// </summary>
+    public void Met(Wire.Heartbeat packet)
+    {
+        if (packet.HighestTerm > Floor)
+            (Floor, _node.Changed) = (packet.HighestTerm, true);
+    }
+
     /// <summary>An earlier process of this agent said that it accepted no term above: those up to the ceiling on disk are free.</summary>
     public void GoOnAbove(ulong term) => Floor = term;
 
@@ -105,20 +115,8 @@ internal sealed class ViewAgreement
             var proposed = _node.Peer(other).Last!.Proposed;
             if (!proposed.Id.IsNone && proposed.Id.Proposer == other && proposed.Id.ProposerIncarnation == _node.Peer(other).Last!.Incarnation
                 && proposed.Members == partition && _node.First(partition) == other && Acceptable(proposed))
-                Answer(proposed, stood: !_node.Peer(other).Last!.Orders.IsEmpty);
+                Accept(proposed);
         }
-    }
-
-    /// <summary>
-    /// A view that has orders has stood before: an earlier life of this node accepted it, and the disk was lost since. Its orders rest on what that life
-    /// said, so the term is refused and the view proposed anew.
-    /// </summary>
-    private void Answer(View proposed, bool stood)
-    {
-        if (stood)
-            (Floor, _node.Changed) = (proposed.Id.Term, true);
-        else
-            Accept(proposed);
     }
 
     private bool Acceptable(View view) =>

@@ -9,6 +9,9 @@ public static class LeaseMath
     /// <summary>The kernel's jiffies, and stopping.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The least that a node asks for before a planned restart: several times what two processes take to change places.</summary>
+    public static readonly TimeSpan ForRestart = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The promise for a lease: L' = L (1 + rho) / (1 - rho) + margin.</summary>
     public static TimeSpan Promise(TimeSpan lease) => OnAnotherClock(lease) + Margin;
 

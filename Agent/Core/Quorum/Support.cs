@@ -39,10 +39,10 @@ internal sealed class Support
     /// </summary>
     public bool Forgetful { get; set; }
 
-    /// <summary>True once, when all that was forgotten is over.</summary>
-    public bool HasWaited()
+    /// <summary>True once, when all that was forgotten is over. Not before the first view: until then nobody may have told how long that is.</summary>
+    public bool HasWaited(View accepted)
     {
-        if (!Forgetful || ForgottenUntil() > _node.Now)
+        if (!Forgetful || accepted.Id.IsNone || ForgottenUntil() > _node.Now)
             return false;
         Forgetful = false;
         return true;
@@ -70,7 +70,7 @@ internal sealed class Support
     {
         _forgotten[other] = Instant.Min(_forgotten[other], _node.Now + LeaseMath.Promise(packet.Lease));
         if (Forgetful)
-            _quarantine = Instant.Max(_quarantine, _node.Started + packet.LongestPromise);
+            _quarantine = Instant.Max(_quarantine, _node.Started + (packet.LongestPromise > TimeSpan.Zero ? packet.LongestPromise : LeaseMath.Promise(packet.Lease)));
     }
 
     /// <summary>A promise that an earlier process of this agent gave.</summary>
@@ -117,7 +117,8 @@ internal sealed class Support
     /// <summary>The longest promise that must be on disk before it is given; zero when it is, or is being written.</summary>
     public TimeSpan LongestWanted()
     {
-        var longest = LeaseMath.Promise(_node.Deadtime);
+        // Beforehand: a short lease would end while the longer one for a restart waits for this disk.
+        var longest = LeaseMath.Promise(_node.Deadtime > LeaseMath.ForRestart ? _node.Deadtime : LeaseMath.ForRestart);
         foreach (var other in _node.Up)
         {
             if (LeaseMath.Promise(_node.Peer(other).Last!.Lease) is var asked && asked > longest)
@@ -155,7 +156,7 @@ internal sealed class Support
     /// <summary>When the next promise ends that may keep a new member from being supported, or the wait of a start without memory.</summary>
     public Instant NextRelease()
     {
-        var next = Forgetful ? ForgottenUntil() : Instant.Never;
+        var next = Forgetful && ForgottenUntil() > _node.Now ? ForgottenUntil() : Instant.Never;
         foreach (var other in _node.Known.Without(_node.Self))
         {
             if (PromisedUntil(other) > _node.Now && !Supported.Contains(other))

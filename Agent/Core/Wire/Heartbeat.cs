@@ -84,6 +84,9 @@ public sealed record Heartbeat
     /// <summary>Those of <see cref="Up"/> whose echo is getting old: they are to speak before their next keepalive.</summary>
     public NodeSet Polls { get; init; }
 
+    /// <summary>See <see cref="NodeStart.Boot"/>.</summary>
+    public uint Boot { get; init; }
+
     /// <summary>Nodes that the packet speaks of and the roster did not know when it was read; never written.</summary>
     public ImmutableArray<string> Strangers { get; init; } = [];
 

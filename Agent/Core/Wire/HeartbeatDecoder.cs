@@ -20,6 +20,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private List<MoveWord>? _moves;
     private List<FenceWord>? _fenced;
     private NodeSet _polls;
+    private uint _boot;
     private Range _sequence;
     private Range _fresh;
     private ulong _freshPlaces;
@@ -76,6 +77,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.Moves: Moves(groups, end); break;
                 case HeartbeatAdditions.Fenced: Fenced(end); break;
                 case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
+                case HeartbeatAdditions.Boot: _boot = (uint)_reader.Number(uint.MaxValue); break;
                 default: _reader.Take(length); break;
             }
 
@@ -192,6 +194,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Moves = _moves?.ToImmutableArray() ?? [],
             Fenced = _fenced?.ToImmutableArray() ?? [],
             Polls = _polls,
+            Boot = _boot,
             Strangers = _strangers?.ToImmutableArray() ?? [],
         };
     }

@@ -25,6 +25,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Moves();
         Fenced();
         Polls();
+        Boot();
         return _writer.Written;
     }
 
@@ -228,6 +229,14 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Wrap(HeartbeatAdditions.Polls, start);
     }
 
+    private void Boot()
+    {
+        var start = _writer.Written;
+        if (packet.Boot != 0)
+            _writer.Number(packet.Boot);
+        _writer.Wrap(HeartbeatAdditions.Boot, start);
+    }
+
     private readonly int PlaceOfGroup(string group)
     {
         var place = 0;
@@ -285,4 +294,6 @@ internal static class HeartbeatAdditions
     public const byte Fenced = 3;
 
     public const byte Polls = 4;
+
+    public const byte Boot = 5;
 }

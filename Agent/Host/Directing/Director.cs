@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Directing.Forwarding;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -62,7 +63,7 @@ public sealed partial class Director : IAsyncDisposable
         _kernel = kernel;
         Kind = kernel.Ipvs.Available ? TableKind.Kernel : TableKind.Memory;
         _ipvs = Kind == TableKind.Kernel ? kernel.Ipvs : inMemory;
-        memory.BeIn($"{kernel.Settings.Read("kernel/random/boot_id")} {new FileInfo("/proc/thread-self/ns/net").LinkTarget}");
+        memory.BeIn(BootId.Of(kernel));
         _memory = memory;
         _keeper = new TableKeeper(_ipvs, table, () => LeaseClock.Now);
         _forwarding = new ForwardingKeeper(kernel, memory);

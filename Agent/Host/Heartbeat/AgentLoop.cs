@@ -65,13 +65,6 @@ public sealed partial class AgentLoop : IDisposable
 
     public LatenessLog Lateness { get; } = new();
 
-    /// <summary>How long an address outlives an agent that renews it no more: whole seconds, above the lease and a late renewal.</summary>
-    public static TimeSpan AddressLifetime(ClusterTopology topology)
-    {
-        ArgumentNullException.ThrowIfNull(topology);
-        return TimeSpan.FromSeconds(Math.Ceiling(topology.Timing.DeadtimeMs / 1000.0) + 2);
-    }
-
     public void Start() => _thread.Start();
 
     /// <summary>From any thread: an input for the core.</summary>
@@ -130,7 +123,11 @@ public sealed partial class AgentLoop : IDisposable
     public NodeHandover? GivePlace(TimeSpan longest)
     {
         var given = new TaskCompletionSource<NodeHandover>();
-        _inbox.Post(() => _placeWanted = given);
+        _inbox.Post(() =>
+        {
+            _inputs.Enqueue(new RestartPlanned());
+            _placeWanted = given;
+        });
         if (given.Task.Wait(longest))
             return given.Task.Result;
         var withdrawn = new TaskCompletionSource();
@@ -196,7 +193,6 @@ public sealed partial class AgentLoop : IDisposable
     private void TakeOver(NodeHandover handover)
     {
         _parts.Lease.End = handover.LeaseEnd;
-        _groups.AddressLifetime = AddressLifetime(_topology);
         foreach (var group in handover.Groups)
         {
             if (group.State == GroupState.Started && _topology.Groups.FirstOrDefault(g => g.Name == group.Group) is { } declared)
@@ -224,7 +220,7 @@ public sealed partial class AgentLoop : IDisposable
             Report(now);
         if (_nothingLeft && !_paths.Owes)
             _handedOver.Set(); // the last word is on its way
-        if (_placeWanted is { } wanted && _node.HandOver() is { } handover)
+        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver() is { } handover)
         {
             _ending = true;
             wanted.SetResult(handover);
@@ -310,7 +306,6 @@ public sealed partial class AgentLoop : IDisposable
     // Everything of the topology that lives outside the core.
     private void Follow()
     {
-        _groups.AddressLifetime = AddressLifetime(_topology);
         _parts.Gate.Install(_topology, _start.Name);
         _paths.Apply(_topology, LeaseClock.Now);
     }

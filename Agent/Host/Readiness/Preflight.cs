@@ -19,7 +19,7 @@ public static class Preflight
                 : Warn(PreflightCheck.Time, $"The clock is not synchronised, so events of several nodes may stand in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."),
             machine.HasGate
                 ? Good(PreflightCheck.Kernel, $"{machine.Release}")
-                : Warn(PreflightCheck.Kernel, $"{machine.Release} has no nftables netdev family: addresses are guarded by their lifetime alone, and a takeover may take a second longer."),
+                : Warn(PreflightCheck.Kernel, $"{machine.Release} has no nftables netdev family: addresses are guarded by their lifetime alone, and a takeover may take four seconds longer."),
         };
         if (topology?.Nodes.FirstOrDefault(n => n.Name == node) is { } declared && (declared.Roles.Contains(NodeRole.Director) || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director))) && topology.VirtualServices.Count > 0)
         {

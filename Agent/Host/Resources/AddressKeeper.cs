@@ -14,13 +14,16 @@ namespace ClusterPortal.Agent.Host.Resources;
 /// </summary>
 public sealed partial class AddressKeeper(IKernel kernel, LeaseClock lease, EventLog events, ILogger<AddressKeeper> log) : IDisposable
 {
+    /// <summary>How long an address may outlast the lease, whatever the deadtime: two renewals, a second of rounding, and a second that the kernel may be late.</summary>
+    public static readonly TimeSpan Linger = TimeSpan.FromSeconds(4);
+
     private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>After the first packet of a burst: neighbours that were busy hear one of these (ms).</summary>
     private static readonly int[] BurstDelays = [5, 10, 20, 50, 100, 200, 500, 1_000];
 
     private readonly Worker _worker = new("kernel", realTime: true);
-    private readonly Dictionary<InterfaceAddress, TimeSpan> _held = [];
+    private readonly HashSet<InterfaceAddress> _held = [];
     private FrozenSet<InterfaceAddress> _published = [];
     private FrozenSet<IPAddress> _set = [];
     private bool _renewing;
@@ -31,13 +34,16 @@ public sealed partial class AddressKeeper(IKernel kernel, LeaseClock lease, Even
     /// <summary>The same, with their interfaces. Readable from any thread.</summary>
     public IReadOnlySet<InterfaceAddress> Held => Volatile.Read(ref _published);
 
+    /// <summary>What is left of the lease, and room for a late renewal.</summary>
+    private TimeSpan Lifetime => new TimeSpan(Math.Max(0, (lease.End - LeaseClock.Now).Ticks)) + (RenewInterval * 2);
+
     /// <param name="done">On the keeper's thread: null, or the kernel's refusal.</param>
-    public void Add(InterfaceAddress address, TimeSpan lifetime, Action<string?> done) => _worker.Post(() =>
+    public void Add(InterfaceAddress address, Action<string?> done) => _worker.Post(() =>
     {
-        var refusal = Try(() => kernel.Addresses.Set(address, lifetime));
+        var refusal = Try(() => kernel.Addresses.Set(address, Lifetime));
         if (refusal is null)
         {
-            _held[address] = lifetime;
+            _held.Add(address);
             Publish();
             RenewLater();
             events.Emit(EventKind.AddressAdded, EventSeverity.Info, ("address", address.Address.ToString()), ("interface", address.Interface));
@@ -47,10 +53,11 @@ public sealed partial class AddressKeeper(IKernel kernel, LeaseClock lease, Even
     });
 
     /// <summary>It is set, by another process of this agent.</summary>
-    public void Adopt(InterfaceAddress address, TimeSpan lifetime) => _worker.Post(() =>
+    public void Adopt(InterfaceAddress address) => _worker.Post(() =>
     {
-        _held[address] = lifetime;
+        _held.Add(address);
         Publish();
+        Renew(address);
         RenewLater();
     });
 
@@ -106,7 +113,7 @@ public sealed partial class AddressKeeper(IKernel kernel, LeaseClock lease, Even
     // The clock is read before each: a thread that was held up must not speak for an address that may be elsewhere by now.
     private bool TryAnnounce(InterfaceAddress address)
     {
-        if (!_held.ContainsKey(address) || !lease.Holds)
+        if (!_held.Contains(address) || !lease.Holds)
             return false;
         return Try(() => kernel.Announcer.Announce(address.Interface, address.Address)) is null;
     }
@@ -122,19 +129,21 @@ public sealed partial class AddressKeeper(IKernel kernel, LeaseClock lease, Even
     private void Renew()
     {
         _renewing = false;
-        foreach (var (address, lifetime) in _held)
-        {
-            if (lease.Holds)
-                Try(() => kernel.Addresses.Set(address, lifetime));
-        }
-
+        foreach (var address in _held)
+            Renew(address);
         RenewLater();
+    }
+
+    private void Renew(InterfaceAddress address)
+    {
+        if (lease.Holds)
+            Try(() => kernel.Addresses.Set(address, Lifetime));
     }
 
     private void Publish()
     {
-        Volatile.Write(ref _published, _held.Keys.ToFrozenSet());
-        Volatile.Write(ref _set, _held.Keys.Select(a => a.Address).ToFrozenSet());
+        Volatile.Write(ref _published, _held.ToFrozenSet());
+        Volatile.Write(ref _set, _held.Select(a => a.Address).ToFrozenSet());
     }
 
     private string? Try(Action ask)

@@ -21,9 +21,6 @@ public sealed class GroupRunner(IKernel kernel, AddressGate gate, AddressKeeper 
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
 
-    /// <summary>How long an address outlives an agent that renews it no more.</summary>
-    public TimeSpan AddressLifetime { get; set; }
-
     /// <summary>Groups that hold an address on this interface fail at once: nobody waits for deadtime.</summary>
     public void CarrierLost(string name)
     {
@@ -85,7 +82,7 @@ public sealed class GroupRunner(IKernel kernel, AddressGate gate, AddressKeeper 
                 continue;
             run.Addresses[resource] = address;
             gate.Adopt(address.Address);
-            keeper.Adopt(address, AddressLifetime);
+            keeper.Adopt(address);
         }
 
         if (group.Resources.Any(r => r is DirectorResource))
@@ -207,7 +204,7 @@ public sealed class GroupRunner(IKernel kernel, AddressGate gate, AddressKeeper 
         }
 
         run.Addresses[resource] = address;
-        keeper.Add(address, AddressLifetime, refusal => ports.OnLoop(() =>
+        keeper.Add(address, refusal => ports.OnLoop(() =>
         {
             if (refusal is null && run.Phase == RunPhase.Starting)
                 refusal = gate.OpenFor(address.Address);

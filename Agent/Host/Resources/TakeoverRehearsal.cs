@@ -24,7 +24,7 @@ internal static class TakeoverRehearsal
         using var programs = new ProgramRunner(kernel, "", () => 1, () => { }, TimeProvider.System);
         var gate = new AddressGate(kernel, lease, events, NullLogger<AddressGate>.Instance);
         var ended = false;
-        var runner = new GroupRunner(kernel, gate, keeper, programs, new RunnerPorts(loop.Add, _ => ended = true, (_, _) => { })) { AddressLifetime = Longest };
+        var runner = new GroupRunner(kernel, gate, keeper, programs, new RunnerPorts(loop.Add, _ => ended = true, (_, _) => { }));
         runner.Start(new StartGroup("g", 1, lease.End, [new IpResource { Name = "ip", Address = "192.0.2.1", Interface = "eth0", ArpBurst = 1 }]));
         Wait();
         gate.Renew(lease.End);

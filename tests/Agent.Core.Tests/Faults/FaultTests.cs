@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Tests.Faults;
 
 /// <summary>
 /// A proof is worth what it notices. docs/faults.md names each fault and the story and the random history that catch it; <c>REWRITE_FAULTS=1000 dotnet test tests/Agent.Core.Tests
-/// --filter FaultTests</c> looks for the plainest one again, and for the first of so many random histories, and writes the table anew.
+/// --filter FaultTests</c> looks anew, among so many histories, for what is missing in the table or notices no more.
 /// </summary>
 public sealed partial class FaultTests
 {
@@ -25,7 +25,7 @@ public sealed partial class FaultTests
         var stories = ScenarioTests.Stories().ToDictionary(story => story.Name, story => story.Text, StringComparer.Ordinal);
         if (ulong.TryParse(Environment.GetEnvironmentVariable("REWRITE_FAULTS"), CultureInfo.InvariantCulture, out var histories))
             Rewrite(core, stories, histories);
-        var rows = Row().Matches(File.ReadAllText(Table)).ToDictionary(row => row.Groups["fault"].Value, row => (Story: row.Groups["story"], Seed: row.Groups["seed"]), StringComparer.Ordinal);
+        var rows = Rows();
         Assert.Equal(PlantedFaults.All.Select(fault => fault.Name), rows.Keys);
 
         var missed = new ConcurrentBag<string>();
@@ -41,16 +41,27 @@ public sealed partial class FaultTests
         Assert.True(rows.Values.Count(row => row.Seed.Success) >= 40, "random histories notice too few faults");
     }
 
+    private static Dictionary<string, (Group Story, Group Seed)> Rows() =>
+        Row().Matches(File.ReadAllText(Table)).ToDictionary(row => row.Groups["fault"].Value, row => (row.Groups["story"], row.Groups["seed"]), StringComparer.Ordinal);
+
     private static void Rewrite(FaultyCore core, Dictionary<string, string> stories, ulong histories)
     {
-        var rows = new ConcurrentDictionary<PlantedFault, string>();
-        Parallel.ForEach(PlantedFaults.All, fault => rows[fault] =
-            stories.Select(story => (story.Key, Seen: core.Play(fault, story.Value))).Where(story => story.Seen is not null)
-                .OrderBy(story => Plainly(story.Seen!)).Select(story => $"`{story.Key}` | {Line(story.Seen!)}").FirstOrDefault("no story |") + $" | {FirstHistory(core, fault, histories) ?? $"none of {histories}"}");
+        var (before, rows) = (Rows(), new ConcurrentDictionary<PlantedFault, string>());
+        Parallel.ForEach(PlantedFaults.All, fault =>
+        {
+            var known = before.TryGetValue(fault.Name, out var row);
+            var story = Plainest(core, fault, stories.Where(story => story.Key == row.Story?.Value)) ?? Plainest(core, fault, stories);
+            var seed = !known || row.Seed.Success || story is null ? FirstHistory(core, fault, histories) : null;
+            rows[fault] = $"{story ?? "no story |"} | {seed ?? "none known"}";
+        });
         var text = File.ReadAllText(Table);
         var head = text[..(text.IndexOf("|---", StringComparison.Ordinal) + "|---|---|---|---|\n".Length)];
         File.WriteAllText(Table, head + string.Concat(PlantedFaults.All.Select(fault => $"| {fault.Name} | {rows[fault]} |\n")));
     }
+
+    private static string? Plainest(FaultyCore core, PlantedFault fault, IEnumerable<KeyValuePair<string, string>> stories) =>
+        stories.Select(story => (story.Key, Seen: core.Play(fault, story.Value))).Where(story => story.Seen is not null)
+            .OrderBy(story => Plainly(story.Seen!)).Select(story => $"`{story.Key}` | {Line(story.Seen!)}").FirstOrDefault();
 
     private static string? FirstHistory(FaultyCore core, PlantedFault fault, ulong most)
     {

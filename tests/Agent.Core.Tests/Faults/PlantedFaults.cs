@@ -22,6 +22,8 @@ internal static class PlantedFaults
             "Settle(mayAccuse: input is Tick);", "Settle(mayAccuse: FAULT || input is Tick);"),
         new("Nobody polls a peer whose echo is getting old", "Membership/Polls.cs",
             "is var end && end > node.Now", "is var end && !FAULT && end > node.Now"),
+        new("Nobody answers with the older key that a peer speaks with", "Wire/KeyChoice.cs",
+            "if (i != sendWith &&", "if (!FAULT && i != sendWith &&"),
     ];
 
     private static IEnumerable<PlantedFault> Views() =>
@@ -46,6 +48,8 @@ internal static class PlantedFaults
             "if (!EveryoneSees(partition) || Stands(partition))", "if ((!FAULT && !EveryoneSees(partition)) || Stands(partition))"),
         new("A view that a member refuses is never proposed anew", "Membership/ViewAgreement.cs",
             "&& !Refused(partition);", "&& (FAULT || !Refused(partition));"),
+        new("A partition that comes again waits as if its proposal had been refused", "Membership/ViewAgreement.cs",
+            "if (Accepted.Members != _refusedMembers && Installed)", "if (!FAULT && Accepted.Members != _refusedMembers && Installed)"),
         new("A view counts before all its members have accepted it", "Membership/ViewAgreement.cs",
             "if (!AcceptedBy(member))", "if (!FAULT && !AcceptedBy(member))"),
     ];
@@ -144,6 +148,14 @@ internal static class PlantedFaults
             "                _support.Keep(other, until);", "                _support.Keep(other, FAULT ? Instant.Past : until);"),
         new("A planned restart accepts views that the old process had left behind", "ClusterNode.Handover.cs",
             "_views.GoOnAbove(handover.HighestTerm);", "_views.GoOnAbove(FAULT ? 0 : handover.HighestTerm);"),
+        new("A planned restart asks for no longer lease", "ClusterNode.Handover.cs",
+            "_node.Now < _longLeaseUntil &&", "!FAULT && _node.Now < _longLeaseUntil &&"),
+        new("Who lost its disk accepts a view that was meant for its earlier life", "Membership/ViewAgreement.cs",
+            "if (packet.HighestTerm > Floor)", "if (!FAULT && packet.HighestTerm > Floor)"),
+        new("Who lost its disk and heard nobody for initdead takes all promises for over", "Quorum/Support.cs",
+            "|| accepted.Id.IsNone ||", "|| (!FAULT && accepted.Id.IsNone) ||"),
+        new("A clone is taken for a restart of the original", "ClusterNode.Hearing.cs",
+            "if (peer.MayRunOnAnotherKernel(", "if (!FAULT && peer.MayRunOnAnotherKernel("),
     ];
 
     private static IEnumerable<PlantedFault> Services() =>

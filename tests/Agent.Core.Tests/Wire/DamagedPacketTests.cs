@@ -22,7 +22,7 @@ public sealed class DamagedPacketTests(ITestOutputHelper output)
         var random = new Prng(1);
         var (roster, buffer) = (Packets.Roster(3), new byte[HeartbeatCodec.MaxLength]);
         var corpus = new List<byte[]>();
-        foreach (var packet in (Heartbeat[])[Packets.First, Packets.Takeover, Packets.Poll])
+        foreach (var packet in (Heartbeat[])[Packets.First, Packets.Takeover, Packets.Boot])
             corpus.Add(buffer[..HeartbeatCodec.Encode(packet, roster, buffer)]);
         var (listener, reader) = (new Listener(), new HeartbeatReader(roster));
         int refused = 0, read = 0;

@@ -83,6 +83,9 @@ internal static class Packets
     /// <summary>The same, polling host2.</summary>
     public static Heartbeat Poll => Additions with { Polls = NodeSet.Of(1) };
 
+    /// <summary>The same, with the boot of its kernel.</summary>
+    public static Heartbeat Boot => Poll with { Boot = uint.MaxValue };
+
     private static QuorumRule Rule(long revision, params (int Node, int Votes)[] voters) => new(revision, QuorumTraits.None, 0, voters);
 
     private static Gen<QuorumRule> Rules(int nodes) =>
@@ -148,6 +151,7 @@ internal static class Packets
             Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveWord(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceWord(echo.Peer, echo.Incarnation, echo.Supported, echo.Held))] : [],
             Polls = parts.up & parts.partition,
+            Boot = (uint)numbers[1],
         };
 
     public static Gen<NodeSet> Sets(int nodes) =>
@@ -183,5 +187,5 @@ internal static class Packets
         string.Join(' ', packet.Promises),
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
-        $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls}");
+        $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 }

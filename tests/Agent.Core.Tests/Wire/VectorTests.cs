@@ -22,7 +22,7 @@ public sealed class VectorTests
     public void Vector_gives_its_result(string name, string result, string hex)
     {
         Assert.Equal(result, Result(Convert.FromHexString(hex)));
-        var sent = name switch { "first" => Packets.First, "takeover" => Packets.Takeover, "additions" => Packets.Additions, "poll" => Packets.Poll, _ => null };
+        var sent = name switch { "first" => Packets.First, "takeover" => Packets.Takeover, "additions" => Packets.Additions, "poll" => Packets.Poll, "boot" => Packets.Boot, _ => null };
         if (sent is not null)
             Assert.Equal(hex, Hex(sent));
     }

@@ -32,7 +32,7 @@ public sealed class DuplicateWatchTests : IDisposable
         kernel.Neighbours = (_, address) =>
             questions.AddOrUpdate(address, 1, (_, n) => n + 1) == 1 || address.Equals(Doubled) ? [new PhysicalAddress([2, 0, 0, 0, 0, 7])] : [];
         foreach (var address in (IPAddress[])[HandedOver, Doubled])
-            keeper.Add(new InterfaceAddress("eth0", address, 32), Patience, Assert.Null);
+            keeper.Add(new InterfaceAddress("eth0", address, 32), Assert.Null);
         Wait(() => keeper.Held.Count == 2, "the addresses are not set");
 
         using var watch = new DuplicateWatch(kernel, keeper, lease, events, NullLogger<DuplicateWatch>.Instance);

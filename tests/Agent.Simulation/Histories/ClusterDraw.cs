@@ -25,6 +25,7 @@ internal sealed class ClusterDraw
         // As many packets a second whatever the size, so that large clusters do not eat up the time of all others; the largest still get to do something.
         _pace = Math.Clamp(count * (count - 1) * 10, 20, 1_200);
         _lingers = random.OneIn(8);
+        Fast = _lingers && random.OneIn(3);
         Initdead = (LongestDeadtime * 11 / 10) + (_lingers ? 3_400 : 100); // longer than any promise of any revision: a lost disk is made up for by it
         NoQuorum = plan.NoQuorum ?? (Policy == QuorumPolicy.Majority && random.OneIn(6) ? random.Pick([NoQuorumPolicy.Freeze, NoQuorumPolicy.Freeze, NoQuorumPolicy.Ignore]) : NoQuorumPolicy.Stop);
         HasServices = random.OneIn(3);
@@ -43,6 +44,9 @@ internal sealed class ClusterDraw
     public List<(string Name, string Resources)> Groups { get; }
 
     public string? Witness => Policy == QuorumPolicy.Witness ? Nodes[^1] : null;
+
+    /// <value>Safety fast without gates: exclusive only while no agent hangs or dies without its machine.</value>
+    public bool Fast { get; }
 
     public bool HasServices { get; }
 
@@ -102,6 +106,8 @@ internal sealed class ClusterDraw
             lines.AddRange(Nodes.Select(node => $"{node} has a watchdog of 2 s"));
         if (_lingers)
             lines.AddRange(Nodes.Select(node => $"{node} has no gate: its addresses last {_random.Below(3) + 1} s longer"));
+        if (Fast)
+            lines.Add("safety fast");
         if (BearsSplits)
             lines.Add("two halves may run");
         lines.AddRange(Groups.Select(group => $"group {group.Name} of {group.Resources}"));

@@ -34,11 +34,18 @@ internal static class HistoryDraw
     private static void Calm(Tale tale, Prng random, ClusterDraw cluster)
     {
         tale.Say("everything is repaired");
-        if (!cluster.NeedsAll && random.OneIn(2))
+        var broken = !cluster.NeedsAll && random.OneIn(2);
+        if (broken)
             Break(tale, random, cluster);
         // Quarantine after a start, what was slow when the faults ended, an older revision's longer lease, and failback after a quiet time.
         tale.Wait(cluster.Initdead + (cluster.LongestDeadtime * 4) + (cluster.HasServices ? 6_000 : 1_000) + (cluster.Deadtime * 2) + (cluster.Keepalive * KeepalivesToSettle));
         tale.Say("expect everything runs where it can");
+        if (!broken && random.OneIn(4) && random.Pick(cluster.Nodes) is var cloned)
+        {
+            tale.Say($"a clone of {cloned} boots, unless it would be a quorum by itself");
+            tale.Later(cluster.Deadtime * 5, $"the clone of {cloned} is deleted");
+        }
+
         tale.Wait(cluster.Deadtime * 10);
         tale.Say($"expect nobody proposed or moved anything for {cluster.Deadtime * 10} ms");
     }

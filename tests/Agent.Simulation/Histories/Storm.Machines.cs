@@ -15,15 +15,24 @@ internal sealed partial class Storm
     /// <summary>Somebody has to remember who may still run by an older revision (docs/protocol.md).</summary>
     private void LoseDisk()
     {
-        var node = Anyone;
-        _tale.Say($"power off {node}");
+        var (node, boots) = (Anyone, _cluster.Fast || _cluster.HasServices || _random.OneIn(2));
+        _tale.Say(boots ? $"power off {node}" : $"kill the agent on {node}");
         if (!_oneDisk || _forgot.Count == 0 || _forgot.Contains(node))
         {
             _forgot.Add(node);
             _tale.Say($"lose the disk of {node} if enough others remember the votes");
         }
 
-        _tale.Later(UpTo(80), $"power on {node}");
+        _tale.Later(UpTo(boots ? 80 : 10), boots ? $"power on {node}" : $"start the agent on {node}");
+    }
+
+    private void RestoreDisk()
+    {
+        var (node, at) = (Anyone, UpTo(100));
+        _tale.Say($"back up the disk of {node}");
+        _tale.Later(at, $"power off {node}");
+        _tale.Later(at, $"restore the disk of {node} if votes, nodes and timing are the same");
+        _tale.Later(at + UpTo(20), $"power on {node}");
     }
 
     private void Kill()
@@ -43,7 +52,12 @@ internal sealed partial class Storm
     }
 
     /// <summary>At times the new process is so slow that the lease ends on the way.</summary>
-    private void Replace() => _tale.Say($"restart the agent on {Anyone} within {UpTo(_random.OneIn(4) ? 30 : 1)} ms");
+    private void Replace()
+    {
+        var node = Anyone;
+        _tale.Say($"a restart of the agent on {node} is planned");
+        _tale.Later(UpTo(5), $"restart the agent on {node} within {UpTo(_random.OneIn(4) ? 30 : 1)} ms");
+    }
 
     private void Freeze()
     {

@@ -51,6 +51,19 @@ internal sealed partial class Storm
             _tale.Later(UpTo(40), $"the revision reaches {node}");
     }
 
+    /// <summary>Worse than the portal does it: no step waits for those who are late with the one before.</summary>
+    private void RotateKey()
+    {
+        var at = 0L;
+        foreach (var step in (string[])["adds a key", "has the new key used", "retires the old keys"])
+        {
+            _tale.Later(at, $"the portal {step}");
+            foreach (var node in _cluster.Nodes)
+                _tale.Later(at + UpTo(_random.OneIn(8) ? 60 : 5), $"the keys reach {node}");
+            at += UpTo(20);
+        }
+    }
+
     private void Revise()
     {
         var changes = new List<string> { _cluster.DrawFailback() };

@@ -16,7 +16,7 @@ internal sealed partial class Storm
         (_tale, _random, _cluster) = (tale, random, cluster);
         Action[] always = [PowerLoss, Kill, StopAgent, Replace, Standby, Move, Slowness, Revise, SwapResources, Ping, Fail, Restart, Maintain];
         // Where two halves may run, exclusive is what a whole network leaves so.
-        Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, Split, Bridge, Heal, Flap, Foul, LoseDisk, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
+        Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, Split, Bridge, Heal, Flap, Foul, LoseDisk, RestoreDisk, RotateKey, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
         Action[] fencing = [FenceTrouble, FenceByHand];
         AddSome(always);
         if (!cluster.NeedsAll)
@@ -27,6 +27,8 @@ internal sealed partial class Storm
             AddSome(fencing);
         if (cluster.Exclusive || cluster.BearsSplits)
             AddSome(cutting);
+        if (cluster.Fast)
+            _kinds.RemoveAll(new Action[] { Kill, StopAgent, Replace, Freeze, FreezeInCall }.Contains);
         if (_kinds.Contains(Foul))
             Foul();
     }

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Membership;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
 
@@ -22,6 +23,7 @@ internal static class Actions
         known.Add("stop the agent on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].AskToStop()));
         known.Add("{node} stands still for {time...} of every {time...}", (s, a) => s.Hamper(a[0], Words.Time(a[1]), Words.Time(a[2])));
         known.Add("{node} runs freely again", (s, a) => s.Hamper(a[0], TimeSpan.Zero, TimeSpan.Zero));
+        known.Add("a restart of the agent on {node} is planned", (s, a) => s.Tell(a[0], new RestartPlanned()));
         known.Add("restart the agent on {node} within {time...}", (s, a) => s.Cluster[a[0]].ReplaceAgent(Words.Time(a[1])));
         known.Add("restart the agent on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReplaceAgent(TimeSpan.FromMilliseconds(20))));
         known.Add("freeze the agent on {node} in its next kernel call", (s, a) => s.AgentOn(a[0])?.PauseInNextCall());
@@ -34,6 +36,23 @@ internal static class Actions
             if (!s.Cluster[a[0]].IsLastToRemember())
                 s.Cluster[a[0]].LoseDisk();
         });
+        known.Add("back up the disk of {node}", (s, a) => s.Cluster[a[0]].BackUp());
+        known.Add("restore the disk of {node} if votes, nodes and timing are the same", (s, a) =>
+        {
+            if (s.Cluster[a[0]].BackupIsOfUse)
+                s.Cluster[a[0]].Restore();
+        });
+        known.Add("a clone of {node} boots, unless it would be a quorum by itself", (s, a) =>
+        {
+            if (s.AgentOn(a[0])?.Core is { } core && !core.QuorumRules.Any(rule => !rule.Exclusive || rule.Quorate(NodeSet.Of(core.Roster.IndexOf(a[0])))))
+                s.Cluster[a[0]].StartClone();
+        });
+        known.Add("the clone of {node} is deleted", (s, a) => s.Cluster[a[0]].EndClone());
+
+        known.Add("the portal adds a key", (s, _) => s.Cluster.Keys = s.Cluster.Keys.WithAnother());
+        known.Add("the portal has the new key used", (s, _) => s.Cluster.Keys = s.Cluster.Keys.SendingWithNewest());
+        known.Add("the portal retires the old keys", (s, _) => s.Cluster.Keys = s.Cluster.Keys.WithoutOlder());
+        known.Add("the keys reach {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].Keys = s.Cluster.Keys));
 
         known.Add("cut {node} from {nodes...}", (s, a) => Each(a[1], node => s.Cluster.Cut(a[0], node)));
         known.Add("cut {node} to {node} one way", (s, a) => s.Cluster.Network.Set(s.Cluster.IndexOf(a[0]), s.Cluster.IndexOf(a[1]), open: false));

@@ -58,6 +58,7 @@ internal sealed class Declarations
         known.Add("quorum by ping", (d, _) => d.Quorum(new Shared.Topology.Quorum { Policy = QuorumPolicy.Ping, PingGroup = "gateway", AcceptSplitRisk = true }));
         known.Add("quorum with witness {node}", (d, a) => d.Quorum(new Shared.Topology.Quorum { Policy = QuorumPolicy.Witness, Witness = a[0] }));
         known.Add("without quorum {policy}", (d, a) => d.Quorum(d.Topology.Quorum with { NoQuorum = Enum.Parse<NoQuorumPolicy>(a[0], ignoreCase: true) }));
+        known.Add("safety {safety}", (d, a) => d.Topology = d.Topology with { Safety = Enum.Parse<Safety>(a[0], ignoreCase: true) });
         known.Add("keepalive {time...}", (d, a) => d.Topology = d.Topology with { Timing = d.Topology.Timing with { KeepaliveMs = Words.Ms(a[0]), WarntimeMs = Words.Ms(a[0]) * 2 } });
         known.Add("deadtime {time...}", (d, a) => d.Topology = d.Topology with { Timing = d.Topology.Timing with { DeadtimeMs = Words.Ms(a[0]) } });
         known.Add("initdead {time...}", (d, a) => d.Topology = d.Topology with { Timing = d.Topology.Timing with { InitdeadMs = Words.Ms(a[0]) } });

@@ -124,7 +124,8 @@ internal sealed class Stage
             machine.Agent?.Resume();
             if (machine.Leaving || machine.Agent is null)
                 machine.EndAgent();
-            machine.Standby = false;
+            machine.EndClone();
+            (machine.Standby, machine.Keys) = (false, Cluster.Keys);
             machine.TakeRevision(Cluster.Revisions.Count - 1);
             machine.StartAgent();
             machine.Agent?.Enqueue(new StandbyChanged(Standby: false, "operator"));

@@ -1,0 +1,44 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Memory;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterPortal.Agent.Host.Tests.Resources;
+
+public sealed class AddressKeeperTests
+{
+    [Theory]
+    [InlineData(30)]
+    [InlineData(300)]
+    public async Task A_dead_agents_address_lingers_no_longer_than_others_wait_whatever_the_lease(int seconds)
+    {
+        var (time, left) = (new ManualTime(), TimeSpan.FromSeconds(seconds));
+        using var kernel = new MemoryKernel(time, new Link(1, "eth0", new PhysicalAddress([2, 0, 0, 0, 0, 1]), Up: true, Carrier: true, Loopback: false));
+        using var events = new EventLog(() => throw new IOException("nothing is written"), new HybridClock(time), time, NullLogger.Instance);
+        using (var keeper = new AddressKeeper(kernel, new LeaseClock { End = LeaseClock.Now + left }, events, NullLogger<AddressKeeper>.Instance))
+        {
+            var added = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            keeper.Add(new InterfaceAddress("eth0", IPAddress.Parse("192.0.2.1"), 24), added.SetResult);
+            Assert.Null(await added.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+        }
+
+        time.Advance(left / 2);
+        Assert.Single(kernel.Addresses.List());
+        time.Advance((left / 2) + AddressKeeper.Linger);
+        Assert.Empty(kernel.Addresses.List());
+    }
+
+    private sealed class ManualTime : TimeProvider
+    {
+        private long _ticks;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => _ticks;
+
+        public void Advance(TimeSpan time) => _ticks += time.Ticks;
+    }
+}

@@ -1,0 +1,68 @@
+using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Quorum;
+
+namespace ClusterPortal.Agent.Simulation;
+
+/// <summary>Its disk: written, lost, restored from a backup, cloned.</summary>
+public sealed partial class Machine
+{
+    private StatePersisted? _disk;
+    private StatePersisted? _backup;
+
+    /// <value>A second machine with a copy of this one's disk, on the same cables.</value>
+    public Machine? Clone { get; private set; }
+
+    public bool IsClone { get; private init; }
+
+    /// <value>Votes, nodes and timing are as they were then. Else docs/operations.md has the core's state deleted after a restore.</value>
+    public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestPromise == _disk.LongestPromise
+        && _backup.Promised.SequenceEqual(_disk.Promised) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.Forgetful;
+
+    public void Write(StatePersisted state) => _disk = state;
+
+    /// <summary>
+    /// Without this disk, those who do not know the agreed votes would be a quorum beside those who do: by earlier votes, or by heads as a new cluster.
+    /// docs/protocol.md assumes that it is not lost then.
+    /// </summary>
+    public bool IsLastToRemember()
+    {
+        var remembering = cluster.Machines.Where(machine => machine != this && machine._disk?.Votes is { Since: > 0 } or { Pending: not null }).ToList();
+        var mostForgot = 2 * remembering.Count <= cluster.Machines.Count;
+        return cluster.Machines.Any(other => other._disk?.Votes is { } votes
+            && ((KnowsLaterThan(votes.Agreed) && AreQuorum(cluster.Machines.Where(machine => machine == this || !machine.KnowsLaterThan(votes.Agreed)), votes.Agreed))
+                || (mostForgot && (AreQuorum(remembering, votes.Agreed) || AreQuorum(remembering, votes.Pending ?? votes.Agreed)))));
+    }
+
+    private static bool AreQuorum(IEnumerable<Machine> machines, RuleRecord rule) => 2 * machines.Sum(machine => rule.Votes.GetValueOrDefault(machine.Name)) > rule.Votes.Values.Sum();
+
+    private bool KnowsLaterThan(RuleRecord old) => _disk?.Votes is { } votes && (votes.Pending ?? (votes.Since > 0 ? votes.Agreed : old)).Revision > old.Revision;
+
+    public void LoseDisk()
+    {
+        cluster.Trace.Add(7, index);
+        cluster.Trace.Write(name, $"DISK LOST");
+        _disk = null;
+        Standby = false;
+        cluster.Views.Forgotten(name);
+    }
+
+    public void BackUp() => _backup = _disk;
+
+    public void Restore()
+    {
+        LoseDisk();
+        _disk = _backup;
+    }
+
+    public void StartClone()
+    {
+        Clone ??= new Machine(cluster, index, name) { IsClone = true, _disk = _disk, _revision = _revision, Keys = Keys, Lifetime = Lifetime };
+        Clone.PowerOn(ratePpm: 0);
+    }
+
+    public void EndClone()
+    {
+        Clone?.PowerOff();
+        Clone = null;
+    }
+}
