@@ -145,7 +145,8 @@ public sealed class Cluster
     public static void HandedOver(AgentProcess process)
     {
         ArgumentNullException.ThrowIfNull(process);
-        var maintained = process.Machine.Topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
+        // By the revision that it has read: a newer one may still wait behind the request to stop.
+        var maintained = process.Cluster.Revisions[(int)process.Core.Revision - 1].Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
         if (process.Machine.Kernel.Addresses.Concat(maintained ? [] : process.Machine.Kernel.Services).FirstOrDefault() is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 
