@@ -19,9 +19,12 @@ public sealed record ImportRequest
 
     /// <value>Real servers that run an agent and vote, by name and address; the import proposes them, the user names them.</value>
     public IReadOnlyList<ImportVoter> Voters { get; init; } = [];
+
+    /// <value>Values that the files lack, by <see cref="ImportQuestion.Key"/>.</value>
+    public IReadOnlyDictionary<string, string> Answers { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
 }
 
-/// <param name="Name">ha.cf, authkeys, haresources, hosts, ldirectord.cf, ipvsadm.rules; a path is allowed, its last part counts.</param>
+/// <param name="Name">Any name or path: the content tells the format. Included files are found by their paths.</param>
 /// <param name="Content">The file's bytes, base64 in JSON.</param>
 /// <param name="Mode">Unix permissions as octal text, when known.</param>
 public sealed record ImportFile(string Name, byte[] Content, string? Mode = null);
@@ -31,6 +34,12 @@ public sealed record ImportVoter(string Name, string Address);
 /// <summary>What an import understood: every line accounted for, and the topology that comes of it.</summary>
 public sealed record ImportReport
 {
+    /// <value>What will behave differently than under the predecessor.</value>
+    public IReadOnlyList<ImportDifference> Differences { get; init; } = [];
+
+    /// <value>Values that the files lack; <see cref="ImportRequest.Answers"/> gives them.</value>
+    public IReadOnlyList<ImportQuestion> Questions { get; init; } = [];
+
     public required IReadOnlyList<ImportLine> Lines { get; init; }
 
     /// <value>Null when an error forbids it.</value>
@@ -87,6 +96,10 @@ public sealed record ImportNote(string Word, string Message)
     /// <value>The message, to be told in other languages; null where it came as text.</value>
     [JsonIgnore]
     public Sentence? Said { get; init; }
+
+    /// <value>The note describes a change of behaviour, so it is also among the report's differences.</value>
+    [JsonIgnore]
+    public bool Differs { get; init; }
 
     public static ImportNote Of(string word, Sentence said)
     {

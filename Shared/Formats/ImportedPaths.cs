@@ -23,6 +23,7 @@ internal sealed class ImportedPaths
     public static ImportedPaths Build(ImportedMembership heartbeat, bool withVoters, bool addressesKnown, Func<string, string?> addressNamed)
     {
         var paths = new ImportedPaths();
+        paths._paths.AddRange(heartbeat.Paths);
         foreach (var medium in heartbeat.Media.Where(m => m.Kind is not PathKind.Unicast))
             paths.Add(medium);
         foreach (var medium in heartbeat.Media.Where(m => m.Kind is PathKind.Unicast))

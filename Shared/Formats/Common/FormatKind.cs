@@ -14,8 +14,11 @@ internal enum FormatKind
     /// <summary>What <c>crm configure show</c> prints.</summary>
     Crm,
 
-    /// <summary>Pacemaker's own document, known by name only.</summary>
+    /// <summary>Pacemaker's configuration as XML.</summary>
     Cib,
+
+    /// <summary>What <c>pcs config</c> prints.</summary>
+    Pcs,
     Keepalived,
     Unknown,
 }
@@ -47,7 +50,7 @@ internal static class FormatKinds
     public static string? Manager(FormatKind kind) => kind switch
     {
         FormatKind.HaCf or FormatKind.Haresources or FormatKind.Authkeys => "heartbeat",
-        FormatKind.Corosync or FormatKind.Crm => "Pacemaker",
+        FormatKind.Corosync or FormatKind.Crm or FormatKind.Cib => "Pacemaker",
         FormatKind.Keepalived => "keepalived",
         _ => null,
     };

@@ -20,4 +20,10 @@ internal sealed class ImportedCluster
     public IEnumerable<string> Mail { get; set; } = [];
 
     public List<ImportNote> Notes { get; } = [];
+
+    /// <value>The reader has set each group's failure threshold and timeout, so the import's defaults do not apply.</value>
+    public bool OwnFailurePolicy { get; set; }
+
+    /// <value>The reader's last changes to the assembled topology.</value>
+    public Func<ClusterTopology, ClusterTopology> Adjust { get; set; } = topology => topology;
 }

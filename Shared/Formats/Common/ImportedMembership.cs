@@ -9,6 +9,9 @@ internal sealed class ImportedMembership
 
     public List<Medium> Media { get; } = [];
 
+    /// <value>Finished paths; the nodes' addresses on them are in <see cref="ImportedNode.Addresses"/>.</value>
+    public List<HeartbeatPath> Paths { get; } = [];
+
     public List<PingGroup> PingGroups { get; } = [];
 
     public int? KeepaliveMs { get; set; }
@@ -55,6 +58,11 @@ internal sealed class ImportedMembership
 /// <param name="Address">Where the others reach it; null: what hosts says.</param>
 internal sealed record ImportedNode(string Name, SourceLine Line, string? Address = null)
 {
+    public IReadOnlyList<NodeAddress> Addresses { get; init; } = [];
+
+    /// <value>The files do not give the host name, so the import asks for it.</value>
+    public bool NameIsGuessed { get; init; }
+
     public int Votes { get; init; } = 1;
 
     public bool Standby { get; init; }

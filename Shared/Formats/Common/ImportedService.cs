@@ -12,6 +12,9 @@ internal sealed class ImportedService(IpvsServiceKey key, SourceLine line, Virtu
 
     public VirtualService Service { get; set; } = service;
 
+    /// <value>The group whose director serves it; null: the group that holds its address.</value>
+    public string? Group { get; set; }
+
     /// <value>By address and port, in the file's order.</value>
     public OrderedDictionary<(string Address, int Port), ImportedServer> Servers { get; } = [];
 

@@ -18,6 +18,7 @@ internal sealed class SourceFile
         Kind = kind;
         Lines = lines;
         Mode = mode;
+        Path = Includes.Segments(name) is { Length: > 0 } path ? path : [""];
     }
 
     /// <value>As the user gave it.</value>
@@ -28,6 +29,19 @@ internal sealed class SourceFile
     public IReadOnlyList<SourceLine> Lines { get; }
 
     public string? Mode { get; }
+
+    public string[] Path { get; }
+
+    public string Text => string.Join('\n', Lines.Select(l => l.Text));
+
+    /// <value>Another file has an include line that matches this one.</value>
+    public bool IsIncluded { get; set; }
+
+    /// <value>A reader has followed such a line.</value>
+    public bool WasIncluded { get; set; }
+
+    /// <value>It looks like a node's main file rather than a fragment.</value>
+    public bool IsMain { get; set; }
 
     public static SourceFile Read(ImportFile file, FormatKind kind)
     {

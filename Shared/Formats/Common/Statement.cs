@@ -44,11 +44,13 @@ internal static class Statements
     private const int Deepest = 16;
 
     /// <param name="split">Words of a line, without its comment; braces are words of their own.</param>
-    public static List<Statement> Read(SourceFile source, Func<SourceLine, List<Token>> split)
+    public static List<Statement> Read(SourceFile source, Func<SourceLine, List<Token>> split) => Read(source.Lines, split);
+
+    public static List<Statement> Read(IEnumerable<SourceLine> lines, Func<SourceLine, List<Token>> split)
     {
         var top = new List<Statement>();
         var open = new Stack<(Statement? Statement, Token Brace, SourceLine Line)>();
-        foreach (var line in source.Lines)
+        foreach (var line in lines)
         {
             var words = new List<Token>();
             Statement? last = null;
