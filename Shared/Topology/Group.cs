@@ -32,6 +32,12 @@ public sealed record Group
     /// <value>True: declared, stopped everywhere.</value>
     public bool Disabled { get; init; }
 
+    /// <value>True: the cluster neither starts, stops, moves nor restarts it (Pacemaker: is-managed=false).</value>
+    public bool? Unmanaged { get; init; }
+
+    /// <value><see cref="TakeoverPolicy.Fencing"/> unless set.</value>
+    public TakeoverPolicy? Takeover { get; init; }
+
     /// <value>What each candidate node checks continuously; null: nothing. <see cref="GroupConditions.Of"/> has all that count.</value>
     public IReadOnlyList<NodeCondition>? Conditions { get; init; }
 
@@ -48,7 +54,11 @@ public sealed record Group
 public sealed record NodePreference(string Node, int Score);
 
 /// <summary>How a group stands to another.</summary>
-public sealed record GroupConstraint(ConstraintKind Kind, string Group);
+public sealed record GroupConstraint(ConstraintKind Kind, string Group)
+{
+    /// <value>For <see cref="ConstraintKind.After"/>: the order counts only when both groups start or both stop.</value>
+    public bool? Optional { get; init; }
+}
 
 [JsonConverter(typeof(JsonStringEnumConverter<ConstraintKind>))]
 public enum ConstraintKind

@@ -9,6 +9,7 @@ namespace ClusterPortal.Shared.Topology;
 [JsonDerivedType(typeof(SystemdResource), "systemd")]
 [JsonDerivedType(typeof(LsbResource), "lsb")]
 [JsonDerivedType(typeof(OcfResource), "ocf")]
+[JsonDerivedType(typeof(PrimaryResource), "primary")]
 [JsonDerivedType(typeof(FilesystemResource), "filesystem")]
 [JsonDerivedType(typeof(VmResource), "vm")]
 [JsonDerivedType(typeof(RouteResource), "route")]
@@ -38,6 +39,9 @@ public abstract record Resource
 
     /// <value><see cref="FailureAction.Restart"/> by default.</value>
     public FailureAction OnFail { get; set; } = FailureAction.Restart;
+
+    /// <value>True: neither it nor the resources after it in its group run (Pacemaker: target-role=Stopped).</value>
+    public bool? Disabled { get; init; }
 
     /// <summary>What must never be held twice, in words that compare equal on every node: an address, a device, a domain.</summary>
     [JsonIgnore]
@@ -165,6 +169,9 @@ public sealed record OcfResource : Resource
     public required string Type { get; init; }
 
     public IReadOnlyDictionary<string, string> Parameters { get; set; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
+
+    /// <value>True: a clone whose copies start as secondaries. A <see cref="PrimaryResource"/> promotes one.</value>
+    public bool? Promotable { get; init; }
 
     [JsonIgnore]
     public override string Identity => $"ocf:{Provider}:{Type} {Name}";
