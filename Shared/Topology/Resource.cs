@@ -158,6 +158,9 @@ public sealed record LsbResource : Resource
 
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
+    /// <value>True: the output of <c>status</c> decides, by heartbeat's rule. False: its exit code. Null: the script's folder.</value>
+    public bool? StatusWords { get; init; }
+
     [JsonIgnore]
     public override string Identity => "lsb " + string.Join(' ', [Script, .. Arguments]);
 }
@@ -201,6 +204,12 @@ public sealed record VmResource : Resource
     public string Hypervisor { get; set; } = "qemu:///system";
 
     public bool AllowMigrate { get; init; }
+
+    /// <value>The target's libvirt URI with <c>{node}</c> for its name; <see cref="Hypervisor"/> over SSH unless set.</value>
+    public string? MigrationUri { get; init; }
+
+    /// <value><see cref="LiveMigration.DefaultTimeoutMs"/> unless set.</value>
+    public int? MigrateTimeoutMs { get; init; }
 
     [JsonIgnore]
     public override string Identity => "vm " + Config;
