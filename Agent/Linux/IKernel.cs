@@ -97,27 +97,57 @@ public sealed record AddressSetting(InterfaceAddress Address, TimeSpan? Lifetime
 
 public sealed record AddressRemoval(bool WasThere, KernelException? Refusal = null);
 
-/// <summary>Routes of the main table (RTM_NEWROUTE, RTM_DELROUTE, RTM_GETROUTE).</summary>
+/// <summary>Routes, and the rules that choose among their tables.</summary>
 public interface IRoutes
 {
+    /// <summary>The ordinary routes of the main table.</summary>
     IReadOnlyList<NetworkRoute> List();
+
+    bool Has(NetworkRoute route);
 
     /// <summary>What is there already is no error; another route to the same destination is, and stays (EEXIST).</summary>
     void Add(NetworkRoute route);
 
     /// <summary>False when it was not there.</summary>
     bool Remove(NetworkRoute route);
+
+    IReadOnlyList<NetworkRule> Rules();
+
+    /// <summary>What is there already is no error.</summary>
+    void Add(NetworkRule rule);
+
+    /// <summary>False when it was not there.</summary>
+    bool Remove(NetworkRule rule);
 }
 
 /// <param name="Gateway">Null: on the interface's own link.</param>
 /// <param name="Interface">Null: where the gateway is.</param>
 public sealed record NetworkRoute(IPNetwork Destination, IPAddress? Gateway, string? Interface)
 {
+    public const uint MainTable = 254;
+
+    public uint Table { get; init; } = MainTable;
+
+    /// <value>Null: unicast.</value>
+    public Shared.Topology.RouteType? Type { get; init; }
+
+    /// <value>0: the kernel's default.</value>
+    public uint Metric { get; init; }
+
+    public IPAddress? Source { get; init; }
+
+    public bool OnLink { get; init; }
+
+    /// <value>Another route to the same destination is no error: this one goes before it.</value>
+    public bool Prepend { get; init; }
+
     /// <summary>The other one says the same, and maybe more.</summary>
     public bool IsPartOf(NetworkRoute other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return Destination.Equals(other.Destination) && (Gateway is null || Gateway.Equals(other.Gateway)) && (Interface is null || Interface == other.Interface);
+        return Destination.Equals(other.Destination) && (Gateway is null || Gateway.Equals(other.Gateway))
+            && (Interface is null || Interface == other.Interface) && Table == other.Table && Type == other.Type
+            && (Metric == 0 || Metric == other.Metric) && (Source is null || Source.Equals(other.Source));
     }
 
     public override string ToString() => $"{Destination}{(Gateway is null ? "" : " via " + Gateway)}{(Interface is null ? "" : " dev " + Interface)}";

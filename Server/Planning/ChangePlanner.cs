@@ -82,8 +82,9 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     /// <summary>Groups that leave are stopped, then the table is changed, then groups that come are started.</summary>
     private IEnumerable<PlannedStep> Steps(string node)
     {
-        var held = before.Groups.Where(g => RunnerOf(g.Name) == node).ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
-        var holds = after.Groups.Where(g => predicted.FirstOrDefault(p => p.Group == g.Name)?.After == node)
+        var held = LocalInterfaces.On(before, node).Groups.Where(g => RunnerOf(g.Name) == node)
+            .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
+        var holds = LocalInterfaces.On(after, node).Groups.Where(g => predicted.FirstOrDefault(p => p.Group == g.Name)?.After == node)
             .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
         IEnumerable<Resource> Changed(Dictionary<string, IReadOnlyList<Resource>> groups) => groups
             .SelectMany(g =>

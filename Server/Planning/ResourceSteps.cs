@@ -10,7 +10,9 @@ internal static class ResourceSteps
     public static PlannedStep Start(Resource resource) => resource switch
     {
         IpResource ip => new($"RTM_NEWADDR {ip.Address}", "ip address add " + Address(ip)),
-        RouteResource route => new($"RTM_NEWROUTE {route.Destination}", "ip route add " + Route(route)),
+        RouteResource route => new($"RTM_NEWROUTE {route.Destination}",
+            (route.Prepend is true ? "ip route prepend " : "ip route add ") + RoutingText.Of(route)),
+        RuleResource rule => new($"RTM_NEWRULE {rule.Name}", Rule("add", rule)),
         FilesystemResource disk => new($"mount {disk.Directory}", $"mount -t {disk.FsType} {disk.Device} {disk.Directory}"),
         SystemdResource unit => new($"start {unit.Unit}", $"systemctl start {unit.Unit}"),
         LsbResource script => new($"start {script.Name}", $"{script.Script} start"),
@@ -22,7 +24,8 @@ internal static class ResourceSteps
     public static PlannedStep Stop(Resource resource) => resource switch
     {
         IpResource ip => new($"RTM_DELADDR {ip.Address}", "ip address del " + Address(ip)),
-        RouteResource route => new($"RTM_DELROUTE {route.Destination}", "ip route del " + Route(route)),
+        RouteResource route => new($"RTM_DELROUTE {route.Destination}", "ip route del " + RoutingText.Of(route)),
+        RuleResource rule => new($"RTM_DELRULE {rule.Name}", Rule("del", rule)),
         FilesystemResource disk => new($"unmount {disk.Directory}", $"umount {disk.Directory}"),
         SystemdResource unit => new($"stop {unit.Unit}", $"systemctl stop {unit.Unit}"),
         LsbResource script => new($"stop {script.Name}", $"{script.Script} stop"),
@@ -34,5 +37,6 @@ internal static class ResourceSteps
     private static string Address(IpResource ip) =>
         string.Create(CultureInfo.InvariantCulture, $"{ip.Address}/{ip.PrefixLength ?? (ip.Address.Contains(':', StringComparison.Ordinal) ? 128 : 32)}{(ip.Interface is { } device ? " dev " + device : "")}");
 
-    private static string Route(RouteResource route) => $"{route.Destination}{(route.Via is { } via ? " via " + via : "")}{(route.Interface is { } device ? " dev " + device : "")}";
+    private static string Rule(string verb, RuleResource rule) =>
+        $"ip {(RoutingText.IsIpv6(rule) ? "-6 " : "")}rule {verb} {RoutingText.Of(rule)}";
 }

@@ -25,6 +25,9 @@ public sealed record Node
 
     /// <value>Nothing on this node is started, stopped or moved.</value>
     public bool Maintenance { get; init; }
+
+    /// <value>This node's own names for interfaces, by the name that the rest of the topology uses; null: the same names.</value>
+    public IReadOnlyDictionary<string, string>? Interfaces { get; init; }
 }
 
 /// <summary>Where a node is reached on one path.</summary>

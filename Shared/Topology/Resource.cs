@@ -14,6 +14,7 @@ namespace ClusterPortal.Shared.Topology;
 [JsonDerivedType(typeof(VmResource), "vm")]
 [JsonDerivedType(typeof(RouteResource), "route")]
 [JsonDerivedType(typeof(CommandResource), "command")]
+[JsonDerivedType(typeof(RuleResource), "rule")]
 public abstract record Resource
 {
     public required string Name { get; init; }
@@ -225,6 +226,25 @@ public sealed record RouteResource : Resource
     public string? Via { get; init; }
 
     public string? Interface { get; init; }
+
+    /// <value>The main table unless this or <see cref="TableName"/> is set.</value>
+    public long? Table { get; init; }
+
+    /// <value>A name from the node's /etc/iproute2/rt_tables.</value>
+    public string? TableName { get; init; }
+
+    public long? Metric { get; init; }
+
+    /// <value>The preferred source address (ip route: src).</value>
+    public string? Source { get; init; }
+
+    /// <value>Null: an ordinary route.</value>
+    public RouteType? Type { get; init; }
+
+    public bool? OnLink { get; init; }
+
+    /// <value>It goes before other routes to the same destination, as in keepalived. Otherwise such a route fails the start.</value>
+    public bool? Prepend { get; init; }
 
     [JsonIgnore]
     public override string Identity => "route " + Destination;

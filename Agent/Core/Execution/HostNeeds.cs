@@ -73,9 +73,9 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
             yield break;
         var provided = new List<IPNetwork>();
         foreach (var resource in group.Resources.TakeWhile(r =>
-            r is IpResource or RouteResource or DirectorResource || GroupConditions.OnlyMonitors(r)))
+            r is IpResource or RouteResource or RuleResource or DirectorResource || GroupConditions.OnlyMonitors(r)))
         {
-            var need = resource is RouteResource route
+            var need = resource is RouteResource { Type: null } route
                 ? new IpResource { Name = route.Name, Address = route.Via ?? "0.0.0.0", Interface = route.Interface }
                 : resource as IpResource;
             if (need is null || !IPAddress.TryParse(need.Address, out var address)

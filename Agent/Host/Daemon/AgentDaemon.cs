@@ -63,7 +63,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _programs = new ProgramRunner(kernel, node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, time)
         {
             RouteRestored = (group, route) => Events.Emit(EventKind.RouteRestored, EventSeverity.Warning,
-                ("group", group), ("resource", route.Name), ("destination", route.Destination)),
+                ("group", group), ("resource", route.Name), ("destination", (route as RouteResource)?.Destination ?? route.Identity)),
             LeftOverStopped = (group, resource) => Events.Emit(EventKind.LeftOverStopped, EventSeverity.Warning,
                 ("group", group), ("resource", resource.Name)),
             Started = new StartedResources(StartedResources.FolderOf(parts.Identity.AgentId)),

@@ -25,7 +25,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     private readonly ResourceHistory _history = new();
 
     /// <value>Called on another thread when a route of that group was missing and is back.</value>
-    public Action<string, RouteResource>? RouteRestored { get; init; }
+    public Action<string, Resource>? RouteRestored { get; init; }
 
     /// <value>Called on another thread when a resource that was found running at the agent's start has been stopped.</value>
     public Action<string, Resource>? LeftOverStopped { get; init; }
@@ -124,8 +124,8 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
             if (cancellation.IsCancellationRequested)
                 return;
             var word = Control(resource).Ask(cancellation);
-            if (resource is RouteResource route && word?.Condition is ResourceCondition.Stopped)
-                word = Restore(group, route, cancellation);
+            if (resource is RouteResource or RuleResource && word?.Condition is ResourceCondition.Stopped)
+                word = Restore(group, resource, cancellation);
             if (cancellation.IsCancellationRequested || word is null)
                 return;
             var runs = word.Condition is ResourceCondition.Running;
@@ -137,12 +137,13 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
 
     /// <summary>Network managers flush routes, and looking is cheap.</summary>
     private static TimeSpan Interval(Resource resource) =>
-        TimeSpan.FromMilliseconds(resource is RouteResource ? Math.Min(resource.MonitorIntervalMs, 1_000) : resource.MonitorIntervalMs);
+        TimeSpan.FromMilliseconds(
+            resource is RouteResource or RuleResource ? Math.Min(resource.MonitorIntervalMs, 1_000) : resource.MonitorIntervalMs);
 
     /// <summary>
     /// The route may have gone with the address that its gateway needs, which is being restored too: so it is tried for two seconds.
     /// </summary>
-    private ResourceWord? Restore(string group, RouteResource route, CancellationToken cancellation)
+    private ResourceWord? Restore(string group, Resource route, CancellationToken cancellation)
     {
         var control = Control(route);
         for (var tries = 1; control.Start() is { } refusal; tries++)

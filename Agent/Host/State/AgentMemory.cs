@@ -148,7 +148,7 @@ public sealed class AgentMemory
         }
 
         Revision = revision;
-        Topology = judged.Topology;
+        Topology = LocalInterfaces.On(judged.Topology!, Identity.Node);
         return true;
     }
 }

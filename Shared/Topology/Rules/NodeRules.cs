@@ -15,6 +15,11 @@ internal static class NodeRules
             findings.Range(at + "/votes", node.Votes, 0, 100);
             findings.Range(at + "/priority", node.Priority, 0, 1_000_000);
             Addresses(topology, node, at + "/addresses", findings);
+            foreach (var (name, local) in node.Interfaces?.AsEnumerable() ?? [])
+            {
+                Names.Interface(name, JsonPointer.Append(at + "/interfaces", name), findings);
+                Names.Interface(local ?? "", JsonPointer.Append(at + "/interfaces", name), findings);
+            }
         }
         Shared(topology, findings);
     }

@@ -4,43 +4,28 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
-/// <summary>A route in the main table, by rtnetlink.</summary>
-internal sealed class DeclaredRoute(RouteResource resource, IKernel kernel) : IResourceKind
+/// <summary>A route, by rtnetlink.</summary>
+internal sealed class DeclaredRoute(RouteResource resource, IKernel kernel) : RoutingEntry(resource.Table, resource.TableName)
 {
-    private readonly NetworkRoute _route = new(Destination(resource), resource.Via is { } via ? IPAddress.Parse(via) : null, resource.Interface);
+    protected override void Add(uint table) => kernel.Routes.Add(Route(table));
 
-    public string? Start(TimeSpan longest) => Try(() => kernel.Routes.Add(_route));
+    protected override void Remove(uint table) => kernel.Routes.Remove(Route(table));
 
-    public string? Stop(TimeSpan longest, CancellationToken cancellation) => Try(() => kernel.Routes.Remove(_route));
+    protected override bool Exists(uint table) => kernel.Routes.Has(Route(table));
 
-    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
-    {
-        var there = false;
-        return Try(() => there = kernel.Routes.List().Any(_route.IsPartOf)) is { } refusal ? ResourceWord.Unknown($"{refusal}")
-            : there ? ResourceWord.Running($"in the table") : ResourceWord.Stopped($"not in the table");
-    }
+    private static IPAddress? Address(string? text) => text is null ? null : IPAddress.Parse(text);
 
     /// <summary><c>default</c> is of the gateway's family.</summary>
-    private static IPNetwork Destination(RouteResource resource)
+    private NetworkRoute Route(uint table) => new(
+        Network(resource.Destination == "default" ? null : resource.Destination,
+            ipv6: resource.Via?.Contains(':', StringComparison.Ordinal) == true),
+        Address(resource.Via), resource.Interface)
     {
-        var any = resource.Via?.Contains(':', StringComparison.Ordinal) == true ? IPAddress.IPv6Any : IPAddress.Any;
-        if (resource.Destination == "default")
-            return new IPNetwork(any, 0);
-        if (IPAddress.TryParse(resource.Destination, out var host))
-            return new IPNetwork(host, host.GetAddressBytes().Length * 8);
-        return IPNetwork.Parse(resource.Destination);
-    }
-
-    private static string? Try(Action ask)
-    {
-        try
-        {
-            ask();
-            return null;
-        }
-        catch (KernelException e)
-        {
-            return e.Message;
-        }
-    }
+        Table = table,
+        Type = resource.Type,
+        Metric = (uint)(resource.Metric ?? 0),
+        Source = Address(resource.Source),
+        OnLink = resource.OnLink is true,
+        Prepend = resource.Prepend is true,
+    };
 }

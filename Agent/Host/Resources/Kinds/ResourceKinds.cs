@@ -27,6 +27,7 @@ internal static class ResourceKinds
         FilesystemResource filesystem => new MountedFilesystem(filesystem),
         VmResource vm => new VirtualMachine(vm),
         RouteResource route => new DeclaredRoute(route, around.Kernel),
+        RuleResource rule => new DeclaredRule(rule, around.Kernel),
         _ => null,
     };
 
