@@ -35,5 +35,8 @@ public sealed record ClusterTopology
 
     public IReadOnlyList<FenceDevice> FenceDevices { get; set; } = [];
 
+    /// <value>For a node that none of them names, each of its devices is a level.</value>
+    public IReadOnlyList<FenceLevel>? FenceLevels { get; init; }
+
     public Alerts Alerts { get; set; } = new();
 }

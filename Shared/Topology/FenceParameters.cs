@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>What the parameters and the name of a fence agent mean for the action it takes.</summary>
@@ -15,6 +17,17 @@ public static class FenceParameters
 
     /// <summary>Whether the agent is known to cut a node off its storage or network, so that <c>on</c> would undo the fencing.</summary>
     internal static bool IsFabric(string agent) => Fabric.Contains(agent, StringComparer.Ordinal);
+
+    /// <summary>Whether the agent switches nothing, and only lets the rest of its level go ahead or not.</summary>
+    public static bool OnlyDecides(string agent) => Path.GetFileName(agent).StartsWith("fence_heuristics_", StringComparison.Ordinal);
+
+    public static Sentence FencesNothing(string device) =>
+        $"{device} switches nothing off. Put it first in a fence level with a device that does.";
+
+    /// <summary>Whether the action succeeds without fencing anything.</summary>
+    internal static bool IsHarmless(string action) =>
+        Plain(action) is "on" or "enable" or "status" or "monitor" or "list" or "list-status" or "metadata" or "meta-data" or "manpage"
+            or "validate-all";
 
     internal static string Plain(string word) => word.Trim().Trim('"', '\'').TrimStart('-').ToLowerInvariant();
 

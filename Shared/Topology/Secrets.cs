@@ -5,7 +5,10 @@ namespace ClusterPortal.Shared.Topology;
 /// <summary>Which values of a document are secrets: passwords of checks, and parameters of fence devices and OCF agents that are named like one.</summary>
 public static class Secrets
 {
-    private static readonly string[] Marks = ["pass", "secret", "token", "private_key", "privatekey", "identity_file", "community", "snmp_auth", "snmp_priv"];
+    private static readonly string[] Marks =
+    [
+        "pass", "secret", "token", "private_key", "privatekey", "identity_file", "community", "snmp_auth", "snmp_priv", "apikey", "api_key",
+    ];
 
     public static bool IsSecret(string property)
     {

@@ -37,6 +37,21 @@ public sealed record FenceDevice
 
     /// <value>0 by default. Waited first (pcmk_delay_base): of a pair that fences each other, the node with the longer delay survives.</value>
     public int DelayMs { get; init; }
+
+    /// <value>Replaces <see cref="DelayMs"/> for the nodes that it names.</value>
+    public IReadOnlyDictionary<string, int>? NodeDelaysMs { get; init; }
+
+    /// <value>A random time up to this is added to the delay.</value>
+    public int? RandomDelayMs { get; init; }
+
+    /// <value>Each node switches itself on when it joins. Unless set: only where the agent's metadata demands it (on_target).</value>
+    public bool? Unfence { get; init; }
+
+    /// <value>The parameter that carries the plug, or <c>none</c> (pcmk_host_argument). Unless set: plug or port.</value>
+    public string? PlugParameter { get; init; }
+
+    /// <value>Sent instead of off, status and on, and judged by its exit code alone (pcmk_reboot_action, pcmk_off_action).</value>
+    public string? AgentAction { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<FenceAction>))]
