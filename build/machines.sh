@@ -12,6 +12,7 @@ usage: ./portal machines VERB
   run LAB I LINE              run a shell line as root in guest I; standard input and the exit code are passed on
   copy LAB I FILE... FOLDER   copy files or folders into a folder of guest I
   off LAB I, on LAB I         the power switch; the disk is kept
+  fence LAB I                 give guest I the fence agent fence_machines, which works the power switch of any guest of the lab
   wait LAB I                  wait until the guest has booted
   status LAB I                print "on" or "off"
   console LAB I               print the guest's console, across all its boots
@@ -32,7 +33,7 @@ machines() {
   local verb=${1:-help} name=${2:-} guest=${3:-} folder=/run/clusterportal-machines/${2:-} disks=$machines_cache/labs/${2:-}
   case $verb in
     help | -h | --help) machines_usage; return ;;
-    build | up | run | copy | on | off | wait | status | console | down) ;;
+    build | up | run | copy | on | off | fence | wait | status | console | down) ;;
     *) machines_usage >&2; fail "machines has no verb \"$verb\"." ;;
   esac
   is_root || fail "The machine lab needs root."
@@ -76,10 +77,26 @@ machines_up() { # count
 machines_down() {
   local guest
   [ -d "$disks" ] || return 0
+  if switch_runs; then kill -- "-$(<"$folder/switch.pid")" || true; fi
   for guest in $(seq 9); do machines_off "$guest"; done
   [ ! -e "/run/netns/$name" ] || ip netns del "$name"
   rm -rf "$folder" "$disks"
 }
+
+# The switch listens only inside the lab's namespace. The guests that it boots get this call's MACHINES_KERNEL and MACHINES_LIFE.
+machines_fence() { # guest
+  machines_run "$1" 'test -e /usr/share/fence/fencing.py' </dev/null ||
+    fail "Guest $1 of $name has no fence agents: start the lab with MACHINES_PACKAGES=fence-agents."
+  machines_run "$1" 'cat >/usr/sbin/fence_machines && chmod 755 /usr/sbin/fence_machines && sync' <"$root/build/machines/fence_machines.py"
+  ! switch_runs || return 0
+  install_packages "python3|the lab's power switch|have python3"
+  setsid nsenter --net="/run/netns/$name" timeout "${MACHINES_LIFE:-7200}" \
+    python3 "$root/build/machines/power_switch.py" "$root/portal" "$name" "$disks" </dev/null >"$disks/switch.log" 2>&1 &
+  say $! >"$folder/switch.pid"
+  wait_for 60 grep -qs '^listening' "$disks/switch.log" || fail "The power switch of $name did not start: $(tail -n 5 "$disks/switch.log")"
+}
+
+switch_runs() { [ -f "$folder/switch.pid" ] && grep -qsazxF "$disks" "/proc/$(<"$folder/switch.pid")/cmdline"; }
 
 guest_is_on() { [ -f "$folder/$1.pid" ] && grep -qsaF "$disks/$1.disk" "/proc/$(<"$folder/$1.pid")/cmdline"; }
 guest_is_off() { ! guest_is_on "$1"; }
