@@ -20,7 +20,7 @@ public static class DriftRows
             yield return ("table", field);
         foreach (var service in report.Table.Services.Where(s => s.Name is null))
             yield return ("foreign-service", $"{service.Protocol} {service.Local}");
-        if (report.RevisionNumber != status.Cluster.Revision)
+        if (!RevisionMatch.IsCurrent(status, report))
             yield return ("revision", report.RevisionNumber.ToString(CultureInfo.InvariantCulture));
         // Without an open gate the kernel does not answer for it: left over, or about to go.
         foreach (var address in report.Addresses.Where(a => a is { Set: true, GateOpen: false }))

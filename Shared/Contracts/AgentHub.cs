@@ -31,11 +31,22 @@ public interface IAgentClient
 /// <param name="Incarnation">Random at every start of the agent, hex.</param>
 /// <param name="RevisionNumber">0: none on disk.</param>
 /// <param name="OnTrial">As <see cref="RevisionEnvelope.OnTrial"/>.</param>
-public sealed record AgentHello(string AgentVersion, string Incarnation, long RevisionNumber, string RevisionHash, bool OnTrial = false);
+public sealed record AgentHello(string AgentVersion, string Incarnation, long RevisionNumber, string RevisionHash, bool OnTrial = false)
+{
+    /// <value>As <see cref="KeyRing.Generation"/>. Null: an agent of the first release, which cannot send its state.</value>
+    public int? KeyGeneration { get; init; }
+
+    /// <value>A packed <see cref="HeldState"/>, when <see cref="AgentWelcome.WantsState"/> asked for it.</value>
+    public string? State { get; init; }
+}
 
 /// <param name="LastEventSequence">The highest sequence of this agent that the portal has stored.</param>
 /// <param name="Revision">The newest revision; null when the agent has it.</param>
-public sealed record AgentWelcome(string Cluster, string Node, KeyRing Keys, RevisionEnvelope? Revision, long LastEventSequence);
+public sealed record AgentWelcome(string Cluster, string Node, KeyRing Keys, RevisionEnvelope? Revision, long LastEventSequence)
+{
+    /// <value>The agent is ahead of the portal. It ignores the rest of this answer and says hello again, with its state.</value>
+    public bool WantsState { get; init; }
+}
 
 /// <summary>What an operator asks of one agent.</summary>
 /// <param name="Verb">

@@ -33,6 +33,8 @@ public static class Codes
     public const string Conflict = "conflict";
     public const string Unreachable = "unreachable";
     public const string DatabaseAway = "database-away";
+    public const string DatabaseFull = "database-full";
+    public const string CommitUnknown = "commit-unknown";
     public const string Refused = "refused";
 }
 

@@ -16,6 +16,10 @@ public static class AuditAction
     public const string CreateCluster = "create-cluster";
     public const string ChangeTopology = "change-topology";
     public const string Rollback = "rollback";
+    public const string RecoverRevision = "recover-revision";
+    public const string RecoverKeys = "recover-keys";
+    public const string AdoptCluster = "adopt-cluster";
+    public const string TestAlert = "test-alert";
     public const string DeleteCluster = "delete-cluster";
     public const string Demonstration = "demonstration";
 }

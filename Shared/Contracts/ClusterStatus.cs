@@ -14,6 +14,15 @@ public sealed record ClusterStatus
 
     public required ClusterInfo Cluster { get; init; }
 
+    /// <value>The newest revision's hash; null in snapshots of the first release.</value>
+    public string? RevisionHash { get; init; }
+
+    /// <value>While there are any, the topology cannot be changed.</value>
+    public IReadOnlyList<UnknownRevision> UnknownRevisions { get; init; } = [];
+
+    /// <value>Open alerts and the latest deliveries.</value>
+    public ClusterAlerts Alerts { get; init; } = ClusterAlerts.None;
+
     /// <value>The newest revision's topology.</value>
     public required Topology.ClusterTopology Topology { get; init; }
 
@@ -69,7 +78,10 @@ public sealed record ClusterSummary(
     int AgentsOnRevision,
     IReadOnlyList<AddressOwner> Addresses,
     DateTimeOffset? NewestReport,
-    FailoverStory? LastFailover);
+    FailoverStory? LastFailover)
+{
+    public IReadOnlyList<ClusterAlert> OpenAlerts { get; init; } = [];
+}
 
 /// <param name="Node">Null: nobody that we know of.</param>
 public sealed record AddressOwner(string Address, string? Node);

@@ -12,6 +12,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(ClusterTopology))]
 [JsonSerializable(typeof(RevisionEnvelope))]
 [JsonSerializable(typeof(KeyRing))]
+[JsonSerializable(typeof(HeldState))]
 [JsonSerializable(typeof(AgentHello))]
 [JsonSerializable(typeof(AgentWelcome))]
 [JsonSerializable(typeof(AgentCommand))]

@@ -4,7 +4,14 @@ namespace ClusterPortal.Shared.Contracts;
 /// <param name="Token">As given by <c>POST /api/v1/enrollment-tokens</c>.</param>
 /// <param name="Node">The node's name, as in <c>uname -n</c>.</param>
 /// <param name="PublicKey">The agent's own ECDSA P-256 key, SubjectPublicKeyInfo, base64. Its private half never leaves the node.</param>
-public sealed record EnrollRequest(string Token, string Node, string PublicKey);
+public sealed record EnrollRequest(string Token, string Node, string PublicKey)
+{
+    /// <value>With an adoption token: the id that the agent has, and keeps.</value>
+    public Guid? AgentId { get; init; }
+
+    /// <value>With an adoption token: the node's revision and heartbeat keys, as clusterportal-agent adopt packs them.</value>
+    public string? State { get; init; }
+}
 
 /// <param name="AgentId">Names the agent in later sign-ins.</param>
 /// <param name="PortalKey">The key that signs this cluster's revisions, SubjectPublicKeyInfo, base64.</param>

@@ -219,4 +219,10 @@ public static class EventKind
 
     /// <summary>Said by the portal.</summary>
     public const string AgentDisconnected = "agent-disconnected";
+
+    /// <summary>Said by the portal: reason (a <see cref="ClusterAlert.Kind"/>), subject, and what that kind adds.</summary>
+    public const string AlertOpened = "alert-opened";
+
+    /// <summary>Said by the portal: reason, subject.</summary>
+    public const string AlertResolved = "alert-resolved";
 }

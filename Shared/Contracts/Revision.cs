@@ -10,7 +10,7 @@ public sealed record RevisionEnvelope
 {
     public required Guid ClusterId { get; init; }
 
-    /// <value>1, 2, 3 … without holes.</value>
+    /// <value>1, 2, 3 …; a portal that was restored may lack some.</value>
     public required long Number { get; init; }
 
     /// <value>The topology as canonical JSON: exactly the bytes that <see cref="Hash"/> covers.</value>
@@ -37,6 +37,10 @@ public sealed record KeyRing
     public required byte SendWith { get; init; }
 
     public required IReadOnlyList<HeartbeatKey> Keys { get; init; }
+
+    /// <value>Rises with each change of the ring, because key ids are reused. 0: written by the first release.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Generation { get; init; }
 }
 
 /// <param name="Id">Carried in each packet.</param>

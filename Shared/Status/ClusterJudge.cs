@@ -54,16 +54,20 @@ public static class ClusterJudge
             status.Nodes.Count,
             status.Nodes.Count(n => partition.Contains(n.Name)),
             status.Nodes.Count(n => n.Connected),
-            fresh.Count(r => r.RevisionNumber == status.Cluster.Revision),
+            fresh.Count(r => RevisionMatch.IsCurrent(status, r)),
             [.. Addresses(status.Topology).Select(a => new AddressOwner(a.Address, Owners(fresh, a.Address).FirstOrDefault()))],
             status.Nodes.Max(n => n.ReportedAt),
-            status.Failovers is [var newest, ..] ? newest : null);
+            status.Failovers is [var newest, ..] ? newest : null)
+        {
+            OpenAlerts = status.Alerts.Open,
+        };
     }
 
     private static Verdict Judge(ClusterStatus status, DateTimeOffset now)
     {
         var fresh = Fresh(status, now);
-        var verdict = Silence(status, fresh)
+        var verdict = Disagreement(status, fresh)
+            ?? Silence(status, fresh)
             ?? Addressing(status, fresh)
             ?? Outages(status, fresh)
             ?? LostServers(status, fresh)
@@ -102,6 +106,20 @@ public static class ClusterJudge
             return null;
         var nodes = string.Join(", ", failing.Where(f => (f.Group, f.Name) == (first.Group, first.Name)).Select(f => f.Node));
         return Of("warn", "degraded", ("reason", "condition"), ("what", first.Name), ("group", first.Group), ("nodes", nodes));
+    }
+
+    /// <summary>Comes first: every other finding would compare the nodes with a topology that they do not run.</summary>
+    private static Verdict? Disagreement(ClusterStatus status, List<NodeReport> fresh)
+    {
+        List<UnknownRevision> unknown =
+        [
+            .. status.UnknownRevisions,
+            .. fresh.Where(r => RevisionMatch.IsUnknown(status, r)).Select(r => new UnknownRevision(r.Node, r.RevisionNumber)),
+        ];
+        var nodes = string.Join(", ", unknown.Select(u => u.Node).Distinct(StringComparer.Ordinal));
+        return unknown.Count == 0
+            ? null
+            : Of("bad", "degraded", ("reason", "revision-unknown"), ("nodes", nodes), ("what", Number(unknown.Max(u => u.Number))));
     }
 
     private static Verdict? Silence(ClusterStatus status, List<NodeReport> fresh)
