@@ -60,7 +60,7 @@ public sealed partial class ClusterNode
             FenceMe = _groups.FenceMe,
             Farewell = _departure.Done && _groups.Running == 0, // maintenance may leave something
             // Who goes on without quorum goes on feeding it.
-            Watchdog = _node.Quorum.FencingGates ? TimeSpan.Zero : Watchdog,
+            Watchdog = _node.Quorum.FencingGates || WatchdogSuspended ? TimeSpan.Zero : Watchdog,
             ReachesPing = _node.ReachesPing,
             Votes = _node.Quorum.State,
             VotesClosed = _node.Quorum.Closed,

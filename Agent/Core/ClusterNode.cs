@@ -79,6 +79,7 @@ public sealed partial class ClusterNode
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
         _groups.Follow();
         _groups.Find(start.LeftRunning);
+        _groups.Find(start.Unstopped);
         _mayRunLeaselessUntil = now + quarantine + TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
         _nextKeepalive = now;
         NextDeadline = now;
@@ -117,7 +118,13 @@ public sealed partial class ClusterNode
     /// Whether the machine's watchdog may be fed at this moment: while the right to run lasts, and while nothing runs here that would
     /// outlive it. Others count on the reset that follows.
     /// </summary>
-    public bool MayFeedWatchdog(Instant now) => (_hadLease && LeaseEnd > now) || !_groups.AnyOutlivesLease;
+    public bool MayFeedWatchdog(Instant now) => (_hadLease && LeaseEnd > now) || !_groups.AnyOutlivesLease || WatchdogSuspended;
+
+    /// <summary>
+    /// A resource whose state is unknown after every boot would reset the machine each time, before it gets its first lease. Heartbeats
+    /// name no watchdog meanwhile, so nobody counts on a reset.
+    /// </summary>
+    private bool WatchdogSuspended => LeaseEnd == Instant.Past && _groups.OnlyForeignRuns;
 
     /// <summary>One input, its consequences added to <paramref name="effects"/> in the order they are to be carried out.</summary>
     public void Step(NodeInput input, Instant now, List<Effect> effects)
@@ -171,6 +178,7 @@ public sealed partial class ClusterNode
             case RevisionHeld revision: Follow(revision); break;
             case GroupResult result: _groups.Ended(result); break;
             case GroupFailure failure: _groups.Failed(failure); break;
+            case ResourceEnded ended: _groups.Unblock(ended); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case GateLost: LoseLease("gate-lost"); break;
             case StandbyChanged standby: SetStandby(standby); break;
@@ -276,6 +284,7 @@ public sealed partial class ClusterNode
         _support.Follow(_views.Accepted, _acceptedBy);
         Persist(wanted: _lastLives.Update(_views.Accepted.Members));
         RenewLease();
+        _groups.StopUnstopped();
         _groups.ForgetOldFailures();
         _clones.Work(_hadLease && _views.Installed ? LeaseEnd : Instant.Past);
         _coordinator.Work();

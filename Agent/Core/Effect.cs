@@ -42,6 +42,9 @@ public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effe
 /// </summary>
 public sealed record RestartGroup(string Group, uint Attempt, string Resource) : Effect
 {
+    /// <value>Not null: the group keeps that many resources. The others are stopped and not started again.</value>
+    public int? TrimsTo { get; init; }
+
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 

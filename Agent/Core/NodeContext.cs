@@ -39,6 +39,8 @@ internal sealed class NodeContext
 
     public Composition Composition { get; } = new();
 
+    public GroupOrder Order { get; private set; } = null!;
+
     /// <summary>Whose votes count; set once, when the node is made.</summary>
     public Electorate Quorum { get; set; } = null!;
 
@@ -110,9 +112,10 @@ internal sealed class NodeContext
 
     public void SetTopology(ClusterTopology topology, long revision)
     {
-        Topology = topology;
+        Topology = topology = EnabledResources.Of(topology);
         Revision = revision;
         Composition.Hold(revision, topology.Groups);
+        Order = new GroupOrder(topology.Groups, Group);
         var constrained = topology.Groups.SelectMany(group => group.Constraints.Select(c => (From: group.Name, To: c.Group))).ToList();
         _related = topology.Groups
             .SelectMany(group => constrained

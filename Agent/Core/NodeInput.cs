@@ -32,6 +32,9 @@ public sealed record GroupResult(string Group, uint Attempt, GroupState State, s
 /// <summary>A running group's resource failed by itself (monitor, carrier lost).</summary>
 public sealed record GroupFailure(string Group, string Resource, string Error) : NodeInput;
 
+/// <summary>The resource whose stop failed in this attempt has been found stopped.</summary>
+public sealed record ResourceEnded(string Group, uint Attempt) : NodeInput;
+
 /// <summary>What a node must not forget. As an input: <see cref="PersistState"/> is on disk.</summary>
 /// <param name="TermCeiling">No term above it was used.</param>
 /// <param name="LongestPromise">The longest promise given.</param>

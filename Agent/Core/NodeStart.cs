@@ -34,6 +34,9 @@ public sealed record NodeStart
     /// </value>
     public IReadOnlyList<string> LeftRunning { get; init; } = [];
 
+    /// <value>They are stopped, or become blocked. The node votes and runs other groups meanwhile.</value>
+    public IReadOnlyList<UnstoppedGroup> Unstopped { get; init; } = [];
+
     /// <value>Zero where the kernel has a gate. Else what the address's lifetime may outlast the lease by: others promise that much longer (safety strict).</value>
     public TimeSpan AddressesLinger { get; init; }
 

@@ -82,18 +82,23 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     /// <summary>Groups that leave are stopped, then the table is changed, then groups that come are started.</summary>
     private IEnumerable<PlannedStep> Steps(string node)
     {
-        var held = LocalInterfaces.On(before, node).Groups.Where(g => RunnerOf(g.Name) == node)
+        var held = EnabledResources.Of(LocalInterfaces.On(before, node)).Groups.Where(g => RunnerOf(g.Name) == node)
             .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
-        var holds = LocalInterfaces.On(after, node).Groups.Where(g => predicted.FirstOrDefault(p => p.Group == g.Name)?.After == node)
+        var holds = EnabledResources.Of(LocalInterfaces.On(after, node)).Groups
+            .Where(g => predicted.FirstOrDefault(p => p.Group == g.Name)?.After == node)
             .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
         IEnumerable<Resource> Changed(Dictionary<string, IReadOnlyList<Resource>> groups) => groups
             .SelectMany(g =>
-            g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Holding.Kept(was, now) : 0))
+            g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(was, now) : 0))
             .Where(r => r is not DirectorResource && !GroupConditions.IsStoredScript(r));
         var stops = Changed(held).Reverse().Select(ResourceSteps.Stop);
         var table = IsDirector(after, node) || IsDirector(before, node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
         return [.. stops, .. table, .. Changed(holds).Select(ResourceSteps.Start)];
     }
+
+    /// <summary>A group that only gains or loses resources at its end keeps the others running.</summary>
+    private static int Untouched(IReadOnlyList<Resource> was, IReadOnlyList<Resource> now) =>
+        was.Count <= now.Count ? Holding.Kept(was, now) : Holding.Kept(now, was);
 
     private static List<PlannedStep> Bounded(IEnumerable<PlannedStep> steps)
     {

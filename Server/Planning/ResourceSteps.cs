@@ -18,6 +18,7 @@ internal static class ResourceSteps
         LsbResource script => new($"start {script.Name}", $"{script.Script} start"),
         CommandResource command => new($"start {command.Name}", string.Join(' ', command.Start)),
         VmResource vm => new($"start {vm.Name}", $"virsh -c {vm.Hypervisor} create {vm.Config}"),
+        PrimaryResource role => new($"start {role.Name}", $"promote {role.Of}"),
         _ => new($"start {resource.Name}", $"start {resource.Identity}"),
     };
 
@@ -31,6 +32,7 @@ internal static class ResourceSteps
         LsbResource script => new($"stop {script.Name}", $"{script.Script} stop"),
         CommandResource command => new($"stop {command.Name}", string.Join(' ', command.Stop)),
         VmResource vm => new($"stop {vm.Name}", $"virsh -c {vm.Hypervisor} shutdown {vm.Name}"),
+        PrimaryResource role => new($"stop {role.Name}", $"demote {role.Of}"),
         _ => new($"stop {resource.Name}", $"stop {resource.Identity}"),
     };
 

@@ -149,6 +149,7 @@ public sealed class Prediction
         Nodes = [.. _topology.Nodes.Select(n => n with { Maintenance = false })],
         Groups = [.. _topology.Groups.Select(g => g with
         {
+            Unmanaged = null,
             Preferences = _owners[g.Name] is { } owner ? [new NodePreference(owner, 1)] : [],
             PreferredOnly = true,
             Constraints = [],

@@ -272,6 +272,9 @@ public sealed record PlacementReport
     public IReadOnlyList<RemedyReport> Remedies { get; init; } = [];
 
     public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];
+
+    /// <value>Null: the group fails over by itself, or the coordinator is too old to tell.</value>
+    public FailoverRisk? Risk { get; init; }
 }
 
 /// <summary>One thing that a person can do so that a group runs, e.g. "online lvs-backup", "cleanup web on n2", "2 more votes".</summary>

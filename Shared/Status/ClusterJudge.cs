@@ -28,9 +28,10 @@ public static class ClusterJudge
 
     public static Verdict Verdict(ClusterStatus status, DateTimeOffset now) => Verdicts.Of(status, now);
 
-    /// <summary>Every address a group that is not disabled should hold.</summary>
+    /// <summary>Every address that the cluster should keep up: not those that are disabled or unmanaged.</summary>
     public static IEnumerable<(string Address, Group Group)> Addresses(ClusterTopology topology) =>
-        topology.Groups.Where(g => !g.Disabled).SelectMany(g => g.Resources.OfType<IpResource>().Select(r => (r.Address, g)));
+        EnabledResources.Of(topology).Groups.Where(g => !g.Disabled && g.Unmanaged != true)
+            .SelectMany(g => g.Resources.OfType<IpResource>().Select(r => (r.Address, g)));
 
     /// <summary>The node a group would run on if all were well; null when none may.</summary>
     public static string? Preferred(ClusterTopology topology, Group group)

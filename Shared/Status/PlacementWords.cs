@@ -30,6 +30,22 @@ public static class PlacementWords
         };
     }
 
+    /// <summary>Why the group would not fail over by itself, and the remedy; null when it would.</summary>
+    public static string? Risk(PlacementReport plan)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        if (plan.Risk is not { } risk)
+            return null;
+        return $"{plan.Group} will not fail over by itself if {string.Join(" or ", risk.Nodes)} fails: " + risk.Reason switch
+        {
+            FailoverRisk.OneNode => "no other node may run it. Allow another node in its preferences or roles.",
+            FailoverRisk.NoQuorum => "the other nodes would have no quorum. Add a voting node or a witness.",
+            FailoverRisk.NoFencing => "nothing can prove that the node is off. Add a fence device, use a watchdog (with three voters), "
+                + "or set takeover to timeout if two copies do no harm.",
+            var other => other,
+        };
+    }
+
     /// <param name="throughPortal">Name the commands of <c>clusterportal</c>, not those of <c>clusterportal-agent</c>.</param>
     public static string Remedy(PlacementReport plan, RemedyReport remedy, bool throughPortal)
     {

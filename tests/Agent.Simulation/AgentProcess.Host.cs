@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -38,6 +39,8 @@ public sealed partial class AgentProcess : IEventSink
     public void AddressesRemoved() => _addresses.Inspect();
 
     public void RoutesRemoved() => _programs.InspectRoutes();
+
+    public void ResourceEnded(Resource resource) => _programs.Ended(resource);
 
     public void LinkChanged()
     {

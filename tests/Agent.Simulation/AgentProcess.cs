@@ -87,8 +87,10 @@ public sealed partial class AgentProcess
     }
 
     /// <summary>Groups whose services an earlier life left running.</summary>
-    public void Find(IReadOnlyList<string> leftRunning)
+    public void Find(IReadOnlyList<string> leftRunning, IReadOnlyList<UnstoppedGroup> unstopped)
     {
+        foreach (var group in _machine.Topology.Groups.Where(group => unstopped.Any(left => left.Group == group.Name)))
+            _groups.FindUnstopped(group);
         foreach (var group in _machine.Topology.Groups.Where(group => leftRunning.Contains(group.Name)))
             _groups.Find(group);
         Begin(leftRunning);

@@ -14,7 +14,7 @@ public sealed class Cluster
     {
         ArgumentNullException.ThrowIfNull(topology);
         _random = new Prng(seed);
-        _revisions = [topology];
+        _revisions = [EnabledResources.Of(topology)];
         Paths = paths;
         Trace = new Trace(Scheduler, log);
         Network = new Network(Scheduler, _random.Fork(), Trace, topology.Nodes.Count, paths)
@@ -144,7 +144,7 @@ public sealed class Cluster
 
     public int AddRevision(ClusterTopology topology)
     {
-        _revisions.Add(topology);
+        _revisions.Add(EnabledResources.Of(topology));
         return _revisions.Count - 1;
     }
 
@@ -152,10 +152,12 @@ public sealed class Cluster
     {
         ArgumentNullException.ThrowIfNull(process);
         // By the revision that it has read: a newer one may still wait behind the request to stop.
-        var maintained = process.Cluster.Revisions[(int)process.Core.Revision - 1].Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
+        var topology = process.Cluster.Revisions[(int)process.Core.Revision - 1];
+        var maintained = topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
+        var unmanaged = topology.Groups.Where(group => group.Unmanaged == true).SelectMany(group => group.Resources).Select(r => r.Identity);
         var kernel = process.Machine.Kernel;
         if (notStopped is []
-            && kernel.Addresses.Select(address => address.ToString()).Concat(maintained ? [] : kernel.Services)
+            && kernel.Addresses.Select(address => address.ToString()).Concat(maintained ? [] : kernel.Services.Except(unmanaged, StringComparer.Ordinal))
                 .FirstOrDefault() is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 

@@ -12,6 +12,7 @@ namespace ClusterPortal.Agent.Simulation;
 /// </summary>
 internal sealed class DecisionChecker(AgentProcess process)
 {
+    private readonly Dictionary<string, NodeSet> _startedIn = new(StringComparer.Ordinal);
     private View _accepted = View.None;
     private Heartbeat _sent = new();
 
@@ -25,6 +26,8 @@ internal sealed class DecisionChecker(AgentProcess process)
         {
             if (effect is StartGroup start)
                 Starts(start);
+            if (effect is RestartGroup)
+                _startedIn.Clear(); // a copy that was started beside another may restart in place until one of them is stopped
             if (effect is not SendHeartbeat { Packet: var packet })
                 continue;
             if (packet.Accepted != _accepted)
@@ -76,8 +79,14 @@ internal sealed class DecisionChecker(AgentProcess process)
         }
     }
 
+    /// <summary>The node was not in the view in which the start of the resource was decided.</summary>
+    public bool WasOutside(string node, Resource resource) =>
+        !_startedIn.TryGetValue(resource.Identity, out var members) || !process.Core.Roster.Names(members).Contains(node);
+
     private void Starts(StartGroup start)
     {
+        foreach (var resource in start.Resources.Skip(start.Keeps))
+            _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
         if (start.LeaseEnd <= process.Machine.Now)
             throw Broken($"starts {start.Group} without the right to run", 2);
         if (!RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))

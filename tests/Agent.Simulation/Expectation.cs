@@ -85,7 +85,7 @@ public static class Expectation
             {
                 ConstraintKind.Apart => !mine.Intersect(others, StringComparer.Ordinal).Any(),
                 ConstraintKind.With => mine.All(others.Contains),
-                _ => mine.Count == 0 || others.Count > 0,
+                _ => mine.Count == 0 || others.Count > 0 || constraint.Optional == true,
             };
             if (!holds)
                 return $"{group.Name} on {string.Join('+', mine)} is to run {constraint.Kind} {constraint.Group}, which is on {string.Join('+', others)}";

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Failover;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -18,6 +19,8 @@ public sealed partial class Machine
 
     public void ClearConditions()
     {
+        foreach (var clone in _scores.Keys.ToList())
+            SetScore(clone, BestScore);
         foreach (var group in _conditions.Keys.ToList())
             SetCondition(group, default);
     }
@@ -25,7 +28,7 @@ public sealed partial class Machine
     /// <summary>Tells the agent the declared conditions together with what it found out about the host.</summary>
     internal void TellConditions(bool always = false)
     {
-        if (Agent is null || !(always || _conditions.Count > 0 || Topology.Groups.Any(group => group.Notify is not null)))
+        if (Agent is null || !(always || _conditions.Count > 0 || Promotables.Any() || Topology.Groups.Any(group => group.Notify is not null)))
             return;
         var sums = _conditions.ToDictionary(StringComparer.Ordinal);
         foreach (var (group, host) in Agent.HostConditions)
@@ -33,6 +36,12 @@ public sealed partial class Machine
             var declared = sums.GetValueOrDefault(group);
             if (declared.State == EligibilityState.Eligible || (host.RulesOut && !declared.RulesOut))
                 sums[group] = host with { Weight = declared.Weight };
+        }
+
+        foreach (var (group, scored) in Eligibility.Of(Topology, PromotionScores.Of(Topology.Groups, ScoreOf)))
+        {
+            var other = sums.GetValueOrDefault(group);
+            sums[group] = scored.RulesOut && !other.RulesOut ? scored : other with { Weight = scored.Weight };
         }
 
         Agent.Enqueue(new ConditionsChanged(sums));

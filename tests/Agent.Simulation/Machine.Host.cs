@@ -42,6 +42,18 @@ public sealed partial class Machine
             Agent?.RoutesRemoved();
     }
 
+    /// <summary>It ends without the agent, for example because an administrator kills it.</summary>
+    public void End(string resource)
+    {
+        cluster.Trace.Write(name, $"{resource} ENDS");
+        cluster.Troubles.End(name, resource);
+        foreach (var ended in Topology.Groups.SelectMany(group => group.Resources).Where(r => r.Name == resource))
+        {
+            Kernel.Services.Remove(ended.Identity);
+            Agent?.ResourceEnded(ended);
+        }
+    }
+
     public void SetLink(LinkState state)
     {
         if (state == Link)

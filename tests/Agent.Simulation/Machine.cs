@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
@@ -109,22 +110,35 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
             return;
         Leaving = false;
         var start = Start() with { LeftRunning = LeftRunning() };
-        var services = Topology.Groups.Where(group => start.LeftRunning.Contains(group.Name)).SelectMany(ServicesOf).ToList();
+        start = start with { Unstopped = Unstopped(start.LeftRunning) };
+        var services = Topology.Groups
+            .Where(group => start.LeftRunning.Contains(group.Name) || start.Unstopped.Any(left => left.Group == group.Name))
+            .SelectMany(ServicesOf).Concat(Promotables.Select(clone => clone.Identity)).Where(Kernel.Services.Contains).ToList();
         Kernel.Clear();
         Kernel.Services.UnionWith(services);
         cluster.Trace.Add(6, index, (long)start.Incarnation);
         cluster.Trace.Write(name, $"agent starts, {(object?)_disk ?? "no state on disk"}");
         Agent = new AgentProcess(cluster, this, start);
-        Agent.Find(start.LeftRunning);
+        Agent.Find(start.LeftRunning, start.Unstopped);
         TellConditions();
     }
 
     /// <summary>A watchdog would not be fed for them.</summary>
-    private List<string> LeftRunning() => WatchdogTimeout > TimeSpan.Zero ? [] :
-        [.. Topology.Groups.Where(group => ServicesOf(group) is { Count: > 0 } services && services.TrueForAll(Kernel.Services.Contains)).Select(group => group.Name)];
+    private IReadOnlyList<string> LeftRunning() => WatchdogTimeout > TimeSpan.Zero ? [] : FoundGroups.ToAdopt(Topology,
+        Topology.Groups.Where(group => ServicesOf(group) is { Count: > 0 } services && services.TrueForAll(Kernel.Services.Contains)));
+
+    /// <summary>Groups with a resource that cannot be stopped. With a watchdog the agent joins only if it did not start them.</summary>
+    private List<UnstoppedGroup> Unstopped(IReadOnlyList<string> leftRunning) =>
+    [
+        .. Topology.Groups
+            .Where(group => !leftRunning.Contains(group.Name) && Planner.IsCandidate(Topology, group, name)
+                && group.Resources.Any(r => GroupTakeover.OutlivesAgent(r) && cluster.Troubles.Stop(name, r.Name) is not null))
+            .Select(group => new UnstoppedGroup(group.Name, Foreign: !ServicesOf(group).Exists(Kernel.Services.Contains)))
+            .Where(left => left.Foreign || WatchdogTimeout == TimeSpan.Zero),
+    ];
 
     private static List<string> ServicesOf(Group group) =>
-        [.. group.Resources.Where(resource => resource is { EndsWithLease: false, OnEveryMember: false }).Select(resource => resource.Identity)];
+        [.. group.Resources.Where(resource => !resource.EndsWithLease).Select(resource => resource.Identity)];
 
     /// <summary>A planned restart: the next process takes the place within the time, and what runs goes on. Nothing happens while something is being started or stopped.</summary>
     public void ReplaceAgent(TimeSpan takes)
@@ -175,6 +189,8 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
             return;
         _revision = revision;
         cluster.Trace.Write(name, $"takes revision {revision + 1}");
+        if (Promotables.Any())
+            TellConditions();
         Agent?.Enqueue(new RevisionHeld(Topology, revision + 1, (ulong)revision + 1));
     }
 }

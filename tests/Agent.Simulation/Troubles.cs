@@ -5,6 +5,7 @@ public sealed class Troubles
 {
     private readonly Dictionary<(string Machine, string Resource), string> _starts = [];
     private readonly Dictionary<(string Machine, string Resource), string> _stops = [];
+    private readonly HashSet<(string Machine, string Resource)> _ended = [];
 
     /// <value>Machines that no fence device can cut off.</value>
     public HashSet<string> Unfenceable { get; } = new(StringComparer.Ordinal);
@@ -26,11 +27,17 @@ public sealed class Troubles
 
     public string? Stop(string machine, string resource) => _stops.GetValueOrDefault((machine, resource));
 
+    /// <summary>It has ended by itself, so a probe proves it stopped even if its stop command fails.</summary>
+    public void End(string machine, string resource) => _ended.Add((machine, resource));
+
+    public bool HasEnded(string machine, string resource) => _ended.Contains((machine, resource));
+
     /// <summary>All is well again.</summary>
     public void Clear()
     {
         _starts.Clear();
         _stops.Clear();
+        _ended.Clear();
         Unfenceable.Clear();
     }
 

@@ -23,6 +23,9 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>While stopping: the resource from which on all are started again; null: everything stops.</summary>
     public int? RestartFrom { get; set; }
 
+    /// <summary>The resources from <see cref="RestartFrom"/> on leave the group instead.</summary>
+    public bool Trims { get; set; }
+
     /// <summary>An earlier life of this agent left its services running: they are not started, nor is anything else yet.</summary>
     public bool LeftRunning { get; set; }
 

@@ -73,6 +73,13 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
             Adopt([(group, 0)]);
     }
 
+    /// <summary>Any of its resources may run. The core orders the stop.</summary>
+    public void FindUnstopped(Group group)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        _runs.Add(group.Name, new GroupRun(group.Name, group.Resources) { Phase = RunPhase.Blocked, Started = group.Resources.Count });
+    }
+
     /// <summary>Continues where another process of this agent has stopped: addresses, filter and services stay as they are.</summary>
     public void TakeOver(NodeHandover handover, ClusterTopology topology)
     {
@@ -142,11 +149,12 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
             return;
         }
 
-        var from = Math.Max(0, run.Resources.Index().FirstOrDefault(r => r.Item.Name == order.Resource).Index);
+        var from = order.TrimsTo ?? Math.Max(0, run.Resources.Index().FirstOrDefault(r => r.Item.Name == order.Resource).Index);
         Vips.Close(run, run.Resources.Skip(from));
         run.Attempt = order.Attempt;
         run.Phase = RunPhase.Stopping;
         run.RestartFrom = from;
+        run.Trims = order.TrimsTo is not null;
         run.Untouched = from;
         Advance(run);
     }
@@ -195,6 +203,7 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
                     StopOne(run, run.Resources[run.Started - 1]);
                     break;
                 case RunPhase.Stopping when run.RestartFrom is not null:
+                    run.Resources = run.Trims ? [.. run.Resources.Take(run.Started)] : run.Resources;
                     run.Phase = RunPhase.Starting;
                     run.RestartFrom = null;
                     break;
@@ -304,6 +313,9 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
 
         run.Phase = RunPhase.Blocked;
         ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Blocked, resource.Name, error));
+        var ended = new ResourceEnded(run.Group, run.Attempt);
+        if (resource is not IpResource)
+            programs.AwaitEnd(run.Group, resource, () => ports.OnLoop(() => ports.Answer(ended)));
     }
 
     private void Monitor(GroupRun run)

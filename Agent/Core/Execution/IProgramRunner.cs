@@ -13,4 +13,7 @@ public interface IProgramRunner
 
     /// <summary>Until it is stopped: calls back each time that it turns unhealthy.</summary>
     void Monitor(string group, Resource resource, Action<string> failed);
+
+    /// <summary>After a failed stop, and until the next one: probes it, and calls back once if it has stopped.</summary>
+    void AwaitEnd(string group, Resource resource, Action ended);
 }

@@ -51,6 +51,8 @@ internal sealed class IdealSystem(Func<Instant> clock) : ILease, IVipFilter, IAd
 
     public void Monitor(string group, Resource resource, Action<string> failed) { }
 
+    public void AwaitEnd(string group, Resource resource, Action ended) { }
+
     public void Adopt(IPAddress address, Instant leaseEnd) { }
 
     public void Adopt(IReadOnlyList<AddressService> services) { }

@@ -14,14 +14,14 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
         NextDeadline = Instant.Never;
         if (node.Maintenance)
             return;
-        foreach (var declared in node.Topology.Groups)
+        foreach (var declared in node.Order.Clones)
         {
-            if (!declared.OnEveryMember)
+            if (declared.Unmanaged == true)
                 continue;
             var local = groups.Get(declared.Name);
             var wanted = Wanted(declared, local);
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
-            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > node.Now)
+            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > node.Now && !AnotherStartsFirst(declared))
                 groups.Begin(local, declared, leaseEnd);
             else if (!wanted && local.State == GroupState.Started && !(node.Standby && groups.IsNeeded(local)))
                 groups.Stop(local, node.Standby ? "standby" : "ordered");
@@ -32,7 +32,12 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
         !declared.Disabled && !node.Standby && !node.IsWitness(node.Self) && Obstacles.Allows(declared, node.Name(node.Self))
         && local.Eligibility.State != EligibilityState.Faulted
         && (local.FailCount < local.Threshold || RetryIsDue(declared, local))
-        && declared.Constraints.All(constraint => constraint.Kind == ConstraintKind.Apart || Stands(constraint, running: !local.Idle));
+        && declared.Constraints.All(constraint => !node.Order.Requires(declared, constraint) || Stands(constraint, running: !local.Idle));
+
+    private bool AnotherStartsFirst(Group declared) => declared.Constraints.Where(GroupOrder.IsOptional).Any(constraint =>
+        groups.Get(constraint.Group) is { State: GroupState.Starting, LeftRunning: false }
+        || (node.Group(constraint.Group) is { OnEveryMember: false }
+            && RunsElsewhere(constraint.Group, orStarts: true) && !RunsElsewhere(constraint.Group, orStarts: false)));
 
     /// <summary>Not while it runs on another member: a clone that starts attracts the groups that need it.</summary>
     private bool RetryIsDue(Group declared, LocalGroup local)

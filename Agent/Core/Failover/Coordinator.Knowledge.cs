@@ -29,6 +29,8 @@ internal sealed partial class Coordinator
             standing.Settling |= state is GroupState.Stopping or GroupState.Starting;
             if (state == GroupState.Started)
                 standing.StartedAt = standing.StartedAt.With(member);
+            if (state is GroupState.Stopping or GroupState.Blocked)
+                standing.Leaving = standing.Leaving.With(member);
         }
 
         return standing;
@@ -65,7 +67,7 @@ internal sealed partial class Coordinator
                     || group.Constraints.Any(c => c.Kind == ConstraintKind.Apart && c.Group == other.Name))
                 && StateAt(target, other.Name) is not (GroupState.Stopped or GroupState.Failed))
                 return new Wait("apart", other.Name);
-            if (other.OnEveryMember && group.Constraints.Any(c => c.Group == other.Name) && StateAt(target, other.Name) != GroupState.Started)
+            if (other.OnEveryMember && node.Order.Requires(group, other.Name) && StateAt(target, other.Name) != GroupState.Started)
                 return new Wait("dependency", other.Name);
         }
 
@@ -107,7 +109,7 @@ internal sealed partial class Coordinator
         var several = false;
         foreach (var standing in standings.Values)
         {
-            standing.Keeper = node.First(standing.Runners);
+            standing.Keeper = node.First(standing.Keepers);
             several |= standing.Runners.Count > 1 && !standing.Group.OnEveryMember;
         }
 
@@ -118,7 +120,7 @@ internal sealed partial class Coordinator
         foreach (var placement in Planner.Plan(picture with { Groups = [.. picture.Groups.Select(facts => facts with { Runner = -1 })] }))
         {
             var standing = standings[placement.Group.Declared.Name];
-            if (placement.Target >= 0 && standing.Runners.Contains(places[placement.Target]))
+            if (placement.Target >= 0 && standing.Keepers.Contains(places[placement.Target]))
                 standing.Keeper = places[placement.Target];
         }
 
@@ -154,7 +156,7 @@ internal sealed partial class Coordinator
             candidates[i] = desk.Follow(places[i], word, node.Now);
         }
 
-        var runner = node.First(standing.Runners);
+        var runner = node.First(standing.Keepers);
         var started = NodeSet.None;
         for (var i = 0; i < places.Length; i++)
             started = standing.Runners.Contains(places[i]) ? started.With(i) : started;
@@ -162,6 +164,7 @@ internal sealed partial class Coordinator
         {
             Runner = Array.IndexOf(places, runner),
             RunnerIsRetry = runner >= 0 && desk.Retried == (runner, WordAt(runner, group.Name).FailCount),
+            StopsElsewhere = standing.Keepers != standing.Runners,
             Candidates = candidates,
             Best = desk.Best,
             Runners = started,
@@ -194,6 +197,12 @@ internal sealed partial class Coordinator
         public NodeSet Runners { get; set; }
 
         public NodeSet StartedAt { get; set; }
+
+        /// <summary>Runners that are stopping it, or are blocked.</summary>
+        public NodeSet Leaving { get; set; }
+
+        /// <summary>The runners of which one may keep it: a copy that works is not given up for one that is on its way out.</summary>
+        public NodeSet Keepers => Leaving == Runners ? Runners : Runners - Leaving;
 
         /// <summary>Members whose word is missing.</summary>
         public NodeSet Silent { get; set; }

@@ -27,6 +27,7 @@ internal sealed partial class Coordinator
             WaitingFor = wait.For,
             WaitingOn = wait.On,
             Remedies = remedies,
+            Risk = Risk(placement),
             Candidates = [.. placement.Candidates.Select((c, i) => new CandidateReport(picture.Nodes[i].Name, c.Verdict, c.Score, c.Reason)
             {
                 Condition = c.Reason is "condition" or "host" ? placement.Group.At(i).Eligibility.CauseIn(group) : null,

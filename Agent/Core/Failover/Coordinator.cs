@@ -84,6 +84,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
     {
         _outsiders.NextDeadline = Instant.Never;
         _outsiders.Forestall();
+        FollowRisks();
         var plan = Plan(picture);
         foreach (var placement in plan)
         {
@@ -161,16 +162,17 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return new Wait("reports", node.Name(node.First(standing.Silent)));
         var needed = Dependencies(group, standings);
         if (standing.Runners.IsEmpty)
-            return Place(group, desk, standing, needed);
+            return Place(group, desk, standings, needed);
         if (standing.Runners.Count == 1 && node.Declared(standing.Keeper) is { Maintenance: true } && StateAt(standing.Keeper, group.Name) != GroupState.Starting)
             return new Wait("maintenance", node.Name(standing.Keeper));
         if (Stuck(group.Name, standing.Runners) is { } stuck)
             return stuck;
+        if (group.Unmanaged == true && standing.Runners.Count == 1 && StateAt(standing.Keeper, group.Name) != GroupState.Starting)
+            return Wait.None;
 
         var keeps = standing.Keeper == standing.Target && StateAt(standing.Keeper, group.Name) is GroupState.Started or GroupState.Starting
             && needed.TrueForAll(other => other.Stands);
-        var dependents = node.Related(group.Name).Where(other => !standings[other.Name].Runners.IsEmpty && Needs(other, group.Name));
-        if (!keeps && dependents.FirstOrDefault() is { } dependent)
+        if (!keeps && Dependent(group, standings) is { } dependent)
             return new Wait("dependents", dependent.Name);
         if (!keeps && WaitsWhileItRuns(group, standing) is { } outside)
             return outside;
@@ -181,6 +183,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return new Wait("stop-elsewhere", node.Name(node.First(standing.Runners)));
         if (standing.Runners.Count == 1 && !desk.Starts && Resume(group, desk, standing) is { } wait)
             return wait;
+        if (standing.Runners.Count > 1 && Stuck(group.Name, standing.Runners.Without(standing.Keeper)) is { } beside)
+            return beside;
         return standing.Runners.Count == 1 && !standing.Settling ? Wait.None : new Wait("start", node.Name(standing.Keeper));
     }
 
@@ -210,14 +214,17 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             : null;
 
     /// <summary>Nobody of the view runs it.</summary>
-    private Wait Place(Group group, Desk desk, Standing standing, List<Standing> needed)
+    private Wait Place(Group group, Desk desk, Dictionary<string, Standing> standings, List<Standing> needed)
     {
+        var standing = standings[group.Name];
         var target = standing.Target;
         if (target < 0)
         {
             if (!desk.Given || desk.Target >= 0)
                 Give(group, desk, -1, standing.Runners, starts: false);
-            return group.Disabled ? Wait.None : new Wait("no-candidate");
+            if (group.Disabled || group.Unmanaged == true)
+                return Wait.None;
+            return StartingClone(group, standings) is { } clone ? new Wait("dependency", clone) : new Wait("no-candidate");
         }
 
         if (desk.Given && desk.Starts && desk.Target == target && !Obeyed(target, group.Name, desk.Number))
@@ -235,27 +242,14 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return wait;
         if (_outsiders.MayRun(group) is { } outside)
             return outside;
+        if (StartsFirst(group, desk, target, standings) is { } earlier)
+            return new Wait("dependency", earlier);
         var word = WordAt(target, group.Name);
         if (word.Eligibility.State == EligibilityState.Pending)
             return new Wait("conditions", node.Name(target));
         desk.Retried = word.FailCount >= Backoff.Threshold(group) ? (target, word.FailCount) : null;
         Give(group, desk, target, standing.Runners, starts: true);
         return new Wait("start", node.Name(target));
-    }
-
-    private static bool Needs(Group group, string other) => group.Constraints.Any(c => c.Kind != ConstraintKind.Apart && c.Group == other);
-
-    /// <summary>The groups without which this one does not run, and those it must not meet. Clones look after themselves.</summary>
-    private static List<Standing> Dependencies(Group group, Dictionary<string, Standing> standings)
-    {
-        var needed = new List<Standing>();
-        foreach (var constraint in group.Constraints)
-        {
-            if (constraint.Kind != ConstraintKind.Apart && standings.TryGetValue(constraint.Group, out var other) && !other.Group.OnEveryMember)
-                needed.Add(other);
-        }
-
-        return needed;
     }
 
     private void Give(Group group, Desk desk, int target, NodeSet runners, bool starts)
@@ -307,6 +301,9 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         /// <summary>The last start was ordered on this node in spite of so many failures.</summary>
         public (int Node, int Failures)? Retried { get; set; }
 
+        /// <summary>Since when a promotion has waited for a copy whose start has not begun.</summary>
+        public Instant AwaitsCopySince { get; set; } = Instant.Never;
+
         /// <summary>See <see cref="GroupFacts.Best"/>.</summary>
         public (int Node, Instant Since) Best { get; set; } = (-1, Instant.Past);
 
@@ -318,6 +315,9 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
                 Array.Resize(ref _candidates, member + 1);
             return _candidates[member] = CandidateFacts.Follow(_candidates[member], word.Eligibility, word.FailCount, now);
         }
+
+        /// <summary>No member has reported a failure in this view.</summary>
+        public bool IsWithoutFailures => Array.TrueForAll(_candidates, facts => facts is null || facts.FailedAt == Instant.Past);
 
         private CandidateFacts?[] _candidates = [];
 

@@ -72,6 +72,14 @@ internal sealed class LocalGroup(string name)
     /// <summary>Starting, and nothing is done for it yet: an earlier life of the agent left its services running, and its addresses wait for an order.</summary>
     public bool LeftRunning { get; set; }
 
+    /// <summary>
+    /// Found in an unknown state, and not started by an agent since the boot. Fencing would not help: the next boot would find the same.
+    /// </summary>
+    public bool Foreign { get; set; }
+
+    /// <summary>While its last resources are being stopped for a revision: those that stay.</summary>
+    public IReadOnlyList<Resource>? Kept { get; set; }
+
     /// <summary>Only fencing this node ends what it runs.</summary>
     public bool FenceMe { get; set; }
 

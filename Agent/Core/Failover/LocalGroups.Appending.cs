@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Failover;
 
-/// <summary>Resources that a revision appends to a group that runs here. They start on an order; what runs is not touched.</summary>
+/// <summary>Resources that a revision appends to a running group, or takes off its end. The others are not touched.</summary>
 internal sealed partial class LocalGroups
 {
     /// <summary>It runs, and its declaration has more resources.</summary>
@@ -13,9 +13,19 @@ internal sealed partial class LocalGroups
         group.State == GroupState.Started && Declared(group.Name)?.Resources.Count > group.Resources.Count;
 
     private static bool GoesOn(LocalGroup group, Group declared) =>
-        Composition.SameRun(group.Resources, declared.Resources)
+        Composition.SameRun(group.Kept ?? group.Resources, declared.Resources)
         || (group is { State: GroupState.Started or GroupState.Starting, LeftRunning: false }
-            && Holding.Kept(group.Resources, declared.Resources) > 0);
+            && Holding.Kept(group.Kept ?? group.Resources, declared.Resources) > 0);
+
+    /// <summary>Stops the last resources if the declaration has only lost those. The group counts as holding them until they have stopped.</summary>
+    private bool Trim(LocalGroup group, Group declared)
+    {
+        if (group.State != GroupState.Started || Holding.Kept(declared.Resources, group.Resources) == 0)
+            return false;
+        group.Kept = declared.Resources;
+        Again(group, group.Resources[declared.Resources.Count].Name);
+        return true;
+    }
 
     /// <summary>
     /// A coordinator of the first release never orders appended resources. It orders the group kept, and expects the node to have stopped

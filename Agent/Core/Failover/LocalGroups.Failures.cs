@@ -52,11 +52,11 @@ internal sealed partial class LocalGroups
             return;
         var action = declared.Resources.FirstOrDefault(r => r.Name == failure.Resource)?.OnFail ?? FailureAction.Restart;
         Count(group, failure.Resource, failure.Error, action == FailureAction.Ignore ? 0 : 1);
-        if (action == FailureAction.Ignore || node.Maintenance)
+        if (action == FailureAction.Ignore || IsUnmanaged(group))
             return;
         switch (action)
         {
-            case FailureAction.Restart when group.FailCount < declared.MigrationThreshold:
+            case FailureAction.Restart when group.FailCount < declared.MigrationThreshold && !CarriesPrimary(group):
                 Restart(group, failure.Resource);
                 return;
             case FailureAction.Block:
@@ -91,13 +91,20 @@ internal sealed partial class LocalGroups
         group.Attempt++;
         group.Since = node.Now;
         node.Changed = true;
-        node.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource));
+        node.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource) { TrimsTo = group.Kept?.Count });
     }
+
+    /// <summary>A promoted copy cannot restart in place: the groups above it stop first, and it starts again as any clone does.</summary>
+    private bool CarriesPrimary(LocalGroup group) => group.Resources.Any(r => r is OcfResource { Promotable: true }) && IsNeeded(group);
 
     /// <summary>An operator's wish; nothing is counted.</summary>
     public void Restart(string name)
     {
-        if (_groups.TryGetValue(name, out var group) && group is { State: GroupState.Started, Resources: [var first, ..] })
+        if (!_groups.TryGetValue(name, out var group) || group is not { State: GroupState.Started, Resources: [var first, ..] })
+            return;
+        if (CarriesPrimary(group))
+            Stop(group, "operator");
+        else
             Again(group, first.Name);
     }
 
@@ -112,9 +119,20 @@ internal sealed partial class LocalGroups
     {
         group.State = GroupState.Blocked;
         group.Error = result.Error;
-        group.FenceMe = node.CanBeFenced(node.Self) && !node.Maintenance;
+        group.FenceMe = node.CanBeFenced(node.Self) && !IsUnmanaged(group) && !group.Foreign;
         node.Emit(EventKind.GroupBlocked, EventSeverity.Error,
             ("group", group.Name), ("resource", result.Resource ?? ""), ("reason", result.Error ?? ""));
+    }
+
+    /// <summary>The resource that blocked the group has stopped after all, so the stop goes on.</summary>
+    public void Unblock(ResourceEnded ended)
+    {
+        if (!_groups.TryGetValue(ended.Group, out var group) || group.State != GroupState.Blocked || group.Attempt != ended.Attempt)
+            return;
+        group.FenceMe = false;
+        if (group.FailCount == 0)
+            group.Error = null;
+        Stop(group, "unblocked");
     }
 
     private void Count(LocalGroup group, string resource, string error, int failures)

@@ -6,6 +6,8 @@ namespace ClusterPortal.Agent.Core.Failover;
 /// <summary>From one process of this agent to the next.</summary>
 internal sealed partial class LocalGroups
 {
+    private bool _unstopped;
+
     /// <summary>Null while something is being started or stopped: what the next process would find is not known.</summary>
     public IReadOnlyList<GroupHandover>? HandOver()
     {
@@ -41,6 +43,31 @@ internal sealed partial class LocalGroups
             group.State = group.LeftRunning ? GroupState.Starting : GroupState.Started;
         }
     }
+
+    /// <summary>These count as stopping from the first report on, so they start nowhere else until they have stopped.</summary>
+    public void Find(IReadOnlyList<UnstoppedGroup> unstopped)
+    {
+        foreach (var (name, foreign) in unstopped)
+        {
+            if (Declared(name) is not { } declared)
+                continue;
+            var group = Get(name);
+            (group.Resources, group.Since, group.Foreign) = (declared.Resources, node.Now, foreign);
+            (group.State, group.StopHeldBack) = (GroupState.Stopping, "left-over");
+            _unstopped = true;
+        }
+    }
+
+    /// <summary>In the first step: the constructor cannot have effects.</summary>
+    public void StopUnstopped()
+    {
+        if (_unstopped)
+            ReleaseStops();
+        _unstopped = false;
+    }
+
+    /// <summary>Something may run that outlives the lease, and no agent has started any of it.</summary>
+    public bool OnlyForeignRuns => AnyOutlivesLease && Array.TrueForAll(_all, group => group.Idle || group.Foreign);
 
     public void TakeOver(IReadOnlyList<GroupHandover> groups)
     {

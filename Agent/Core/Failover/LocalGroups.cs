@@ -85,7 +85,7 @@ internal sealed partial class LocalGroups(NodeContext node)
             var declared = Declared(local.Name);
             if (declared is null && local.Idle)
                 Remove(local.Name);
-            else if (!local.Idle && (declared is null || !GoesOn(local, declared)))
+            else if (!local.Idle && (declared is null || !(GoesOn(local, declared) || Trim(local, declared))))
                 Stop(local, "revision");
         }
     }
@@ -119,7 +119,9 @@ internal sealed partial class LocalGroups(NodeContext node)
     /// ends with the lease ends, and so does all of it where others count on a watchdog.
     /// </summary>
     private bool LeftAlone(LocalGroup group) =>
-        node.Maintenance && !node.HasWatchdog && !group.Resources.Any(resource => resource.EndsWithLease);
+        IsUnmanaged(group) && !node.HasWatchdog && !group.Resources.Any(resource => resource.EndsWithLease);
+
+    private bool IsUnmanaged(LocalGroup group) => node.Maintenance || Declared(group.Name)?.Unmanaged == true;
 
     /// <summary>False when some order could not be followed yet.</summary>
     public bool Obey(ImmutableArray<Order> orders, View view, Instant leaseEnd, Instant leaseEndInView)
@@ -177,6 +179,7 @@ internal sealed partial class LocalGroups(NodeContext node)
         Retry(group);
         group.State = GroupState.Starting;
         group.LeftRunning = false;
+        group.Foreign = false;
         group.Resources = declared.Resources;
         group.Attempt++;
         group.Since = node.Now;
@@ -204,6 +207,7 @@ internal sealed partial class LocalGroups(NodeContext node)
         group.Since = node.Now;
         group.StopHeldBack = reason;
         group.StillRuns = false;
+        group.Kept = null;
         group.LeftRunning = false;
         node.Changed = true;
         node.Emit(EventKind.GroupStopping, reason == "ordered" ? EventSeverity.Info : EventSeverity.Warning, ("group", group.Name), ("reason", reason));
@@ -234,8 +238,7 @@ internal sealed partial class LocalGroups(NodeContext node)
 
     /// <summary>Whether one group here cannot go on without another; addresses never wait, for their gates close first.</summary>
     private bool Needs(LocalGroup group, LocalGroup other) =>
-        other.OutlivesLease && Declared(group.Name) is { } declared
-        && declared.Constraints.Any(c => c.Kind != ConstraintKind.Apart && c.Group == other.Name);
+        other.OutlivesLease && Declared(group.Name) is { } declared && node.Order.Requires(declared, other.Name);
 
     private void ReleaseStops()
     {
@@ -254,6 +257,9 @@ internal sealed partial class LocalGroups(NodeContext node)
             || group.State is not (GroupState.Starting or GroupState.Stopping))
             return;
         _held = null;
+        if (result.State == GroupState.Started && group.Kept is { } kept)
+            group.Resources = kept;
+        group.Kept = null;
         var took = NodeContext.Ms(node.Now - group.Since);
         node.Changed = true;
         switch (result.State)

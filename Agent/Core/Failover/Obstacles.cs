@@ -27,6 +27,7 @@ internal static class Obstacles
         var (facts, declared) = (picture.Nodes[node], group.Declared);
         var found = new List<Obstacle>();
         Add(declared.Disabled, "disabled");
+        Add(declared.Unmanaged == true && !group.Runners.Contains(node), "unmanaged");
         Add(facts.Witness || (picture.AnyDirector && !facts.Director && NeedsDirector(declared)), "no-role");
         Add(!Allows(declared, facts.Name), "not-preferred");
         Add(!facts.Member, "not-member");
@@ -76,8 +77,10 @@ internal static class Obstacles
     private static string? Broken(Picture picture, GroupFacts group, GroupConstraint constraint, int node, IReadOnlyDictionary<string, int> targets)
     {
         var other = picture.Groups.FirstOrDefault(g => g.Declared.Name == constraint.Group);
-        if (other is null)
+        if (other is null || GroupOrder.IsOptional(constraint))
             return null;
+        if (other.Declared.OnEveryMember && constraint.Kind == ConstraintKind.With && StartsAfter(picture, other, group))
+            return Own(picture, other, node).Count > 0 ? "with" : null;
         if (other.Declared.OnEveryMember)
             return constraint.Kind == ConstraintKind.Apart || !other.Runners.Contains(node) ? Word(constraint.Kind) : null;
         var target = targets.GetValueOrDefault(constraint.Group, -1);
@@ -85,10 +88,14 @@ internal static class Obstacles
         {
             ConstraintKind.With => target != node,
             ConstraintKind.Apart => target == node,
-            _ => target < 0,
+            _ => target < 0 && targets.ContainsKey(constraint.Group),
         };
         return broken ? Word(constraint.Kind) : null;
     }
+
+    private static bool StartsAfter(Picture picture, GroupFacts clone, GroupFacts group) => clone.Declared.Constraints.Count > 0
+        && GroupOrder.Follows(
+            clone.Declared.Name, group.Declared.Name, name => picture.Groups.FirstOrDefault(g => g.Declared.Name == name)?.Declared);
 
     private static string Word(ConstraintKind kind) => kind switch
     {

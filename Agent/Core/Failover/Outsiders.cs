@@ -116,6 +116,8 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
             return null;
         if (node.Declared(other) is { Maintenance: true })
             return new Wait("maintenance", name, NeedsFencing: true);
+        if (ByTimeout(group))
+            return null;
         if (node.CanBeFenced(other))
             fencing.Want(other, "silent");
         else if (reset == Instant.Never)
@@ -145,7 +147,7 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
     /// </summary>
     public void Forestall()
     {
-        if (node.Quorum.Exclusive || !node.Topology.Groups.Any(group => !group.Disabled && OutlivesLease(node, group)))
+        if (node.Quorum.Exclusive || !node.Topology.Groups.Any(group => !group.Disabled && NeedsProof(group)))
             return;
         var outside = node.Nodes - views.Accepted.Members - node.Up;
         foreach (var other in outside - fencing.Off(outside, views.Accepted.Members))
@@ -158,6 +160,16 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
                 fencing.Want(other, "silent");
         }
     }
+
+    /// <summary>The group starts elsewhere only once an unresponsive node is known to be off.</summary>
+    public bool NeedsProof(Group group) => OutlivesLease(node, group) && !ByTimeout(group);
+
+    /// <summary>Its fence device or watchdog gives that proof without an operator.</summary>
+    public bool CanProveOff(int other) => node.CanBeFenced(other)
+        || (node.Quorum.Exclusive && (other == node.Self ? node.HasWatchdog : WatchdogOf(other) > TimeSpan.Zero));
+
+    /// <summary>Not while a node without quorum keeps its groups: the second copy would be certain, and would stay.</summary>
+    private bool ByTimeout(Group group) => group.Takeover == TakeoverPolicy.Timeout && !node.Quorum.FencingGates;
 
     /// <summary>Where who loses quorum may go on, nothing ends with the lease.</summary>
     public static bool OutlivesLease(NodeContext node, Group group) =>

@@ -67,6 +67,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>The runner was ordered to start in spite of its failures. An agent of the first release goes on reporting them.</value>
     public bool RunnerIsRetry { get; init; }
 
+    /// <value>Besides the runner, another node is stopping it or is blocked.</value>
+    public bool StopsElsewhere { get; init; }
+
     /// <value>The best node of the last plan, and since when it has been that. It follows from the other facts.</value>
     public (int Node, Instant Since) Best { get; init; } = (-1, Instant.Past);
 
@@ -88,6 +91,6 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
 
     internal bool SameFacts(GroupFacts other) =>
         ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Runner == other.Runner && Runners == other.Runners && Wish == other.Wish
-        && RunnerIsRetry == other.RunnerIsRetry && FailCounts.SequenceEqual(other.FailCounts)
+        && RunnerIsRetry == other.RunnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
         && Candidates.SequenceEqual(other.Candidates);
 }

@@ -25,12 +25,35 @@ public static class Planner
     public static IReadOnlyList<Placement> Plan(Picture picture)
     {
         ArgumentNullException.ThrowIfNull(picture);
-        var plan = new List<Placement>(picture.Groups.Count);
-        var targets = new Dictionary<string, int>(StringComparer.Ordinal);
-        var followers = picture.Followers();
-        foreach (var group in InOrder(picture.Groups))
+        var (order, followers) = (InOrder(picture.Groups), picture.Followers());
+        var nowhere = new Dictionary<string, Placement>(StringComparer.Ordinal);
+        while (true)
         {
-            var placement = Place(picture, group, targets, followers[group.Declared.Name]);
+            // In a circle a group is placed on the assumption that those it starts after will find a node. If one does not, plan again.
+            var plan = PlanOnce(picture, order, followers, nowhere);
+            var assumed = plan.Where(placement => placement.Target >= 0).SelectMany(placement => placement.Group.Declared.Constraints)
+                .Where(c => c.Kind == ConstraintKind.After && !GroupOrder.IsOptional(c)).Select(c => c.Group)
+                .ToHashSet(StringComparer.Ordinal);
+            var known = nowhere.Count;
+            foreach (var placement in plan.Where(p => p is { Target: < 0, Group.Declared.OnEveryMember: false }))
+            {
+                if (assumed.Contains(placement.Group.Declared.Name))
+                    nowhere.TryAdd(placement.Group.Declared.Name, placement);
+            }
+
+            if (nowhere.Count == known)
+                return plan;
+        }
+    }
+
+    private static List<Placement> PlanOnce(
+        Picture picture, List<GroupFacts> order, ILookup<string, GroupFacts> followers, Dictionary<string, Placement> nowhere)
+    {
+        var plan = new List<Placement>(order.Count);
+        var targets = nowhere.ToDictionary(pair => pair.Key, _ => -1, StringComparer.Ordinal);
+        foreach (var group in order)
+        {
+            var placement = nowhere.GetValueOrDefault(group.Declared.Name) ?? Place(picture, group, targets, followers[group.Declared.Name]);
             targets[group.Declared.Name] = placement.Target;
             plan.Add(placement);
         }
@@ -38,20 +61,22 @@ public static class Planner
         return plan;
     }
 
-    /// <summary>A circle, which the rules of the topology refuse, ends where it is met.</summary>
+    /// <summary>A circle is opened at an <c>after</c> if it has one, because that does not depend on where the other group runs.</summary>
     private static List<GroupFacts> InOrder(IReadOnlyList<GroupFacts> groups)
     {
         var done = new List<GroupFacts>(groups.Count);
         var left = groups.ToList();
         while (left.Count > 0)
         {
-            var next = left.FindIndex(g => !g.Declared.Constraints.Any(c => left.Exists(other => other != g && other.Declared.Name == c.Group)));
-            next = Math.Max(0, next);
+            var next = Free(_ => true) ?? Free(kind => kind != ConstraintKind.After) ?? Free(kind => kind == ConstraintKind.With) ?? 0;
             done.Add(left[next]);
             left.RemoveAt(next);
         }
 
         return done;
+
+        int? Free(Func<ConstraintKind, bool> counts) => left.FindIndex(g => !g.Declared.Constraints.Any(c =>
+            counts(c.Kind) && left.Exists(other => other != g && other.Declared.Name == c.Group))) is >= 0 and var free ? free : null;
     }
 
     private static Placement Place(Picture picture, GroupFacts group, Dictionary<string, int> targets, IEnumerable<GroupFacts> followers)
@@ -64,6 +89,8 @@ public static class Planner
 
         var lastResort = Array.TrueForAll(obstacles, found => found.Count > 0);
         var retryAt = lastResort ? AdmitRetries(picture, group, obstacles) : Instant.Never;
+        if (group.Declared.Resources.Any(resource => resource is PrimaryResource))
+            RuleOutWorse(obstacles, node => -group.At(node).Eligibility.Weight, "promotion-score", spared: group.Runner);
         RuleOutWorse(obstacles, node => -picture.Nodes[node].PingScore, "ping-lost");
         RuleOutWorse(obstacles, node => followers.Count(other => Obstacles.Own(picture, other, node).Count > 0), "followers");
         var best = Best(picture, group, obstacles);
@@ -117,7 +144,7 @@ public static class Planner
         Instant.Never);
 
     /// <summary>Of the nodes that are left, those worse than the best of them yield: a lost gateway (ipfail), or no room for a group that must come along.</summary>
-    private static void RuleOutWorse(List<Obstacle>[] obstacles, Func<int, int> trouble, string reason)
+    private static void RuleOutWorse(List<Obstacle>[] obstacles, Func<int, int> trouble, string reason, int spared = -1)
     {
         var least = int.MaxValue;
         for (var i = 0; i < obstacles.Length; i++)
@@ -128,7 +155,7 @@ public static class Planner
 
         for (var i = 0; i < obstacles.Length; i++)
         {
-            if (obstacles[i].Count == 0 && trouble(i) > least)
+            if (obstacles[i].Count == 0 && trouble(i) > least && i != spared)
                 obstacles[i].Add(new Obstacle(reason));
         }
     }
@@ -166,6 +193,10 @@ public static class Planner
         var runner = group.Runner;
         if (runner >= 0 && picture.Nodes[runner].Maintenance)
             return (runner, "maintenance", Instant.Never);
+        if (runner >= 0 && group.Declared.Unmanaged == true)
+            return (runner, "unmanaged", Instant.Never);
+        if (group.StopsElsewhere && runner >= 0 && obstacles[runner].Count == 0)
+            return (runner, "sticky", Instant.Never); // it could not start on another node yet
         if (group.Wish >= 0 && obstacles[group.Wish].Count == 0)
             return (group.Wish, "move", Instant.Never);
         if (best < 0 || runner < 0 || runner == best || obstacles[runner].Count > 0)

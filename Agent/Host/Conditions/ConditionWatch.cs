@@ -36,6 +36,19 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
 
     public IReadOnlyList<ConditionReport> Reports => _reports;
 
+    /// <value>By the name of a promotable clone.</value>
+    public Func<string, int?> PromotionScore { get; init; } = _ => null;
+
+    /// <summary>Tells the core of a changed built-in condition before it returns.</summary>
+    public void LookNow()
+    {
+        lock (_lock)
+        {
+            if (_topology is not null)
+                LookAtHost();
+        }
+    }
+
     /// <summary>
     /// Tells the core before it returns, so that it knows of new conditions no later than of the revision that declares them.
     /// </summary>
@@ -118,7 +131,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
 
     private void LookAtHost()
     {
-        _host = needs.Look(_groups, LeaseClock.Now);
+        _host = [.. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, PromotionScore)];
         Publish();
     }
 

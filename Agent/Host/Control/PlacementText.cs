@@ -29,6 +29,8 @@ internal static class PlacementText
         {
             if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == "no-candidate")
                 yield return ("placement", $"{plan.Group}: {string.Join("; ", plan.Candidates.Select(Candidate))}");
+            if (PlacementWords.Risk(plan) is { } risk)
+                yield return ("risk", risk);
             if (plan.WaitingFor is not { } reason)
                 continue;
             yield return ("waiting", $"{plan.Group} for {reason} {plan.WaitingOn}".TrimEnd() + $": {PlacementWords.Wait(plan)}");

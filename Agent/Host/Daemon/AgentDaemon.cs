@@ -11,6 +11,7 @@ using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
@@ -60,13 +61,16 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers);
         _board.Published = report => _director.Hear(report.Peers);
+        var records = StartedResources.FolderOf(parts.Identity.AgentId);
+        var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
         _programs = new ProgramRunner(kernel, node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, time)
         {
             RouteRestored = (group, route) => Events.Emit(EventKind.RouteRestored, EventSeverity.Warning,
                 ("group", group), ("resource", route.Name), ("destination", (route as RouteResource)?.Destination ?? route.Identity)),
             LeftOverStopped = (group, resource) => Events.Emit(EventKind.LeftOverStopped, EventSeverity.Warning,
                 ("group", group), ("resource", resource.Name)),
-            Started = new StartedResources(StartedResources.FolderOf(parts.Identity.AgentId)),
+            Started = copies.Started,
+            Copies = copies,
             Order = ShutdownOrder.Here(loggers.CreateLogger<ShutdownOrder>()),
         };
         _leftOvers = new LeftOverPrograms(_programs, node, keep: parts.Watchdog is null, loggers.CreateLogger<LeftOverPrograms>())
@@ -80,7 +84,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed);
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
         var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable);
-        _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop);
+        _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop) { PromotionScore = copies.Score };
+        copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events);
 
         _loop = new LoopLifecycle(parts, ComposeLoop(parts, log), Memory, _conditions, _duplicates);

@@ -34,7 +34,8 @@ internal sealed class LoopLifecycle(
 
     /// <param name="handover">From the process that this one replaces.</param>
     /// <param name="leftRunning">Groups that an earlier run of the agent left running.</param>
-    public void Begin(ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, IReadOnlyList<string> leftRunning)
+    public void Begin(ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, IReadOnlyList<string> leftRunning,
+        IReadOnlyList<UnstoppedGroup> unstopped)
     {
         if (memory.Keys is { } keys)
             parts.Packets.Use(keys);
@@ -53,6 +54,7 @@ internal sealed class LoopLifecycle(
             Standby = memory.Standby,
             Handover = handover,
             LeftRunning = leftRunning,
+            Unstopped = unstopped,
             Watchdog = _watchdog?.ResetsWithin ?? TimeSpan.Zero,
             AddressesLinger = parts.Gate.Supported ? TimeSpan.Zero : AddressKeeper.Linger,
             Boot = _boot,

@@ -121,7 +121,7 @@ internal sealed partial class RevisionFollower(
         if (topology.Nodes.All(n => n.Name != memory.Identity.Node))
             LogNotNamed(memory.Identity.Node, revision.Number);
         else if (settled)
-            loop.Begin(topology, revision, _handover, leftOvers.Running);
+            loop.Begin(topology, revision, _handover, leftOvers.Running, leftOvers.Unstopped);
     }
 
     // Packed here: it takes milliseconds that the loop does not have.

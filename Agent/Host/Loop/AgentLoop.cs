@@ -185,6 +185,8 @@ public sealed partial class AgentLoop : IDisposable
         _parts.Keeper.Rehearse(AddressGate.VipsOf(_topology, _start.Name));
         foreach (var group in _topology.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
             _groups.Find(group);
+        foreach (var group in _topology.Groups.Where(g => _start.Unstopped.Any(left => left.Group == g.Name)))
+            _groups.FindUnstopped(group);
     }
 
     private void Turn()

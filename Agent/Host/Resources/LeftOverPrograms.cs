@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
@@ -8,7 +9,8 @@ namespace ClusterPortal.Agent.Host.Resources;
 
 /// <summary>
 /// Services, mounts and machines that an earlier life of this agent left running (kill -9 takes no leave). A group whose services all run goes on.
-/// What is left of others is stopped before this node takes part: the others count what it does not name as stopped.
+/// What is left of others is stopped before this node takes part: the others count what it does not name as stopped. If that fails or
+/// takes long, the node takes part anyway and reports those groups as not stopped.
 /// Of a group that this node may not run, only what the agent itself started is touched.
 /// </summary>
 /// <param name="keep">False where a watchdog counts: it is not fed for services without the right to run.</param>
@@ -16,9 +18,17 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long the stops of left-over resources may keep the node from voting.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<string, string> _left = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, byte> _running = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _unproven = new(StringComparer.Ordinal);
     private readonly Worker _worker = new("left-overs");
+    private volatile IReadOnlyList<string> _running = [];
+    private volatile IReadOnlyList<UnstoppedGroup> _unstopped = [];
+
+    /// <summary>Null until the declared groups are being cleared: whether this agent or an earlier one may have started the group.</summary>
+    private volatile Func<string, bool>? _wasStarted;
     private volatile bool _looking;
     private volatile bool _droppedGone;
     private volatile bool _gone;
@@ -38,7 +48,10 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     public IReadOnlyDictionary<string, string> Left => _left;
 
     /// <value>Groups whose services all run; complete once <see cref="Settled"/> is true.</value>
-    public IReadOnlyList<string> Running => [.. _running.Keys];
+    public IReadOnlyList<string> Running => _running;
+
+    /// <value>Groups whose stop the core takes over; complete once <see cref="Settled"/> is true.</value>
+    public IReadOnlyList<UnstoppedGroup> Unstopped => _unstopped;
 
     /// <value>Resources are being probed or stopped, or a stop will be tried again.</value>
     public bool Busy => _looking && !_gaveUp;
@@ -64,11 +77,12 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         RecordsComplete?.Invoke();
         if (topology.Nodes.All(n => n.Name != node))
             return false;
-        var groups = mine.FindAll(g => g.Resources.Any(MayBeLeft));
+        var adoptable = FoundGroups.ToAdopt(topology, mine.Where(g => g.OnEveryMember || g.Resources.Any(MayBeLeft)));
+        var groups = mine.FindAll(g => adoptable.Contains(g.Name, StringComparer.Ordinal));
         if (groups.Count == 0)
             return _gone = true;
         _looking = true;
-        Find(groups, again);
+        Find(topology, groups, again);
         return false;
     }
 
@@ -79,8 +93,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
 
     private static bool MayBeLeft(Resource resource) => resource is { Exclusive: true, OnEveryMember: false, EndsWithLease: false };
 
-    private static bool CanBeFound(Resource resource) =>
-        resource is { OnEveryMember: false, EndsWithLease: false } && !GroupConditions.IsStoredScript(resource);
+    private static bool CanBeFound(Resource resource) => !resource.EndsWithLease && !GroupConditions.IsStoredScript(resource);
 
     /// <summary>The resources of each group, as they were started, of which one is no longer declared for this node.</summary>
     private IEnumerable<(string Group, Resource Resource)> Dropped(List<Group> mine) => (programs.Started?.Read() ?? [])
@@ -106,69 +119,123 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         }
     }
 
-    private void Find(List<Group> groups, Action again)
+    /// <summary>A group counts as running if all of it runs; an unmanaged one, of which nothing may be stopped, if any of it does.</summary>
+    private void Find(ClusterTopology topology, List<Group> groups, Action again)
     {
-        var open = groups.Count;
-        foreach (var group in groups)
+        var found = new ConcurrentDictionary<string, byte>(StringComparer.Ordinal);
+        var probes = groups.SelectMany(group => group.Resources.Where(CanBeFound)
+            .Chunk(group.Unmanaged == true ? 1 : group.Resources.Count).Select(resources => (group.Name, resources))).ToList();
+        var open = probes.Count + 1;
+        foreach (var (group, resources) in probes)
         {
-            programs.Find(group.Name, [.. group.Resources.Where(CanBeFound)], runs =>
+            programs.Find(group, resources, runs =>
             {
                 if (runs && keep)
-                {
-                    _running[group.Name] = 0;
-                    LogGoesOn(group.Name);
-                }
-
-                if (Interlocked.Decrement(ref open) != 0)
-                    return;
-                var torn = groups.Where(g => !_running.ContainsKey(g.Name))
-                    .SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r)));
-                Clear([.. torn], () => _gone = true, again);
+                    found[group] = 0;
+                Probed();
             });
         }
+
+        Probed();
+
+        void Probed()
+        {
+            if (Interlocked.Decrement(ref open) != 0)
+                return;
+            _running = FoundGroups.ToAdopt(topology, groups.Where(g => found.ContainsKey(g.Name)));
+            foreach (var group in _running)
+                LogGoesOn(group);
+            ClearTorn(groups.Where(g => !found.ContainsKey(g.Name) && !(keep && g.Unmanaged == true)), again);
+        }
+    }
+
+    private void ClearTorn(IEnumerable<Group> groups, Action again)
+    {
+        var recorded = Unrecorded ? null : programs.Started?.Read();
+        List<(string Group, Resource Resource)> torn = [.. groups.SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r)))];
+        torn.ForEach(r => _unproven[r.Resource.Name] = r.Group);
+        _wasStarted = group => recorded?.Any(started => started.Name == group) ?? true;
+        _worker.PostAt(LeaseClock.Now + Patience, () => JoinAnyway(again));
+        Clear(torn, () => _gone = true, again);
+    }
+
+    /// <summary>
+    /// Not with a watchdog and a group that an earlier agent started: the other nodes count on the reset, which feeding the watchdog
+    /// would prevent.
+    /// </summary>
+    private bool JoinAnyway(Action again)
+    {
+        if (_gone || _lastTry || _wasStarted is not { } wasStarted)
+            return _gone;
+        List<UnstoppedGroup> unstopped = [.. _unproven.Values.Distinct(StringComparer.Ordinal).Select(g => new UnstoppedGroup(g, !wasStarted(g)))];
+        if (!keep && !unstopped.TrueForAll(group => group.Foreign))
+            return false;
+        _unstopped = unstopped;
+        _gone = true;
+        _left.Clear();
+        _looking = false;
+        again();
+        return true;
     }
 
     private void Clear(List<(string Group, Resource Resource)> resources, Action cleared, Action again)
     {
         var open = resources.Count;
         if (open == 0)
-            Finish(resources, cleared, again);
+            _worker.Post(() => Finish(resources, cleared, again));
         foreach (var (group, resource) in resources)
         {
-            programs.Clear(group, resource, refusal =>
+            programs.Clear(group, resource, refusal => _worker.Post(() =>
             {
-                if (refusal is null)
-                    _left.TryRemove(resource.Name, out _);
-                else if (!_left.TryGetValue(resource.Name, out var before) || before != refusal)
-                    LogStays(resource.Name, _left[resource.Name] = refusal);
-                if (Interlocked.Decrement(ref open) == 0)
+                if (_gone)
+                    return;
+                Note(resource.Name, refusal);
+                if (--open == 0)
                     Finish(resources, cleared, again);
+            }));
+        }
+    }
+
+    private void Note(string resource, string? refusal)
+    {
+        if (refusal is null)
+        {
+            _left.TryRemove(resource, out _);
+            _unproven.TryRemove(resource, out _);
+        }
+        else if (!_left.TryGetValue(resource, out var before) || before != refusal)
+        {
+            LogStays(resource, _left[resource] = refusal);
+        }
+    }
+
+    private void Finish(List<(string Group, Resource Resource)> resources, Action cleared, Action again)
+    {
+        if (_left.IsEmpty)
+        {
+            cleared();
+            _looking = false;
+            again();
+        }
+        else if (_lastTry)
+        {
+            _gaveUp = true;
+        }
+        else if (!JoinAnyway(again))
+        {
+            _worker.PostAt(LeaseClock.Now + Pause, () =>
+            {
+                if (_lastTry)
+                    _gaveUp = true;
+                else if (!_gone)
+                    Clear([.. resources.Where(r => _left.ContainsKey(r.Resource.Name))], cleared, again);
             });
         }
     }
 
-    private void Finish(List<(string Group, Resource Resource)> resources, Action cleared, Action again) =>
-        _worker.PostAt(_left.IsEmpty || _lastTry ? Core.Instant.Past : LeaseClock.Now + Pause, () =>
-        {
-            if (_left.IsEmpty)
-            {
-                cleared();
-                _looking = false;
-                again();
-            }
-            else if (_lastTry)
-            {
-                _gaveUp = true;
-            }
-            else
-            {
-                Clear([.. resources.Where(r => _left.ContainsKey(r.Resource.Name))], cleared, again);
-            }
-        });
-
     [LoggerMessage(LogLevel.Information, "the services of {Group}, left running by an earlier life of this agent, go on")]
     private partial void LogGoesOn(string group);
 
-    [LoggerMessage(LogLevel.Error, "{Resource} may still run, left by an earlier life of this agent; until it is stopped this node takes no part: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "{Resource} may be running and could not be stopped: {Reason}")]
     private partial void LogStays(string resource, string reason);
 }

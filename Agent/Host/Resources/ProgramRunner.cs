@@ -17,6 +17,9 @@ namespace ClusterPortal.Agent.Host.Resources;
 public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, Action changed, TimeProvider time)
     : IProgramRunner, IDisposable
 {
+    /// <summary>Between the probes of a resource whose stop has failed.</summary>
+    private static readonly TimeSpan BlockedInterval = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ResourceReport> _reports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Resource, CancellationTokenSource> _monitored = new(ReferenceEqualityComparer.Instance);
@@ -32,6 +35,9 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
 
     /// <value>Null: nothing is recorded for the next process.</value>
     public StartedResources? Started { get; init; }
+
+    /// <inheritdoc cref="KindSurroundings.Copies"/>
+    public PromotableCopies? Copies { get; init; }
 
     /// <value>Null: the agent does not run under systemd.</value>
     public ShutdownOrder? Order { get; init; }
@@ -83,6 +89,23 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         var monitoring = new CancellationTokenSource();
         if (resource.MonitorIntervalMs > 0 && !GroupConditions.IsStoredScript(resource) && _monitored.TryAdd(resource, monitoring))
             MonitorLater(group, resource, failed, well: true, monitoring.Token);
+    }
+
+    public void AwaitEnd(string group, Resource resource, Action ended)
+    {
+        var waiting = new CancellationTokenSource();
+        if (_monitored.TryAdd(resource, waiting)) // the next stop cancels it
+            ProbeLater();
+
+        void ProbeLater() => Of(group).PostAt(LeaseClock.Now + BlockedInterval, () =>
+        {
+            if (waiting.IsCancellationRequested || Control(resource).Probe(waiting.Token) is not { } word)
+                return;
+            if (word.Condition is ResourceCondition.Stopped)
+                ended();
+            else
+                ProbeLater();
+        });
     }
 
     /// <summary>Asks whether an earlier life of this agent left all of these running.</summary>
@@ -157,7 +180,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     }
 
     private ResourceControl Control(Resource resource) =>
-        new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, node, nodes()))!, _history);
+        new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, node, nodes()) { Copies = Copies })!, _history);
 
     private Worker Of(string group) => _workers.GetOrAdd(group, name => new Worker("group " + name));
 

@@ -148,7 +148,7 @@ public sealed class AgentMemory
         }
 
         Revision = revision;
-        Topology = LocalInterfaces.On(judged.Topology!, Identity.Node);
+        Topology = EnabledResources.Of(LocalInterfaces.On(judged.Topology!, Identity.Node));
         return true;
     }
 }

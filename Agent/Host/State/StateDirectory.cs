@@ -26,6 +26,9 @@ public sealed class StateDirectory
 
     public string EventsFolder => In("events");
 
+    /// <value>Programs that the agent provides for OCF resource agents.</value>
+    public string ToolFolder => In("bin");
+
     /// <summary>What this agent put into the IPVS table, as rules of ipvsadm.</summary>
     public string TableFile => In("ipvs.rules");
 

@@ -51,6 +51,7 @@ internal sealed class StatusView
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
             Section("Problems:", [.. Problems()]),
+            Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
             Section("Operations:", [.. _status.Operations.Where(o => o.EndedAt is null).Select(o => $"{o.Kind} {o.Subject} ({o.Id})")]),
         ];
         foreach (var line in sections.Where(section => section.Any()).SelectMany(section => section.Prepend("")))
@@ -101,7 +102,8 @@ internal sealed class StatusView
         {
             ["name"] = group.Name,
             ["state"] = active.Count > 0 ? Wording.Of(active.Max(g => g.State))
-                : group.Disabled ? "disabled"
+                : EnabledResources.Of(group).Disabled ? "disabled"
+                : group.Unmanaged == true ? "unmanaged"
                 : plan?.WaitingFor is not null ? "waiting"
                 : _fresh.Count == _status.Nodes.Count ? "stopped" : "unknown",
             ["nodes"] = new JsonArray([.. active.Select(g => JsonValue.Create(g.Node))]),

@@ -49,7 +49,7 @@ public sealed class ProgramRunnerTests : IDisposable
     }
 
     [Fact]
-    public void A_node_takes_no_part_until_what_it_left_is_stopped()
+    public void With_a_watchdog_a_node_takes_no_part_until_what_it_left_is_stopped()
     {
         using var leftOvers = new LeftOverPrograms(_runner, "a", keep: false, NullLogger<LeftOverPrograms>.Instance);
         var service = Service("case $1 in monitor) test ! -e $0.off || exit 3;; stop) test -e $0.may && touch $0.off;; esac") with { StopTimeoutMs = 100 };
@@ -62,6 +62,72 @@ public sealed class ProgramRunnerTests : IDisposable
         Assert.True(again.Wait(TimeSpan.FromMinutes(2)));
         Assert.True(leftOvers.Settled(topology, () => { }));
         Assert.Empty(leftOvers.Running);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    public void A_resource_in_an_unknown_state_does_not_keep_the_node_out(bool withoutWatchdog, bool wasStarted)
+    {
+        var records = new StartedResources(Path.Combine(_folder.Path, "started"));
+        using var runner = new ProgramRunner(_kernel, "a", () => 2, () => { }, TimeProvider.System) { Started = records };
+        using var leftOvers = new LeftOverPrograms(runner, "a", withoutWatchdog, NullLogger<LeftOverPrograms>.Instance);
+        var unknown = Service("exit 1") with { StopTimeoutMs = 100 };
+        var topology = new ClusterTopology
+        {
+            Name = "c",
+            Nodes = [new Node { Name = "a" }],
+            Groups = [new Group { Name = "g", Resources = [unknown] }],
+        };
+        if (wasStarted)
+            records.Add("g", unknown);
+
+        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+
+        Assert.Equal([new Core.UnstoppedGroup("g", Foreign: !wasStarted)], leftOvers.Unstopped);
+        Assert.Empty(leftOvers.Left);
+    }
+
+    [Fact]
+    public void A_blocked_resource_is_probed_until_it_has_ended()
+    {
+        var service = Service("case $1 in monitor) test -e $0.asked && exit 3; touch $0.asked;; esac");
+        using var ended = new ManualResetEventSlim();
+
+        _runner.AwaitEnd("g", service, ended.Set);
+
+        Scripts.Until(() => File.Exists(service.Start[0] + ".asked"));
+        Assert.True(ended.Wait(TimeSpan.FromMinutes(2)));
+    }
+
+    [Fact]
+    public void Half_an_unmanaged_group_goes_on_and_so_does_the_clone_below_it()
+    {
+        using var leftOvers = new LeftOverPrograms(_runner, "a", keep: true, NullLogger<LeftOverPrograms>.Instance);
+        var runs = Service("test $1 != stop || touch $0.off");
+        var topology = new ClusterTopology
+        {
+            Name = "c",
+            Nodes = [new Node { Name = "a" }],
+            Groups =
+            [
+                new Group { Name = "below", Resources = [Service("true", "below") with { OnEveryMember = true }] },
+                new Group { Name = "beside", Resources = [Service("true", "beside") with { OnEveryMember = true }] },
+                new Group
+                {
+                    Name = "half",
+                    Resources = [Service("exit 3", "stopped"), runs],
+                    Constraints = [new GroupConstraint(ConstraintKind.With, "below")],
+                    Unmanaged = true,
+                },
+            ],
+        };
+
+        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+
+        Assert.Equal(["below", "half"], leftOvers.Running);
+        Assert.False(File.Exists(runs.Start[0] + ".off"));
     }
 
     [Fact]

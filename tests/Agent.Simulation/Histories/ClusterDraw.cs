@@ -32,6 +32,9 @@ internal sealed class ClusterDraw
         AllFenced = NoQuorum != NoQuorumPolicy.Stop || (HasServices && random.OneIn(2));
         BearsSplits = !Exclusive && random.OneIn(2);
         Groups = DrawGroups();
+        HasPrimary = HasServices && !BearsSplits && Exclusive && random.OneIn(2);
+        if (HasPrimary)
+            Groups[0] = (Groups[0].Name, "primary disk-primary, " + Groups[0].Resources);
     }
 
     public string[] Nodes { get; }
@@ -49,6 +52,9 @@ internal sealed class ClusterDraw
     public bool Fast { get; }
 
     public bool HasServices { get; }
+
+    /// <value>vip1 holds the primary role of the clone disk.</value>
+    public bool HasPrimary { get; }
 
     public bool AllFenced { get; }
 
@@ -169,8 +175,21 @@ internal sealed class ClusterDraw
         }
 
         if (Groups.Count > 1 && _random.OneIn(2))
-            rules.Add($"vip2 runs {_random.Pick(["with", "after", "apart from"])} vip1");
+            rules.AddRange(DrawRelation());
+        if (HasPrimary)
+            rules.AddRange(["group disks of promotable disk", "vip1 runs with disks"]);
+        else if (HasServices && NoQuorum == NoQuorumPolicy.Stop && _random.OneIn(2))
+            rules.Add($"{_random.Pick(Groups).Name} is taken over by timeout");
+        if (_random.OneIn(4))
+            rules.Add($"{_random.Pick(Groups).Name} has {DrawFailback()}");
         NeedsAll = rules.Exists(rule => rule.Contains(" runs ", StringComparison.Ordinal)) || HasServices || NoQuorum != NoQuorumPolicy.Stop || !Exclusive;
         return rules;
     }
+
+    private string[] DrawRelation() => _random.Below(5) switch
+    {
+        0 => ["vip2 optionally starts after vip1"],
+        1 => ["vip2 runs with vip1", "vip1 runs after vip2"],
+        _ => [$"vip2 runs {_random.Pick(["with", "after", "apart from"])} vip1"],
+    };
 }

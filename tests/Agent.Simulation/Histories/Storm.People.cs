@@ -5,6 +5,8 @@ namespace ClusterPortal.Agent.Simulation.Histories;
 /// <summary>What people do: commands, and new revisions in the midst of everything.</summary>
 internal sealed partial class Storm
 {
+    private const string Primary = "primary disk-primary, ";
+
     private readonly HashSet<string> _standby = [];
 
     /// <summary>No second one is lost from now on.</summary>
@@ -79,6 +81,8 @@ internal sealed partial class Storm
     {
         var (groups, turn) = (_cluster.Groups, _random.Below(_cluster.Groups.Count));
         var turned = groups.Select((group, i) => (group.Name, groups[(i + turn) % groups.Count].Resources)).ToList();
+        if (_cluster.HasPrimary)
+            turned = [.. turned.Select((group, i) => (group.Name, (i == 0 ? Primary : "") + group.Resources.Replace(Primary, "", StringComparison.Ordinal)))];
         groups.Clear();
         groups.AddRange(turned);
         Publish(string.Join("; ", groups.Select(group => $"group {group.Name} of {group.Resources}")));
@@ -131,6 +135,7 @@ internal sealed partial class Storm
         if (_maintained is { } node && node != _cluster.Removed)
             Publish($"{node} is out of maintenance");
         _maintained = null;
+        EndPolicies();
     }
 
     /// <summary>A vote alone is its own majority, also after its disk was lost: two keep theirs.</summary>

@@ -18,13 +18,15 @@ internal sealed partial class Storm
         // Where two halves may run, exclusive is what a whole network leaves so.
         Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, Split, Bridge, Heal, Flap, Foul, LoseDisk, RestoreDisk, RotateKey, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
         Action[] fencing = [FenceTrouble, FenceByHand];
-        AddSome([.. always, Append, Condition]);
+        AddSome([.. always, Append, Condition, Unmanage, DisableResource]);
         if (random.OneIn(2))
             AddSome([.. HostFaults, RefuseRenewal]);
         if (!cluster.NeedsAll)
             AddSome([Rename]);
         if (cluster.HasServices)
             AddSome([StopTrouble]);
+        if (cluster.HasPrimary)
+            AddSome([Score, DiskFails]);
         if (cluster.AllFenced)
             AddSome(fencing);
         if (cluster.Exclusive || cluster.BearsSplits)

@@ -11,27 +11,43 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     private readonly Machine _machine = process.Machine;
     private readonly Cluster _cluster = process.Cluster;
     private readonly Dictionary<string, Action<string>> _routes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Action> _blocked = new(StringComparer.Ordinal);
 
     public void Start(string group, Resource resource, Action<string?> done) => After(_cluster.Speed.StartMax, () =>
     {
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
+            : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
             : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? _cluster.RandomStartFailure();
         if (error is null)
             Run(resource);
+        Scored(resource);
         done(error);
     });
 
     public void Stop(string group, Resource resource, Action<string?> done)
     {
         _routes.Remove(resource.Identity);
+        _blocked.Remove(resource.Identity);
         After(_cluster.Speed.StopMax, () =>
         {
-            var error = _cluster.Troubles.Stop(_machine.Name, resource.Name);
+            var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
+            var error = resource is OcfResource && _machine.Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
+                : stays ? _cluster.Troubles.Stop(_machine.Name, resource.Name) : null;
             if (error is null)
                 _machine.Kernel.Services.Remove(resource.Identity);
+            Scored(resource);
             done(error);
         });
     }
+
+    public void AwaitEnd(string group, Resource resource, Action ended) => _blocked[resource.Identity] = ended;
+
+    /// <summary>The next probe of a blocked resource finds it stopped.</summary>
+    public void Ended(Resource resource) => _cluster.Scheduler.After(RouteInterval, () => process.Guarded(() =>
+    {
+        if (!_machine.Kernel.Services.Contains(resource.Identity) && _blocked.Remove(resource.Identity, out var ended))
+            ended();
+    }));
 
     /// <summary>Only routes are watched: a scenario reports the failure of a service to the core itself.</summary>
     public void Monitor(string group, Resource resource, Action<string> failed)
@@ -60,9 +76,24 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     private void Run(Resource service)
     {
         var other = _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
-        if (other is not null && service is { Exclusive: true, OnEveryMember: false })
+        if (other is not null && service is PrimaryResource)
+            throw new InvariantException($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
+        if (other is not null && service is { Exclusive: true, OnEveryMember: false } && !MayRunTwice(service, other))
             throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
         _machine.Kernel.Services.Add(service.Identity);
+    }
+
+    /// <summary>A takeover by timeout accepts a second copy, but only beside a node that is outside the view.</summary>
+    private bool MayRunTwice(Resource service, Machine other) =>
+        _cluster.Revisions.Any(topology => topology.Groups.Any(group =>
+            group.Takeover == TakeoverPolicy.Timeout && group.Resources.Any(r => r.Identity == service.Identity)))
+        && process.Decisions.WasOutside(other.Name, service);
+
+    /// <summary>As in the agent, the core learns of a score before it learns that the action has ended.</summary>
+    private void Scored(Resource resource)
+    {
+        if (resource is OcfResource { Promotable: true })
+            _machine.TellConditions(always: true);
     }
 
     private void After(TimeSpan most, Action work) => _cluster.Scheduler.After(

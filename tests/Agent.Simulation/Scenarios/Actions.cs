@@ -123,6 +123,9 @@ internal static class Actions
     private static void AddHostFaults(Vocabulary<Stage> known)
     {
         known.Add("the kernel of {node} refuses the next renewal", (s, a) => s.AgentOn(a[0])?.RefuseNextRenewal());
+        known.Add("{resource} ends on {node}", (s, a) => s.Cluster[a[1]].End(a[0]));
+        known.Add("{clone} scores {number} on {node}", (s, a) => s.Cluster[a[2]].SetScore(a[0], Words.Number(a[1])));
+        known.Add("{clone} has no score on {node}", (s, a) => s.Cluster[a[1]].SetScore(a[0], null));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
         known.Add("the addresses are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveAddresses()));
         known.Add("the routes are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveRoutes()));
@@ -154,6 +157,6 @@ internal static class Actions
     }
 
     private static string GroupOf(Stage stage, string resource) =>
-        stage.Cluster.Topology.Groups.FirstOrDefault(group => group.Resources.Any(r => r.Name == resource))?.Name
+        stage.Configured.Groups.FirstOrDefault(group => group.Resources.Any(r => r.Name == resource))?.Name
         ?? throw new FormatException($"there is no resource {resource}");
 }

@@ -96,16 +96,35 @@ internal sealed class Declarations
         known.Add("{group} is enabled", (d, a) => d.Group(a[0], group => group with { Disabled = false }));
         known.Add("when {resource} fails: {action}", (d, a) => d.Each(a[0], resource => resource with { OnFail = Enum.Parse<FailureAction>(a[1], ignoreCase: true) }));
         known.Add("{resource} tolerates two copies", (d, a) => d.Each(a[0], resource => resource with { Exclusive = false }));
+        AddPolicies(known);
         return known;
     }
 
-    /// <summary>An address by itself; service, mount, vm, clone, route and table with a name.</summary>
+    private static void AddPolicies(Vocabulary<Declarations> known)
+    {
+        known.Add("{group} is taken over by {policy}", (d, a) =>
+            d.Group(a[0], group => group with { Takeover = Enum.Parse<TakeoverPolicy>(a[1], ignoreCase: true) }));
+        known.Add("{group} optionally starts after {group}", (d, a) => d.Group(a[0], group => group with
+        {
+            Constraints = [.. group.Constraints, new GroupConstraint(ConstraintKind.After, a[1]) { Optional = true }],
+        }));
+        known.Add("{group} has failback after {time...}", (d, a) =>
+            d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = Words.Ms(a[1]) } }));
+        known.Add("{group} is unmanaged", (d, a) => d.Group(a[0], group => group with { Unmanaged = true }));
+        known.Add("{group} is managed", (d, a) => d.Group(a[0], group => group with { Unmanaged = null }));
+        known.Add("resource {resource} is disabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = true }));
+        known.Add("resource {resource} is enabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = null }));
+    }
+
+    /// <summary>An address by itself; service, mount, vm, clone, route, table, promotable and primary (CLONE-primary) with a name.</summary>
     private static Resource Resource(string text) => text.Split(' ') switch
     {
         ["service", var name] => new SystemdResource { Name = name, Unit = name },
         ["mount", var name] => new FilesystemResource { Name = name, Device = "/dev/" + name, Directory = "/" + name, FsType = "ext4" },
         ["vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml" },
         ["clone", var name] => new SystemdResource { Name = name, Unit = name, OnEveryMember = true },
+        ["promotable", var name] => new OcfResource { Name = name, Type = "drbd", OnEveryMember = true, Promotable = true },
+        ["primary", var name] => new PrimaryResource { Name = name, Of = name.Replace("-primary", "", StringComparison.Ordinal) },
         ["route", var network] => new RouteResource { Name = network, Destination = network, Via = "192.0.2.254" },
         ["table", var name] => new DirectorResource { Name = name },
         [var address] when System.Net.IPAddress.TryParse(address, out _) => new IpResource { Name = address, Address = address },

@@ -28,6 +28,11 @@ internal static class Expectations
         known.Add("every group is served within {time...}", (s, a) => Served(s, Words.Time(a[0])));
         known.Add("nobody proposed or moved anything for {time...}", (s, a) => Still(s, Words.Time(a[0])));
         known.Add("nothing moved for {time...}", (s, a) => Quiet(s, Words.Time(a[0])));
+        known.Add("{group} fails over by itself", (s, a) => Same(null, s.Placement(a[0]).Risk?.Reason));
+        known.Add("{group} would not survive {nodes...}: {reason}", (s, a) =>
+            Same($"{a[1]} {a[2]}", s.Placement(a[0]).Risk is { } risk ? $"{Nodes(risk.Nodes)} {risk.Reason}" : null));
+        known.Add("the service {name} runs on {nodes...}", (s, a) => Same(a[1], Running(s, a[0])));
+        known.Add("the service {name} runs nowhere", (s, a) => Same("", Running(s, a[0])));
         known.Add("{node} is off", (s, a) => Same("off", s.Cluster[a[0]].Powered ? "on" : "off"));
         known.Add("{group} nowhere", (s, a) => Same("", Nodes(s.Runners(a[0]))));
         known.Add("{group} on {nodes...}", (s, a) => Same(a[1], Nodes(s.Runners(a[0]))));
@@ -41,6 +46,9 @@ internal static class Expectations
     }
 
     private static string Nodes(IReadOnlyList<string> nodes) => string.Join(", ", nodes);
+
+    private static string Running(Stage stage, string service) =>
+        Nodes([.. stage.Cluster.Machines.Where(m => m.Kernel.Services.Contains("systemd " + service)).Select(m => m.Name)]);
 
     private static void Quorum(Stage stage, string nodes, bool quorate)
     {

@@ -44,6 +44,9 @@ internal sealed class Stage
     public Cluster Cluster { get; }
 
     /// <value>A history drawn from a seed: what it asks for may be impossible at the moment, and then nothing happens.</value>
+    /// <value>The newest revision, with its disabled resources.</value>
+    public Shared.Topology.ClusterTopology Configured => _declared.Topology;
+
     private bool Varied => _declared.Seed is not null;
 
     public void Run(TimeSpan time) => Cluster.Run(time);

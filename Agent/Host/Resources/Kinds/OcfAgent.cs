@@ -24,13 +24,14 @@ internal static class OcfAgent
 
     public static IResourceKind Of(OcfResource resource, KindSurroundings around)
     {
-        var agent = PathOf(resource, around.OcfRoot);
-        return new ProgramKind(task =>
-            new ProgramCall(agent, task.Verb == "status" ? "monitor" : task.Verb) { Environment = Describe(resource, around, task) }, Read)
+        return new ProgramKind(task => Call(resource, around, task), Read)
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
         };
     }
+
+    public static ProgramCall Call(OcfResource resource, KindSurroundings around, ProgramTask task) =>
+        new(PathOf(resource, around.OcfRoot), task.Verb == "status" ? "monitor" : task.Verb) { Environment = Describe(resource, around, task) };
 
     public static string PathOf(OcfResource resource, string root) => $"{root}/resource.d/{resource.Provider}/{resource.Type}";
 

@@ -12,6 +12,9 @@ internal sealed record KindSurroundings(IKernel Kernel, string Node, int Nodes)
     /// <value>The folder of all OCF agents; the environment variable is the API's own.</value>
     public string OcfRoot { get; init; } = DefaultOcfRoot;
 
+    /// <value>Required for promotable clones and their primary roles.</value>
+    public PromotableCopies? Copies { get; init; }
+
     public static string DefaultOcfRoot => Environment.GetEnvironmentVariable("OCF_ROOT") ?? "/usr/lib/ocf";
 }
 
@@ -22,6 +25,8 @@ internal static class ResourceKinds
     {
         SystemdResource systemd => SystemdUnit.Of(systemd),
         LsbResource lsb => InitScript.Of(lsb),
+        OcfResource { Promotable: true } clone when around.Copies is { } copies => new PromotableCopy(clone, around, copies),
+        PrimaryResource role => new PrimaryRole(role, around, around.Copies ?? throw new ArgumentException("No copies.", nameof(around))),
         OcfResource ocf => OcfAgent.Of(ocf, around),
         CommandResource command => Command.Of(command),
         FilesystemResource filesystem => new MountedFilesystem(filesystem),

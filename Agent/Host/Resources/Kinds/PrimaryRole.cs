@@ -1,0 +1,45 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Resources.Kinds;
+
+/// <summary>Starts by promoting this node's copy of a clone and stops by demoting it. A secondary counts as stopped.</summary>
+internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around, PromotableCopies copies) : IResourceKind
+{
+    /// <summary>Null: the clone is neither configured nor recorded as started here.</summary>
+    private readonly PromotableCopy? _copy = copies.Find(role.Of) is { } clone ? new PromotableCopy(clone, around, copies) : null;
+
+    public bool StartDidNothing => _copy is null;
+
+    private Sentence NoClone => $"There is no promotable ocf resource named {role.Of}.";
+
+    public string? Start(TimeSpan longest)
+    {
+        if (_copy is null)
+            return Sentence.Text(NoClone);
+        copies.Hold(role.Of, held: true);
+        return _copy.Change("promote", longest, CancellationToken.None);
+    }
+
+    /// <summary>A failed primary may refuse the demotion. Stopping the copy ends the role too, and the clone's monitor notices that.</summary>
+    public string? Stop(TimeSpan longest, CancellationToken cancellation)
+    {
+        if (_copy is null || Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero, cancellation) is
+            { Condition: ResourceCondition.Stopped })
+            return null;
+        var failed = _copy.IsFailedPrimary;
+        var refusal = _copy.Change("demote", longest, cancellation);
+        return refusal is not null && failed ? _copy.Stop(longest, cancellation) : refusal;
+    }
+
+    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
+    {
+        if (_copy is null)
+            return ResourceWord.Stopped(NoClone);
+        var word = _copy.Ask(longest, interval, cancellation);
+        if (word is not { Condition: ResourceCondition.Running or ResourceCondition.Stopped })
+            return word;
+        copies.Hold(role.Of, _copy.IsPrimary);
+        return word.Condition == ResourceCondition.Running && !_copy.IsPrimary ? ResourceWord.Stopped($"{role.Of} is secondary") : word;
+    }
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Resources.Kinds;
+
+/// <summary>
+/// What a promotable clone and its primary role share on this node, although they belong to different groups. Safe from any thread.
+/// </summary>
+/// <param name="toolFolder">For <see cref="PromotionTool"/>. It must allow execution, which /run often does not.</param>
+/// <param name="scoreFolder">Like the copies themselves, their scores outlive the agent but not the boot.</param>
+public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func<ClusterTopology?> topology)
+{
+    /// <summary>Pacemaker's INFINITY.</summary>
+    private const int MostScore = 1_000_000;
+
+    private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _held = new(StringComparer.Ordinal);
+    private readonly Lock _installing = new();
+
+    /// <value>Called before the action that changed a score ends, so that the core has the score before the action's result.</value>
+    public Action? ScoreChanged { get; set; }
+
+    /// <value>The clones as they were started here, which counts for more than a newer revision.</value>
+    public StartedResources? Started { get; init; }
+
+    /// <summary>Null: the copy has set none, or something that is not a score.</summary>
+    public int? Score(string clone)
+    {
+        try
+        {
+            return File.Exists(ScoreFile(clone)) ? Parse(File.ReadAllText(ScoreFile(clone)).Trim()) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null; // it was deleted this moment
+        }
+    }
+
+    internal OcfResource? Find(string clone) => (Started?.Read() ?? []).Concat(topology()?.Groups ?? [])
+        .SelectMany(group => group.Resources).OfType<OcfResource>().FirstOrDefault(ocf => ocf.Name == clone && ocf.Promotable == true);
+
+    /// <summary>A primary resource has promoted the copy, or has found it promoted.</summary>
+    internal bool IsHeld(string clone) => _held.GetValueOrDefault(clone);
+
+    internal void Hold(string clone, bool held) => _held[clone] = held;
+
+    internal void RemoveScore(string clone)
+    {
+        if (File.Exists(ScoreFile(clone)))
+            File.Delete(ScoreFile(clone));
+    }
+
+    /// <summary>One action at a time for each copy, as OCF agents expect.</summary>
+    /// <param name="refused">The result if the tool or the score cannot be written.</param>
+    internal T Act<T>(string clone, Func<T> action, Func<string, T> refused)
+    {
+        lock (_locks.GetOrAdd(clone, _ => new Lock()))
+        {
+            var before = Score(clone);
+            try
+            {
+                lock (_installing)
+                    PromotionTool.Install(toolFolder);
+                Directory.CreateDirectory(scoreFolder);
+                return action();
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return refused(e.Message);
+            }
+            finally
+            {
+                if (Score(clone) != before)
+                    ScoreChanged?.Invoke();
+            }
+        }
+    }
+
+    /// <summary>What Pacemaker tells the agent of a promotable clone, and where the agent finds <see cref="PromotionTool"/>.</summary>
+    internal IEnumerable<(string Name, string Value)> Environment(string clone)
+    {
+        yield return ("HA_SBIN_DIR", toolFolder);
+        yield return ("PATH", $"{toolFolder}:{System.Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/usr/bin:/sbin:/bin");
+        yield return (PromotionTool.FileVariable, ScoreFile(clone));
+        foreach (var name in (string[])["promotable", "notify"])
+            yield return ("OCF_RESKEY_CRM_meta_" + name, "true");
+        foreach (var name in (string[])["promoted_max", "promoted_node_max", "master_max", "master_node_max"])
+            yield return ("OCF_RESKEY_CRM_meta_" + name, "1");
+        // DRBD 8.4 refuses more than two copies, so nodes that only vote must not count.
+        if (topology() is { } now && now.Groups.FirstOrDefault(g => g.Resources.Any(r => r.Name == clone)) is { } group)
+        {
+            var copies = now.Nodes.Count(node => Planner.IsCandidate(now, group, node.Name));
+            yield return ("OCF_RESKEY_CRM_meta_clone_max", copies.ToString(CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            yield return ("OCF_RESKEY_CRM_meta_clone_max", "1"); // removed from the topology: it is only being stopped
+        }
+    }
+
+    private static int? Parse(string score) => score.TrimStart('+').ToUpperInvariant() switch
+    {
+        "INFINITY" => MostScore,
+        var text when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) =>
+            (int)Math.Clamp(number, -MostScore, MostScore),
+        _ => null,
+    };
+
+    private string ScoreFile(string clone) => Path.Combine(scoreFolder, clone + ".score");
+}

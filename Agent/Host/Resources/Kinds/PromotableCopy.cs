@@ -1,0 +1,99 @@
+using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Resources.Kinds;
+
+/// <summary>This node's copy of a promotable OCF clone. As a resource it runs in either role; <see cref="PrimaryRole"/> changes the role.</summary>
+internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around, PromotableCopies copies) : IResourceKind
+{
+    /// <summary>The exit status of the last monitor action.</summary>
+    private int? _status;
+
+    public bool StartDidNothing { get; private set; }
+
+    /// <summary>By the last monitor action. 191 is a degraded primary.</summary>
+    public bool IsPrimary => _status is 8 or 191;
+
+    /// <summary>By the last monitor action: it is primary and has failed.</summary>
+    public bool IsFailedPrimary => _status == 9;
+
+    private TimeSpan ProbeTimeout => TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs);
+
+    public static string Unwritable(string reason) => Sentence.Text($"its promotion score cannot be stored: {reason}");
+
+    /// <summary>A start demotes, so it is not run below a primary role that the cluster holds. Any other primary is demoted.</summary>
+    public string? Start(TimeSpan longest) => copies.Act(clone.Name, () =>
+    {
+        Probe(ProbeTimeout, TimeSpan.Zero, CancellationToken.None);
+        if (IsPrimary && copies.IsHeld(clone.Name))
+            return null;
+        if (IsPrimary && Change("demote", longest, CancellationToken.None) is { } refusal)
+            return refusal;
+        copies.RemoveScore(clone.Name);
+        var agent = Agent(verb => verb);
+        var failure = agent.Start(longest);
+        StartDidNothing = agent.StartDidNothing;
+        return failure;
+    }, Unwritable);
+
+    public string? Stop(TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    {
+        Probe(ProbeTimeout, TimeSpan.Zero, cancellation);
+        var refusal = IsPrimary ? Change("demote", longest, cancellation) : null;
+        refusal ??= Agent(verb => verb).Stop(longest, cancellation);
+        copies.RemoveScore(clone.Name);
+        return refusal;
+    }, Unwritable);
+
+    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
+        copies.Act(clone.Name, () => Probe(longest, interval, cancellation), reason => ResourceWord.NotInstalled($"{Unwritable(reason)}"));
+
+    /// <summary>Runs promote or demote between its two notifications. As in Pacemaker, a failed notification changes nothing.</summary>
+    public string? Change(string action, TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    {
+        Notify("pre", action, cancellation);
+        var agent = Agent(_ => action, probes: false);
+        var refusal = action == "promote" ? agent.Start(longest) : agent.Stop(longest, cancellation);
+        if (refusal is null)
+            Notify("post", action, cancellation);
+        return refusal;
+    }, Unwritable);
+
+    private ResourceWord? Probe(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
+    {
+        _status = null;
+        return Agent(verb => verb).Ask(longest, interval, cancellation);
+    }
+
+    private ProgramKind Agent(Func<string, string> action, bool probes = true) =>
+        new(task => Call(task with { Verb = action(task.Verb) }, []), end =>
+        {
+            _status = end.ExitCode;
+            return OcfAgent.Read(end);
+        })
+        {
+            ProbeBeforeStart = probes ? ProbeTimeout : null,
+        };
+
+    private void Notify(string type, string action, CancellationToken cancellation)
+    {
+        const string prefix = "OCF_RESKEY_CRM_meta_notify_";
+        var primary = action == "promote" == (type == "post");
+        ProgramRun.Run(Call(new ProgramTask("notify", ProbeTimeout, TimeSpan.Zero),
+        [
+            (prefix + "type", type), (prefix + "operation", action), ($"{prefix}{action}_uname", around.Node),
+            (prefix + (primary ? "master_uname" : "slave_uname"), around.Node),
+            (prefix + (primary ? "promoted_uname" : "unpromoted_uname"), around.Node),
+        ]), ProbeTimeout, cancellation);
+    }
+
+    private ProgramCall Call(ProgramTask task, (string Name, string Value)[] more)
+    {
+        var call = OcfAgent.Call(clone, around, task);
+        var environment = call.Environment.ToDictionary(StringComparer.Ordinal);
+        foreach (var (name, value) in copies.Environment(clone.Name).Concat(more))
+            environment[name] = value;
+        return call with { Environment = environment };
+    }
+}

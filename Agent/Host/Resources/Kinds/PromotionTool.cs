@@ -1,0 +1,64 @@
+using ClusterPortal.Agent.Host.Storage;
+
+namespace ClusterPortal.Agent.Host.Resources.Kinds;
+
+/// <summary>
+/// Stands in for Pacemaker's crm_master and crm_attribute, with which a promotable OCF agent sets its promotion score. The score goes
+/// into the file that <see cref="FileVariable"/> names.
+/// </summary>
+internal static class PromotionTool
+{
+    public const string FileVariable = "CLUSTERPORTAL_SCORE_FILE";
+
+    private const string Script = """
+        #!/bin/sh
+        # Written by clusterportal-agent. Keeps the promotion score of the OCF resource agent that calls it.
+        refuse() { echo "${0##*/}: ClusterPortal supports only the promotion score of the local node" >&2; exit 1; }
+        action=query value= fallback= quiet= node= name=
+        [ "${0##*/}" != crm_master ] || name=master-$OCF_RESOURCE_INSTANCE
+        while [ $# -gt 0 ]; do
+            option=$1
+            shift
+            case $option in
+                --*=*) set -- "${option%%=*}" "${option#*=}" "$@" ;;
+                -[vlNUnrtd]?*) set -- "${option%"${option#-?}"}" "${option#-?}" "$@" ;;
+                -v | --update | --attr-value) action=update value=$1; shift ;;
+                -D | --delete | --delete-attr) action=delete ;;
+                -G | --query | --get-value) action=query ;;
+                -q | -Q | --quiet) quiet=yes ;;
+                -d | --default) fallback=$1; shift ;;
+                -N | -U | --node | --uname) node=$1; shift ;;
+                -n | --name | --attr-name) name=$1; shift ;;
+                -p | --promotion) name=master-$OCF_RESOURCE_INSTANCE ;;
+                -r | --resource) name=master-$1; shift ;;
+                -l | --lifetime | -t | --type) shift ;;
+                *) refuse ;;
+            esac
+        done
+        [ "$name" = "master-$OCF_RESOURCE_INSTANCE" ] || refuse
+        case $node in "" | "$OCF_RESKEY_CRM_meta_on_node" | "$(uname -n)") ;; *) refuse ;; esac
+        file=${CLUSTERPORTAL_SCORE_FILE:?}
+        case $action in
+            update) printf '%s\n' "$value" >"$file.$$" && mv -f "$file.$$" "$file" ;;
+            delete) rm -f "$file" ;;
+            query)
+                value=$(cat "$file" 2>/dev/null) || value=$fallback
+                [ -n "$value" ] || exit 105
+                if [ -n "$quiet" ]; then echo "$value"; else echo "scope=status name=$name value=$value"; fi ;;
+        esac
+
+        """;
+
+    /// <summary>Writes only what differs, so a full disk does not keep an installed tool from working.</summary>
+    public static void Install(string folder)
+    {
+        Directory.CreateDirectory(folder);
+        foreach (var path in ((string[])["crm_master", "crm_attribute"]).Select(name => Path.Combine(folder, name)))
+        {
+            if (AtomicFile.ReadText(path) != Script)
+                AtomicFile.Write(path, System.Text.Encoding.UTF8.GetBytes(Script));
+            if (OperatingSystem.IsLinux() && !File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute))
+                File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+    }
+}

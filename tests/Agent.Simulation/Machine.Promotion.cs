@@ -1,0 +1,26 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Simulation;
+
+/// <summary>The promotable copies on this machine, and how good their data is.</summary>
+public sealed partial class Machine
+{
+    /// <summary>What DRBD's agent gives an up-to-date disk.</summary>
+    private const int BestScore = 10_000;
+
+    private readonly Dictionary<string, int?> _scores = new(StringComparer.Ordinal);
+
+    private IEnumerable<Resource> Promotables =>
+        Topology.Groups.SelectMany(group => group.Resources).Where(resource => resource is OcfResource { Promotable: true });
+
+    public bool Runs(string clone) => Promotables.Any(resource => resource.Name == clone && Kernel.Services.Contains(resource.Identity));
+
+    /// <param name="score">What the copy reports while it runs; null: nothing.</param>
+    public void SetScore(string clone, int? score)
+    {
+        _scores[clone] = score;
+        TellConditions();
+    }
+
+    private int? ScoreOf(string clone) => Runs(clone) ? _scores.GetValueOrDefault(clone, BestScore) : null;
+}
