@@ -29,6 +29,7 @@ demo() {
     kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-portal | start-portal | status | run) find_runtime_folder ;;
     *) demo_usage >&2; fail "There is no verb \"demo $verb\"." ;;
   esac
+  [ ! -e "$runtime/lab" ] || { demo_machines "$verb" "$@"; return; }
   case $verb in
     kill) order kill off "$@" ;;
     start) order start on "$@" ;;

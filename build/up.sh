@@ -9,7 +9,8 @@ attached() { # signal, command...
 }
 
 up() {
-  [ $# -eq 0 ] || fail "\"up\" takes no arguments: folder and port are set with PORTAL_DATA and PORTAL_PORT."
+  [ "$*" != --machines ] || { up_machines; return; }
+  [ $# -eq 0 ] || fail "\"up\" takes no arguments but --machines: folder and port are set with PORTAL_DATA and PORTAL_PORT."
   check_sdk
   check_space "$root" 2500
   install_for_up

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 
 // A lab takes both cores.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
@@ -12,9 +11,12 @@ internal sealed class MachineLab : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    public MachineLab(int guests)
+    private readonly PortalScript _portal;
+
+    /// <param name="environment">See <c>./portal machines help</c>.</param>
+    public MachineLab(int guests, params (string Name, string Value)[] environment)
+        : this($"cpm{Environment.ProcessId:x}n", guests, environment)
     {
-        Guests = [.. Enumerable.Range(1, guests)];
         try
         {
             Must("up", guests);
@@ -26,18 +28,28 @@ internal sealed class MachineLab : IDisposable
         }
     }
 
-    public static string Repository { get; } = Path.GetFullPath(Path.Combine(Source(), "../../.."));
+    /// <summary>A lab that is running already.</summary>
+    public MachineLab(string name, int guests, params (string Name, string Value)[] environment) =>
+        (Name, Guests, _portal) = (name, [.. Enumerable.Range(1, guests)], new PortalScript(environment));
+
+    public static string Repository => PortalScript.Repository;
 
     /// <summary>Of its network namespace; guest 1 is called this with a 1 appended.</summary>
-    public string Name { get; } = $"cpm{Environment.ProcessId:x}n";
+    public string Name { get; }
 
     public IReadOnlyList<int> Guests { get; }
 
     /// <summary>Runs shell lines that must all succeed, and returns their output.</summary>
-    public string Run(int guest, string lines) => Must("run", guest, "set -e\n" + lines);
+    public string Run(int guest, string lines)
+    {
+        var (code, output, errors) = _portal.Run(Words("run", guest, "set -e\n" + lines));
+        if (code != 0)
+            Assert.Fail($"In guest {guest} this ended with {code}:\n{lines}\n{output}\n{errors}\n{Describe(guest)}");
+        return output;
+    }
 
     /// <summary>Null when it fails, or the guest does not answer.</summary>
-    public string? Try(int guest, string line) => Portal("run", guest, line) is (0, var output, _) ? output : null;
+    public string? Try(int guest, string line) => _portal.Run(Words("run", guest, line)) is (0, var output, _) ? output : null;
 
     public void Copy(int guest, string folder, params string[] files) => Must("copy", guest, [.. files, folder]);
 
@@ -63,33 +75,11 @@ internal sealed class MachineLab : IDisposable
 
     public void Dispose() => Must("down", 1);
 
-    private static string Source([CallerFilePath] string path = "") => path;
-
     private string Describe(int guest) => $"== guest {guest}\n{string.Join('\n', Console(guest).Split('\n').TakeLast(10))}\n"
         + (IsOn(guest) ? Try(guest, "journalctl -n 50 --no-hostname -t systemd -t clusterportal-agent") : "off");
 
-    private string Must(string verb, int guest, params string[] arguments)
-    {
-        var (code, output, errors) = Portal(verb, guest, arguments);
-        Assert.True(code == 0, $"machines {verb} {guest} {string.Join(' ', arguments)} ended with {code}:\n{output}\n{errors}");
-        return output;
-    }
+    private string Must(string verb, int guest, params string[] arguments) => _portal.Must(Words(verb, guest, arguments));
 
-    private (int Code, string Output, string Errors) Portal(string verb, int guest, params string[] arguments)
-    {
-        string[] words = ["machines", verb, Name, guest.ToString(CultureInfo.InvariantCulture), .. arguments];
-        using var process = Process.Start(new ProcessStartInfo(Path.Combine(Repository, "portal"), words)
-        {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["MACHINES_LIFE"] = "1500" }, // the test runner's own limit
-        })!;
-        process.StandardInput.Close();
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output.Trim(), errors.GetAwaiter().GetResult());
-    }
+    private string[] Words(string verb, int guest, params string[] arguments) =>
+        ["machines", verb, Name, guest.ToString(CultureInfo.InvariantCulture), .. arguments];
 }
