@@ -8,23 +8,33 @@ soak() {
     simulate) soak_simulate "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
-    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | machines [MINUTES [SCENE...]] | guests [ROUNDS]; see ./portal help" ;;
+    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | machines [MINUTES [SCENE...]] | guests [FILTER]; see ./portal help" ;;
   esac
 }
 
 # The tests in guests that boot systemd.
-soak_guests() {
-  local rounds=${1:-1} round
-  [[ $rounds =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$rounds\" is not a number of rounds."
+soak_guests() { # filter
   cd "$root"
-  check_sdk
   machines build
+  (package --arch x64)
   build_tests Machines.Tests
   publish_agent
-  for round in $(seq "$rounds"); do
-    step "Round $round of $rounds"
-    dotnet test tests/Machines.Tests -c Release --no-build --nologo </dev/null
-  done
+  publish_first_release
+  dotnet test tests/Machines.Tests -c Release --no-build --nologo ${1:+--filter "FullyQualifiedName~$1"} </dev/null
+}
+
+# The agent of release 0.1.0, built from the repository's history as its manual said.
+publish_first_release() {
+  local folder=$release/first
+  export CLUSTERPORTAL_FIRST_AGENT=$folder/clusterportal-agent
+  [ ! -e "$CLUSTERPORTAL_FIRST_AGENT" ] || return 0
+  step "Building the agent of release 0.1.0"
+  (
+    source=$(mktemp -d)
+    trap 'rm -rf "$source"' EXIT
+    git -C "$root" archive 2fee6c7 | tar -x -C "$source" || fail "This needs the commit 2fee6c7: use a full clone."
+    dotnet publish "$source/Agent/Host" "${quick_build[@]}" -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet </dev/null
+  )
 }
 
 # Random histories of five simulated minutes, each from its seed. The ledger has what each commit of the simulated code has done: the same command goes on where the last

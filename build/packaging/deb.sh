@@ -25,7 +25,8 @@ deb_script() { # tree, name, body
 deb_scripts() { # tree
   local setup=/usr/lib/clusterportal/$program-setup purge=''
   # The agent's identity goes with its settings. The portal's database and sealing key are never deleted for the operator.
-  [ "$program" != agent ] || purge='[ "$1" != purge ] || rm -rf /var/lib/clusterportal-agent /etc/clusterportal/agent.conf'
+  [ "$program" != agent ] || purge='[ "$1" != purge ] || rm -rf /var/lib/clusterportal-agent /etc/clusterportal/agent.conf
+[ "$1" != purge ] || rmdir /etc/clusterportal 2>/dev/null || true'
   deb_script "$1" postinst '[ "$1" != configure ] || '"$setup installed"
   deb_script "$1" prerm '[ "$1" != remove ] || '"$setup removing"
   deb_script "$1" postrm "$purge"$'\n''[ "$1" != remove ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload'

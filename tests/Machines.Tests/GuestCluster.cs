@@ -10,25 +10,31 @@ internal static class GuestCluster
     public const string Unit = "clusterportal-agent";
 
     /// <summary>Heartbeats go over eth1. Guest 1 is preferred, and gets its groups back.</summary>
-    public static void StartAgents(this MachineLab lab, params Group[] groups)
+    public static void StartAgents(this MachineLab lab, params Group[] groups) => lab.StartAgents(Topology(lab, groups));
+
+    /// <summary>Installs the program and the unit beside it by hand. Node I of the topology runs in guest I.</summary>
+    /// <param name="variable">Names the program.</param>
+    public static void StartAgents(
+        this MachineLab lab, ClusterTopology topology, string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
     {
-        var program = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT");
-        Assert.True(File.Exists(program), "CLUSTERPORTAL_AGENT must name the published agent: use ./portal test extended Machines.");
+        var program = Environment.GetEnvironmentVariable(variable);
+        Assert.True(File.Exists(program), $"{variable} must name a published agent: use ./portal soak guests.");
         using var samples = new Samples();
         using var folder = new TemporaryFolder();
-        var (keys, revision) = (Samples.Keys(), samples.Revision(topology: Topology(lab, groups)));
-        foreach (var guest in lab.Guests)
+        var (keys, revision) = (Samples.Keys(), samples.Revision(topology: topology));
+        var guests = Enumerable.Range(1, topology.Nodes.Count).ToList();
+        foreach (var guest in guests)
         {
             var state = StateDirectory.Open(folder[$"{guest}/{Unit}"]);
-            state.WriteIdentity(samples.Identity($"{lab.Name}{guest}"));
+            state.WriteIdentity(samples.Identity(topology.Nodes[guest - 1].Name));
             state.WriteKeyRing(keys);
             state.WriteRevision(revision);
         }
 
-        Parallel.ForEach(lab.Guests, guest =>
+        Parallel.ForEach(guests, guest =>
         {
-            lab.Copy(guest, "/usr/sbin", program);
-            lab.Copy(guest, "/etc/systemd/system", Path.Combine(MachineLab.Repository, $"Agent/Host/{Unit}.service"));
+            lab.Copy(guest, programFolder, program);
+            lab.Copy(guest, "/etc/systemd/system", $"{program}.service");
             lab.Copy(guest, "/var/lib", folder[$"{guest}/{Unit}"]);
             lab.Run(guest, $"systemctl enable --now {Unit}; sync");
         });
@@ -47,7 +53,7 @@ internal static class GuestCluster
         printf '[Service]\nExecStart=/bin/busybox httpd -f -p 8000 -h /etc\n{more}' >/etc/systemd/system/web.service
         """;
 
-    private static ClusterTopology Topology(MachineLab lab, Group[] groups) => new()
+    public static ClusterTopology Topology(MachineLab lab, params Group[] groups) => new()
     {
         Name = "lab",
         Timing = new Timing { KeepaliveMs = 1_000, WarntimeMs = 5_000, DeadtimeMs = 12_000, InitdeadMs = 120_000 },

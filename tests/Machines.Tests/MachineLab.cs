@@ -32,6 +32,10 @@ internal sealed class MachineLab : IDisposable
     public MachineLab(string name, int guests, params (string Name, string Value)[] environment) =>
         (Name, Guests, _portal) = (name, [.. Enumerable.Range(1, guests)], new PortalScript(environment));
 
+    /// <summary>For a larger image, with the services that clusters run.</summary>
+    public static (string Name, string Value) WithServices { get; } = ("MACHINES_PACKAGES", "rpm psmisc apache2 nfs-common nfs-kernel-server "
+        + "resource-agents fence-agents libvirt-daemon-system libvirt-clients qemu-system-x86 drbd-utils ocfs2-tools");
+
     public static string Repository => PortalScript.Repository;
 
     /// <summary>Of its network namespace; guest 1 is called this with a 1 appended.</summary>

@@ -46,7 +46,7 @@ public sealed class PackageTests : IDisposable
 
         var command = Lab.Run(Web2, "clusterportal create node-command lvs-master --secret-file again >/dev/null; cat again");
         Refused(Replace(command, "sha256//[^ ']+", "sha256//" + new string('A', 43) + "="), "public key does not match");
-        Refused(Lab.Run(Web2, "cat web1.command"), "token");
+        Refused(Lab.Run(Web2, "cat web1.command"), "used already");
         Refused(command, "--replace");
 
         command = command.Replace("node.sh --portal", "node.sh --replace --portal", StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed class PackageTests : IDisposable
         ip -o address | grep {Vip} || true
         ipvsadm -Sn; nft list tables; tc filter show dev eth0 ingress
         grep -Hvx 0 /proc/sys/net/ipv4/conf/*/arp_ignore /proc/sys/net/ipv4/conf/*/arp_announce /proc/sys/net/ipv4/ip_forward || true
-        find /etc /usr/sbin /usr/lib/systemd /var/lib -name '*clusterportal*' ! -path /etc/clusterportal
+        find /etc /usr/sbin /usr/lib/systemd /var/lib -name '*clusterportal*'
         """);
 
     private void The_printed_link_signs_in()
