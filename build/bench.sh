@@ -2,7 +2,7 @@
 # "bench": figures from a demonstration of its own, beside whatever runs already.
 
 bench() {
-  local runs=10 keepalives=1,0.1,0.01 usage="usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...], or: ./portal bench addresses [RUNS] [COUNT], or: ./portal bench real-server [RUNS], or: ./portal bench agent [NODES...], or: ./portal bench ipvs [uml], or: ./portal bench connections, or: ./portal bench checks [lab], or: ./portal bench import, or: ./portal bench dashboard [DASHBOARDS...]"
+  local runs=10 keepalives=1,0.1,0.01 usage="usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...] [--fault NAME], or: ./portal bench addresses [RUNS] [COUNT], or: ./portal bench real-server [RUNS], or: ./portal bench agent [NODES...], or: ./portal bench ipvs [uml], or: ./portal bench connections, or: ./portal bench checks [lab], or: ./portal bench import, or: ./portal bench dashboard [DASHBOARDS...]"
   [ "${1:-}" != agent ] || { shift; bench_agent "$@"; return; }
   [ "${1:-}" != addresses ] || { bench_addresses "${2:-3}" "${3:-1000}"; return; }
   [ "${1:-}" != real-server ] || { bench_real_server "${2:-3}"; return; }
@@ -15,6 +15,7 @@ bench() {
   shift
   [[ ${1:-} != [0-9]* ]] || { runs=$1; shift; }
   [ "${1:-}" != --intervals ] || { keepalives=${2:-}; shift 2; }
+  [ "${1:-}" != --fault ] || { export PORTAL_FAULT=${2:-}; shift 2; }
   [ $# -eq 0 ] || fail "$usage"
   [[ $runs =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$runs\" is no number of runs: 1 to 999."
   [[ $keepalives =~ ^[0-9]+(\.[0-9]+)?(,[0-9]+(\.[0-9]+)?)*$ ]] || fail "\"$keepalives\" is no list of intervals, e.g. 1,0.1."

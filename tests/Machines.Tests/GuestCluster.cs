@@ -45,7 +45,7 @@ internal static class GuestCluster
 
     /// <summary>The voter asks, as a client would.</summary>
     public static void WaitForOwner(this MachineLab lab, string vip, int guest) => lab.Until(
-        () => lab.Try(3, $"busybox wget -qT 3 -O- http://{vip}:8000/hostname") == $"{lab.Name}{guest}",
+        () => lab.Try(3, $"curl -sfm 3 http://{vip}:8000/hostname") == $"{lab.Name}{guest}",
         $"guest {guest} does not serve {vip}");
 
     /// <summary>A unit that serves /etc, and so the guest's name, on port 8000.</summary>

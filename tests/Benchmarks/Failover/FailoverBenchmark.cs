@@ -5,6 +5,8 @@ public static class FailoverBenchmark
 {
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(5);
 
+    private static readonly string OnlyFault = Environment.GetEnvironmentVariable("PORTAL_FAULT") ?? "";
+
     public static async Task<int> RunAsync(Surroundings surroundings, int runs, IReadOnlyList<TimeSpan> keepalives, CancellationToken cancellationToken)
     {
         var lab = new Lab(surroundings.Script);
@@ -42,7 +44,7 @@ public static class FailoverBenchmark
         var measurement = new Measurement(client, neighbour, keepalive * 3);
         for (var run = 1; run <= runs; run++)
         {
-            foreach (var fault in contender.Faults)
+            foreach (var fault in contender.Faults.Where(f => f.Name.Contains(OnlyFault, StringComparison.Ordinal)))
             {
                 await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run} of {runs}: {fault.Name}");
                 await measurement.RunAsync(fault, report.Of(keepalive, fault.Name, contender.Name), report.Of(keepalive, $"failback after {fault.Name}", contender.Name), cancellationToken);
