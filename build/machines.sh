@@ -22,7 +22,8 @@ Guest I has 10.77.0.I on eth0, 10.77.1.I on eth1 and 10.77.2.I on eth2, which "r
 and no way out. "ip -n LAB link set g1e0 nomaster" cuts guest 1's eth0; "master eth0" reconnects it.
 The second disk is the guest's own, the third is shared by all. "modprobe softdog" gives /dev/watchdog.
 
-Environment: MACHINES_KERNEL    uml (default), or qemu, which is slower and has all of nftables; read at each power-on
+Environment: MACHINES_KERNEL    uml (default); qemu, which is slower and has all of nftables; or arm64, emulated, without disk and
+                                systemd. It is read at each power-on
              MACHINES_PACKAGES  more Debian packages for the image, separated by spaces
              MACHINES_LIFE      seconds after which a guest is switched off (default 7200)
              MACHINES_TIMEOUT   seconds for "run", "copy" and "wait" (default 300); exit code 124 when they are over
@@ -124,7 +125,7 @@ machines_copy() { # guest, files..., folder
 
 machines_wait() { # guest
   local until=$(($(now) + ${MACHINES_TIMEOUT:-300}))
-  until machines_run "$1" 'systemctl is-system-running --wait | grep -qE "running|degraded"' </dev/null; do
+  until machines_run "$1" '[ -e /arm64-init ] || systemctl is-system-running --wait | grep -qE "running|degraded"' </dev/null; do
     if [ "$(now)" -ge "$until" ] || guest_is_off "$1"; then
       say "portal: guest $1 of $name did not boot; the end of its console:" >&2
       tail -n 20 "$disks/$1.console" >&2
@@ -136,7 +137,7 @@ machines_wait() { # guest
 
 machines_on() { # guest
   local n machine kernel=${MACHINES_KERNEL:-uml}
-  [[ $kernel == uml || $kernel == qemu ]] || fail "MACHINES_KERNEL is \"$kernel\": it must be uml or qemu."
+  [[ $kernel =~ ^(uml|qemu|arm64)$ ]] || fail "MACHINES_KERNEL is \"$kernel\": it must be uml, qemu or arm64."
   guest_is_off "$1" || return 0
   machines_off "$1"
   for n in 0 1 2; do # new each time: QEMU leaves offloads on a tap that user-mode Linux cannot read
@@ -145,11 +146,21 @@ machines_on() { # guest
     ip -n "$name" link set "g$1e$n" master "eth$n" up
   done
   "describe_${kernel}_guest" "$1" rw quiet net.ifnames=0 mitigations=off panic=1 "lab=$name" "guest=$1" "kernel=$kernel"
+  # A guest has one processor. User-mode Linux switches between its processes much faster when they share one of this machine's.
+  [ "$kernel" != uml ] || machine=(taskset -c "$(processor_of_guest "$1")" "${machine[@]}")
   # In a PID namespace of its own, so that one SIGKILL ends all of a guest.
   setsid ip netns exec "$name" unshare --pid --fork --kill-child timeout -s KILL "${MACHINES_LIFE:-7200}" "${machine[@]}" \
     </dev/null >>"$disks/$1.console" 2>&1 &
   say $! >"$folder/$1.pid"
   wait_for 60 guest_has_process "$1" || fail "Guest $1 of $name did not start: $(tail -n 5 "$disks/$1.console")"
+}
+
+processor_of_guest() { # guest
+  local range allowed=()
+  for range in $(awk '/^Cpus_allowed_list/ { print $2 }' /proc/self/status | tr , ' '); do
+    mapfile -t -O ${#allowed[@]} allowed < <(seq "${range%-*}" "${range#*-}")
+  done
+  say "${allowed[$1 % ${#allowed[@]}]}"
 }
 
 guest_has_process() { guest_is_on "$1" && ps --ppid "$(<"$folder/$1.pid")" >/dev/null; }

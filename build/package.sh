@@ -61,7 +61,7 @@ package_program() {
   files=("$packages/${name}_${version}_${deb_arch_of[$arch]}.deb" "$packages/$name-$version-1.${machine_of[$arch]}.rpm"
     "$packages/$name-$version-linux-$arch.tar.gz")
   release_program "$program" "$arch"
-  fingerprint=$(say "$maintainer"; content_hash "$built.stamp" build/package.sh build/packaging CHANGELOG.md
+  fingerprint=$(say "$maintainer"; content_hash "$built.stamp" build/package.sh build/packaging CHANGELOG.md examples
     [ "$program" != server ] || sha256sum "$packages"/clusterportal-agent*)
   if [ "$(cat "$built.packaged" 2>/dev/null)" = "$fingerprint" ] && ls "${files[@]}" >/dev/null 2>&1; then
     say "$name for $arch is up to date."
@@ -114,7 +114,10 @@ stage() { # tree
 THIRD-PARTY-NOTICES in this folder covers the software of others that this package contains." >"$doc/copyright"
 }
 
-stage_cli() { install "$built/$name" "$1/usr/bin/"; }
+stage_cli() {
+  install "$built/$name" "$1/usr/bin/"
+  install -D -m 0644 -t "$1/usr/share/doc/$name/examples" "$root"/examples/*.yaml
+}
 
 stage_agent() {
   install "$built/$name" "$1/usr/sbin/"

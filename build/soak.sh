@@ -16,6 +16,7 @@ soak() {
 soak_guests() { # filter
   cd "$root"
   machines build
+  (package --arch arm64 agent)
   (package --arch x64)
   build_tests Machines.Tests
   publish_agent
