@@ -15,11 +15,9 @@ soak() {
 # The tests in guests that boot systemd.
 soak_guests() { # filter
   cd "$root"
-  machines build
   (package --arch arm64 agent)
-  (package --arch x64)
+  prepare_guests
   build_tests Machines.Tests
-  publish_agent
   publish_first_release
   dotnet test tests/Machines.Tests -c Release --no-build --nologo ${1:+--filter "FullyQualifiedName~$1"} </dev/null
 }

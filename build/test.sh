@@ -15,8 +15,7 @@ TEXT
   say "Projects: $(test_projects | sed 's/\.Tests$//' | paste -sd' ')"
 }
 
-# Machines.Tests boots whole guests, and belongs to "./portal soak guests".
-test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab | grep -vxF Machines.Tests); }
+test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
 
 # Two lanes, one for each core. The second has the tests with real agents, whose timing suffers if two such projects run at once.
 first_lane=(Shared.Tests Agent.Core.Tests Client.Tests Lab Server.Tests)
@@ -98,7 +97,7 @@ run_suite() { # results, projects...
     if [[ " $* " == *" $project "* ]] && has_suite "$project"; then first+=("$project"); fi
   done
   for project in "$@"; do
-    if [[ " ${first_lane[*]} " != *" $project "* ]] && has_suite "$project"; then second+=("$project"); fi
+    if [[ " ${first_lane[*]} Machines.Tests " != *" $project "* ]] && has_suite "$project"; then second+=("$project"); fi
   done
   prepare_programs " ${first[*]} ${second[*]} "
   step "Tests: $suite"
@@ -106,6 +105,20 @@ run_suite() { # results, projects...
   beside=$!
   run_lane "$results" "${second[@]}"
   wait "$beside"
+  # Guests take both cores. Their tests without the trait belong to "./portal soak guests".
+  if [[ " $* " == *" Machines.Tests "* && $suite != standard ]]; then
+    prepare_guests
+    run_lane "$results" Machines.Tests
+  fi
+}
+
+prepare_guests() {
+  local image
+  machines build &
+  image=$!
+  (package --arch x64)
+  wait "$image"
+  publish_agent
 }
 
 has_suite() { [ "$suite" != extended ] || grep -rqsE --include='*.cs' 'Trait\("Suite", "(extended|both)"\)' "tests/$1"; }
