@@ -20,7 +20,7 @@ usage: ./portal machines VERB
 
 Guest I has 10.77.0.I on eth0, 10.77.1.I on eth1 and 10.77.2.I on eth2, which "run" uses. The namespace has .254 on each
 and no way out. "ip -n LAB link set g1e0 nomaster" cuts guest 1's eth0; "master eth0" reconnects it.
-The second disk is the guest's own, the third is shared by all. "modprobe softdog" gives /dev/watchdog.
+The second disk is the guest's own, the third is shared by all. "modprobe softdog nowayout=0" gives /dev/watchdog.
 
 Environment: MACHINES_KERNEL    uml (default); qemu, which is slower and has all of nftables; or arm64, emulated, without disk and
                                 systemd. It is read at each power-on

@@ -32,7 +32,6 @@ public sealed class SystemdTests : IDisposable
         ExecStart=/usr/sbin/{{Unit}} run --watchdog /dev/watchdog --watchdog-seconds 60
         TimeoutStopSec=10
         END
-        modprobe softdog
         systemctl start tracked
         """;
 

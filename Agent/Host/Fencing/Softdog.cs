@@ -11,7 +11,8 @@ public static partial class Softdog
     {
         if (device is not ("/dev/watchdog" or "/dev/watchdog0") || Exists(device))
             return;
-        var end = ProgramRun.Run(new ProgramCall("modprobe", "softdog"), TimeSpan.FromSeconds(10));
+        // Some kernels default to nowayout, with which a clean stop of the agent would reset the machine.
+        var end = ProgramRun.Run(new ProgramCall("modprobe", "softdog", "nowayout=0"), TimeSpan.FromSeconds(10));
         if (end.Ok)
             LogLoaded(log, device);
         else
