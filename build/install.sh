@@ -79,6 +79,10 @@ install_for_test() {
     "iptables|reloads the firewall beside the VIP filter|have iptables-restore" \
     "iputils-ping|the ping check|have ping" \
     "e2fsprogs|file systems to mount|have mkfs.ext4" \
+    "bindfs|a mount whose server can hang|have bindfs" \
+    "libvirt-clients|virsh, run as it is|have virsh" \
+    "libvirt-daemon|virtual machines that migrate, in the tests' namespaces|have libvirtd" \
+    "qemu-system-x86|the hypervisor of those machines|have qemu-system-x86_64" \
     "chromium|the browser of the end-to-end test|have chromium" \
     "fonts-noto-cjk|Chinese in screenshots|test -d /usr/share/fonts/opentype/noto" \
     "nftables|looks at gates from outside|have nft" \

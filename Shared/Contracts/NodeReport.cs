@@ -49,6 +49,9 @@ public sealed record NodeReport
     /// <value>Services, mounts, machines and routes that run here, or could not be stopped.</value>
     public IReadOnlyList<ResourceReport> Resources { get; init; } = [];
 
+    /// <value>The last failed start, stop or check of each resource since the agent started, at most 64; null: none.</value>
+    public IReadOnlyList<ResourceReport>? ResourceFailures { get; init; }
+
     /// <value>The node conditions of the groups that this node may run.</value>
     public IReadOnlyList<ConditionReport> Conditions { get; set; } = [];
 

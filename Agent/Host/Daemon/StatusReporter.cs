@@ -47,6 +47,7 @@ internal sealed class StatusReporter(
             Checks = sources.Director.Checks,
             Pings = sources.Pings.Reports,
             Resources = sources.Programs.Reports,
+            ResourceFailures = sources.Programs.Failures,
             Conditions = sources.Conditions.Reports,
             FenceDevices = sources.FenceDevices.Reports,
             Counters = counters,

@@ -29,15 +29,22 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, str
     /// <value>There is no such program on this node.</value>
     public bool Missing { get; init; }
 
+    /// <value>The id of a process that SIGKILL has not ended, because it hangs in the kernel.</value>
+    public int? Survivor { get; init; }
+
     public bool Ok => ExitCode == 0;
 
     /// <value>The end of what it said, errors before output, on one line.</value>
-    public string Said
+    public string Said => Excerpt(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
+
+    /// <summary>The end of a program's text on one line, without control characters: it goes into logs, terminals and the database.</summary>
+    public static string Excerpt(string text)
     {
-        get
-        {
-            var said = string.Join(' ', (string.IsNullOrWhiteSpace(Errors) ? Output : Errors).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-            return KeyedText.OrVerbatim(said.Length <= LongestWord ? said : "…" + said[^LongestWord..]);
-        }
+        ArgumentNullException.ThrowIfNull(text);
+        var plain = string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
+        var said = string.Join(' ', plain.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        if (said.Length > LongestWord)
+            said = "…" + said[^(char.IsLowSurrogate(said[^LongestWord]) ? LongestWord - 1 : LongestWord)..];
+        return KeyedText.OrVerbatim(said);
     }
 }

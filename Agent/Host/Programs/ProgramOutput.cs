@@ -12,7 +12,8 @@ internal sealed class ProgramOutput
     private readonly PipeStream _pipe;
     private readonly Task _reading;
 
-    public ProgramOutput(StreamReader reader) => (_pipe, _reading) = ((PipeStream)reader.BaseStream, ReadAsync(reader));
+    // On another thread from the start: reads of endless output never have to wait, and would keep the caller from its timeout.
+    public ProgramOutput(StreamReader reader) => (_pipe, _reading) = ((PipeStream)reader.BaseStream, Task.Run(() => ReadAsync(reader)));
 
     /// <summary>What came until the stream ended, or until that time: a daemon that the program left behind may hold it open for ever.</summary>
     public string Take(TimeSpan longest)

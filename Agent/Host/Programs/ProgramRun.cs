@@ -42,7 +42,10 @@ public static class ProgramRun
                 End(process);
             var trouble = ended ? null : cancellation.IsCancellationRequested ? Sentence.Text($"was ended before it was done") : Sentence.Text($"took longer than {longest.TotalMilliseconds:0} ms and was ended");
             var lastWords = call.LeavesDaemon || !ended ? LastWordsOfDaemons : LastWords;
-            var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble);
+            var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble)
+            {
+                Survivor = process.HasExited ? null : process.Id,
+            };
             if (ended)
             {
                 output.LeaveTo(Path.GetFileName(program));

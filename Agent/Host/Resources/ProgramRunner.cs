@@ -26,6 +26,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     private readonly ConcurrentDictionary<Resource, byte> _kept = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _end = new();
     private readonly ResourceHistory _history = new();
+    private readonly ResourceFailures _failures = new();
 
     /// <value>Called on another thread when a route of that group was missing and is back.</value>
     public Action<string, Resource>? RouteRestored { get; init; }
@@ -44,6 +45,9 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
 
     /// <value>What was started here, or could not be stopped. Readable from any thread.</value>
     public IReadOnlyList<ResourceReport> Reports => [.. _reports.Values.OrderBy(r => r.Resource, StringComparer.Ordinal)];
+
+    /// <inheritdoc cref="ResourceFailures.All"/>
+    public IReadOnlyList<ResourceReport>? Failures => _failures.All;
 
     /// <param name="done">On another thread: null, or why it did not start.</param>
     public void Start(string group, Resource resource, Action<string?> done)
@@ -190,6 +194,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         var before = _reports.GetValueOrDefault(resource.Name);
         var same = before?.State == state && before.Detail == detail;
         _reports[resource.Name] = new ResourceReport { Resource = resource.Name, Group = group, State = state, Detail = detail, Since = before?.State == state ? before.Since : now, At = now };
+        _failures.Note(_reports[resource.Name]);
         if (!same)
             changed();
     }

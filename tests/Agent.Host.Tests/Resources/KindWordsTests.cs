@@ -34,14 +34,6 @@ public class KindWordsTests
     [InlineData(150, ResourceCondition.Unknown)]
     public void An_init_script_is_told_by_its_exit_code(int code, ResourceCondition expected) => Assert.Equal(expected, InitScript.ReadCode(End(code)).Condition);
 
-    [Theory]
-    [InlineData("httpd is running", ResourceCondition.Running)]
-    [InlineData("OK", ResourceCondition.Running)]
-    [InlineData("Not running", ResourceCondition.Stopped)]
-    [InlineData("stopped", ResourceCondition.Stopped)]
-    [InlineData("", ResourceCondition.Unknown)]
-    public void One_of_heartbeats_scripts_is_told_by_its_words(string said, ResourceCondition expected) => Assert.Equal(expected, InitScript.ReadWords(End(0, said)).Condition);
-
     // OCF Resource Agent API 1.1, and Pacemaker's 190 and 191.
     [Theory]
     [InlineData(0, ResourceCondition.Running)]
@@ -63,17 +55,6 @@ public class KindWordsTests
     public void An_OCF_agents_own_reason_is_told() =>
         Assert.Equal("6 (configured wrongly): no such device", OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail);
 
-    [Theory]
-    [InlineData(0, "running\n\n", "", ResourceCondition.Running)]
-    [InlineData(0, "paused\n\n", "", ResourceCondition.Running)]
-    [InlineData(0, "shut off\n\n", "", ResourceCondition.Stopped)]
-    [InlineData(0, "crashed\n\n", "", ResourceCondition.Unknown)]
-    [InlineData(0, "no state\n\n", "", ResourceCondition.Unknown)]
-    [InlineData(1, "", "error: failed to get domain 'vm1'\nerror: Domain not found: no domain with matching name 'vm1'\n", ResourceCondition.Stopped)]
-    [InlineData(1, "", "error: failed to connect to the hypervisor\nerror: Failed to connect socket to '/var/run/libvirt/libvirt-sock'\n", ResourceCondition.Unknown)]
-    public void A_machine_is_stopped_only_by_the_word_of_its_hypervisor(int code, string output, string errors, ResourceCondition expected) =>
-        Assert.Equal(expected, VirtualMachine.Read(new ProgramEnd(code, output, errors)).Condition);
-
     [Fact]
     public void What_is_mounted_is_read_with_its_blanks()
     {
@@ -81,5 +62,5 @@ public class KindWordsTests
         Assert.Equal([new Mount("/mnt/my disk", "/dev/root", "ext3", "98:0"), new Mount("/x", "tmpfs", "tmpfs", "0:1")], mounts);
     }
 
-    private static ProgramEnd End(int code, string said = "") => new(code, said, "");
+    private static ProgramEnd End(int code) => new(code, "", "");
 }

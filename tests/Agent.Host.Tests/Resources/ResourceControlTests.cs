@@ -106,7 +106,7 @@ public sealed class ResourceControlTests : IDisposable
     {
         var resource = new OcfResource { Name = "dummy", Type = "Dummy", Parameters = new Dictionary<string, string> { ["state"] = _folder["state"] } };
         var dummy = new ResourceControl(resource, ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3))!);
-        Assert.Equal("7 (not running)", dummy.Ask(default)!.Detail);
+        Assert.StartsWith("7 (not running)", dummy.Ask(default)!.Detail, StringComparison.Ordinal);
         Assert.Null(dummy.Start());
         Assert.True(File.Exists(_folder["state"]));
         Assert.Null(dummy.Stop(default));

@@ -37,9 +37,10 @@ internal static class DirectoryUsers
         return users;
     }
 
+    /// <summary>The names come from fdinfo: to list fd itself, .NET would stat each link's target.</summary>
     private static IEnumerable<string> Links(string folder) =>
-        Own.Select(l => new FileInfo(folder + l)).Concat(new DirectoryInfo(folder + "/fd").EnumerateFiles())
-            .Select(l => l.LinkTarget).OfType<string>();
+        Own.Concat(Directory.EnumerateFiles(folder + "/fdinfo").Select(info => "/fd/" + Path.GetFileName(info)))
+            .Select(link => new FileInfo(folder + link).LinkTarget).OfType<string>();
 
     private static bool IsBelow(string path, string directory) =>
         path.StartsWith(directory, StringComparison.Ordinal) && (path.Length == directory.Length || path[directory.Length] == '/');

@@ -13,11 +13,13 @@ internal static class InitScript
     public static IResourceKind Of(LsbResource resource)
     {
         var script = PathOf(resource.Script);
+        var words = resource.StatusWords ?? script.StartsWith(HeartbeatFolder, StringComparison.Ordinal);
         return new ProgramKind(
             task => new ProgramCall([script, .. resource.Arguments, task.Verb]),
-            script.StartsWith(HeartbeatFolder, StringComparison.Ordinal) ? ReadWords : ReadCode)
+            end => !words ? ReadCode(end) : ReadWords(end, exactly: resource.StatusWords is true))
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
+            StartsOnlyIfStopped = words, // as under heartbeat: such a script may fail when it is started twice
         };
     }
 
@@ -37,15 +39,31 @@ internal static class InitScript
         _ => ResourceWord.Unknown(Detail(end, $"no status")),
     };
 
-    /// <summary>As heartbeat's ResourceManager read them: what is not running says so, what runs says running or OK.</summary>
-    public static ResourceWord ReadWords(ProgramEnd end)
+    /// <summary>
+    /// The rule of heartbeat's ResourceManager: it runs if standard output has "running" or "OK", and no "not" before a "running". Null for
+    /// a script without a status action, which heartbeat simply started and stopped.
+    /// </summary>
+    /// <param name="exactly">False: standard error and capitals count too, as they did in the first release.</param>
+    public static ResourceWord? ReadWords(ProgramEnd end, bool exactly)
     {
-        var said = end.Output + end.Errors;
-        if (said.Contains("not running", StringComparison.OrdinalIgnoreCase) || said.Contains("stopped", StringComparison.OrdinalIgnoreCase))
-            return ResourceWord.Stopped(Detail(end, $"it is stopped"));
-        return said.Contains("running", StringComparison.OrdinalIgnoreCase) || said.Contains("OK", StringComparison.Ordinal)
-            ? ResourceWord.Running(Detail(end, $"it runs"))
-            : ResourceWord.Unknown(Detail(end, $"neither running nor stopped"));
+        var said = exactly ? end.Output : (end.Output + end.Errors).Replace("running", "running", StringComparison.OrdinalIgnoreCase);
+        // The script passed the call on to systemctl, which appends log lines with any words.
+        if (said.Split('\n').Any(line => line.TrimStart().StartsWith("Active: ", StringComparison.Ordinal)))
+            return ReadCode(end);
+        var running = Math.Max(said.LastIndexOf("running", StringComparison.Ordinal), said.LastIndexOf("Running", StringComparison.Ordinal));
+        var denied = (running >= 0 && said.AsSpan(0, running).Contains("not ", StringComparison.OrdinalIgnoreCase))
+            || (!exactly && said.Contains("stopped", StringComparison.OrdinalIgnoreCase));
+        if (!denied && (running >= 0 || said.Contains("OK", StringComparison.Ordinal)))
+            return ResourceWord.Running(Detail(end, $"it runs"));
+        return end.ExitCode switch
+        {
+            _ when denied => ResourceWord.Stopped(Detail(end, $"it is stopped")),
+            // The shell's own codes: the script could not look.
+            126 or 127 => ResourceWord.NotInstalled(Detail(end, $"not installed")),
+            > 128 and < 150 => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")),
+            _ when (end.Output + end.Errors).TrimStart().StartsWith("usage:", StringComparison.OrdinalIgnoreCase) => null,
+            _ => ResourceWord.Stopped(Detail(end, $"it is stopped")),
+        };
     }
 
     private static Sentence Detail(ProgramEnd end, Sentence meaning) => end.Said.Length > 0 ? (Sentence)$"{end.ExitCode} ({meaning}): {end.Said}" : $"{end.ExitCode} ({meaning})";

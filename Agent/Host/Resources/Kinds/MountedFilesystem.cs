@@ -10,6 +10,7 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 internal sealed class MountedFilesystem(FilesystemResource resource) : IResourceKind
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongestBeforeDetach = TimeSpan.FromSeconds(10);
 
     private readonly string _source = MountSource.Argument(resource.Device);
     private readonly string[] _options = resource.Options?.Split(',') ?? [];
@@ -44,19 +45,25 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
     public string? Stop(TimeSpan longest, CancellationToken cancellation)
     {
         var until = LeaseClock.Now + longest;
+        var detachAt = LeaseClock.Now + (longest / 3 < LongestBeforeDetach ? longest / 3 : LongestBeforeDetach);
         var signal = Signal.Terminate;
         var device = new Lazy<MountDevice>(() => Device(longest, cancellation));
         while (Innermost(device) is { } mount)
         {
+            var mayDetach = IsShare && NetworkMount.Is(mount.Type);
             var left = until - LeaseClock.Now;
-            var end = Run(["umount", .. Force, mount.Directory], left > Pause ? left : Pause, cancellation);
-            if (end.Ok)
+            var end = Unmount(mount, Force, mayDetach ? detachAt - LeaseClock.Now : left, cancellation);
+            if (end.Ok && Innermost(device) != mount)
                 continue;
             var users = DirectoryUsers.Of(mount.Directory);
-            if (!resource.ForceUnmount || left <= TimeSpan.Zero || cancellation.IsCancellationRequested)
+            var givesUp = !resource.ForceUnmount || left <= TimeSpan.Zero || cancellation.IsCancellationRequested;
+            var detaches = mayDetach && LeaseClock.Now >= detachAt && !cancellation.IsCancellationRequested;
+            foreach (var user in givesUp ? [] : users)
+                ProcessSignal.Send(user.Process, detaches ? Signal.Kill : signal);
+            if (detaches && Detach(mount, until - LeaseClock.Now, cancellation))
+                continue;
+            if (givesUp)
                 return users.Count == 0 ? end.Trouble ?? end.Said : Sentence.Text($"{end.Trouble ?? end.Said}; in use by {string.Join(", ", users.Take(10))}");
-            foreach (var user in users)
-                ProcessSignal.Send(user.Process, signal);
             signal = Signal.Kill;
             cancellation.WaitHandle.WaitOne(Pause);
         }
@@ -72,11 +79,11 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         var (directory, made) = (DirectoryIn(mounts), _record.FindIn(mounts));
         var top = mounts.LastOrDefault(m => m.Directory == directory);
         if (made is not null && made == top)
-            return ResourceWord.Running($"mounted on {directory}");
+            return Mounted(made, longest, interval, cancellation);
         var device = Device(longest, cancellation);
         if (top is not null && IsOurs(top, device))
-            return ResourceWord.Running($"mounted on {directory}");
-        var other = made ?? mounts.Concat(MountTable.Elsewhere())
+            return Mounted(top, longest, interval, cancellation);
+        var other = made ?? mounts.Concat(IsShare ? [] : MountTable.Elsewhere())
             .FirstOrDefault(m => m.Directory == directory ? IsOurs(m, device) : !IsBind && device.IsDiskOf(m));
         if (other is not null)
         {
@@ -94,6 +101,26 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
             ? ResourceWord.Unknown($"the file system on {name} is still in use after a lazy unmount: end the processes that use it")
             : ResourceWord.Stopped($"not mounted");
     }
+
+    /// <summary>Only the monitor touches it: to everybody else a hung mount is still a mount.</summary>
+    private static ResourceWord Mounted(Mount mount, TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
+        (interval > TimeSpan.Zero && NetworkMount.Is(mount.Type) ? NetworkMount.Trouble(mount, longest, cancellation) : null)
+        ?? ResourceWord.Running($"mounted on {mount.Directory}");
+
+    /// <summary>Resolving the path would touch the file system.</summary>
+    private static ProgramEnd Unmount(Mount mount, string[] options, TimeSpan left, CancellationToken cancellation) =>
+        Run(["umount", "--no-canonicalize", .. options, mount.Directory], left > Pause ? left : Pause, cancellation);
+
+    /// <summary>Without the type's helper, which would call the server. The table decides: umount may hang after it has detached.</summary>
+    private static bool Detach(Mount mount, TimeSpan left, CancellationToken cancellation)
+    {
+        var before = MountTable.Here().Count(m => m == mount);
+        Unmount(mount, ["--lazy", "--internal-only"], left / 2 < LongestBeforeDetach ? left / 2 : LongestBeforeDetach, cancellation);
+        return before == 0 || MountTable.Here().Count(m => m == mount) < before;
+    }
+
+    /// <summary>A network file system that several nodes may use at once, so that what lingers of it here does no harm.</summary>
+    private bool IsShare => NetworkMount.Is(resource.FsType) && (!resource.Exclusive || resource.OnEveryMember);
 
     /// <summary>The last mount on the directory or below it; null once the resource's own is gone.</summary>
     private Mount? Innermost(Lazy<MountDevice> device)

@@ -27,6 +27,7 @@ internal static class OcfAgent
         return new ProgramKind(task => Call(resource, around, task), Read)
         {
             ProbeBeforeStart = TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs),
+            Explain = end => Read(end).Detail,
         };
     }
 
@@ -43,7 +44,8 @@ internal static class OcfAgent
         var code = end.ExitCode ?? -1;
         var meaning = code is 190 or 191 ? $"running, but degraded" : code >= 0 && code < Codes.Length ? Codes[code] : (Sentence)$"no code of the OCF";
         var reason = end.Errors.Split('\n').LastOrDefault(l => l.StartsWith(ReasonPrefix, StringComparison.Ordinal))?[ReasonPrefix.Length..].Trim();
-        Sentence detail = code is 0 or 7 ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {reason ?? end.Said}";
+        var said = reason is not null ? ProgramEnd.Excerpt(reason) : end.Said;
+        Sentence detail = code is 0 || said.Length == 0 ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {said}";
         return code switch
         {
             0 or 8 or 190 or 191 => ResourceWord.Running(detail),

@@ -1,95 +1,70 @@
-using System.Xml;
-using System.Xml.Linq;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
-/// <summary>A libvirt domain, by virsh(1). Only a hypervisor that answers can say that it is shut off; a paused machine still holds its disks.</summary>
+/// <summary>A libvirt domain. Only a hypervisor that answers can say that it is shut off; a paused machine still holds its disks.</summary>
 internal sealed class VirtualMachine(VmResource resource) : IResourceKind
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>What virsh says of a domain that the hypervisor does not know.</summary>
-    private static readonly string[] NoDomain = ["Domain not found", "no domain with matching name"];
-
-    private bool HasFile => resource.Config.StartsWith('/');
 
     public bool StartDidNothing { get; private set; }
 
     public string? Start(TimeSpan longest)
     {
-        var word = Ask(longest, TimeSpan.Zero, CancellationToken.None)!;
-        StartDidNothing = word.CannotRun;
-        if (word.Condition is not ResourceCondition.Stopped)
-            return word.Condition is ResourceCondition.Running ? null : word.Detail;
-        return Virsh(longest, default, HasFile ? ["create", resource.Config] : ["start", resource.Config]) is { Ok: false } end ? Refusal(end) : null;
+        var domain = new Domain(resource, longest);
+        var state = domain.State();
+        if (state.Defunct && domain.Do("destroy").Ok)
+            state = domain.State();
+        StartDidNothing = state.Word.CannotRun;
+        if (state.Word.Condition is ResourceCondition.Unknown)
+            return state.Word.Detail;
+        if (state.Word.Condition is ResourceCondition.Running)
+        {
+            domain.RememberName();
+            return null;
+        }
+
+        domain.ForgetName();
+        return Boot(new Domain(resource, domain.Left));
     }
 
-    /// <summary>The guest shuts itself down; in the last fifth of the time it is switched off.</summary>
+    /// <summary>The guest shuts itself down; after four fifths of the time it is switched off.</summary>
     public string? Stop(TimeSpan longest, CancellationToken cancellation)
     {
-        var (name, until) = (Name(), LeaseClock.Now + longest);
-        string? refusal = null;
-        for (var (asked, off) = (false, false); Ask(longest, TimeSpan.Zero, cancellation) is { Condition: not ResourceCondition.Stopped } word; cancellation.WaitHandle.WaitOne(Pause))
+        var domain = new Domain(resource, longest * 4 / 5, cancellation);
+        var (state, asked) = (domain.State(), false);
+        while (state is { Word: { Condition: not ResourceCondition.Stopped, CannotRun: false }, Defunct: false }
+            && domain.Left > TimeSpan.Zero && !cancellation.IsCancellationRequested)
         {
-            var left = until - LeaseClock.Now;
-            if (left <= TimeSpan.Zero || word.CannotRun || cancellation.IsCancellationRequested)
-                return refusal ?? word.Detail;
-            if (!off && left < longest / 5)
-                refusal = Refusal(Virsh(left, cancellation, "destroy", name), ref off);
-            else if (!asked)
-                refusal = Refusal(Virsh(left, cancellation, "shutdown", name), ref asked);
+            asked = asked || domain.Do("shutdown").Ok;
+            cancellation.WaitHandle.WaitOne(Pause);
+            state = domain.State();
         }
 
-        return null;
+        // With a time of its own: on a slow host nothing may be left, and a guest that is not switched off blocks its group.
+        return state.Word.Condition is ResourceCondition.Stopped ? null
+            : Domain.Refusal(new Domain(resource, TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), cancellation).Do("destroy"));
     }
 
-    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) => Read(Virsh(longest, cancellation, "domstate", Name()));
-
-    /// <summary>From the end of <c>virsh domstate</c>.</summary>
-    public static ResourceWord Read(ProgramEnd end)
+    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
-        var state = end.Output.Trim();
-        return end switch
-        {
-            { Missing: true } => ResourceWord.NotInstalled($"{end.Trouble}"),
-            { Ok: true } when state == "shut off" => ResourceWord.Stopped($"{state}"),
-            { Ok: true } when state is "running" or "idle" or "paused" or "in shutdown" or "pmsuspended" => ResourceWord.Running($"{state}"),
-            { Ok: true } => ResourceWord.Unknown($"{state}"),
-            { ExitCode: not null } when NoDomain.Any(n => end.Errors.Contains(n, StringComparison.Ordinal)) => ResourceWord.Stopped($"the hypervisor knows no such domain"),
-            _ => ResourceWord.Unknown($"{Refusal(end)}"),
-        };
+        var domain = new Domain(resource, longest, cancellation);
+        var word = domain.State().Word;
+        if (interval > TimeSpan.Zero && word.Condition is ResourceCondition.Running)
+            domain.RememberName(); // it may have been adopted
+        return word;
     }
 
-    private static string? Refusal(ProgramEnd end, ref bool done)
+    private string? Boot(Domain domain)
     {
-        done = end.Ok;
-        return end.Ok ? null : Refusal(end);
-    }
-
-    private static string Refusal(ProgramEnd end) => end.Trouble is { } trouble ? Sentence.Text($"{"virsh"}: {trouble}") : end.Said;
-
-    private ProgramEnd Virsh(TimeSpan longest, CancellationToken cancellation, params string[] arguments) =>
-        ProgramRun.Run(new ProgramCall(["virsh", "--connect", resource.Hypervisor, .. arguments]) { Environment = PlainWords.Environment }, longest, cancellation);
-
-    /// <summary>The domain's, from its file; while the file cannot be read (its storage is elsewhere now), the file's own name.</summary>
-    private string Name()
-    {
-        if (!HasFile)
-            return resource.Config;
-        try
-        {
-            if (XDocument.Load(resource.Config).Root?.Element("name")?.Value.Trim() is { Length: > 0 } name)
-                return name;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or XmlException)
-        {
-            // As below.
-        }
-
-        return Path.GetFileNameWithoutExtension(resource.Config);
+        // Memory that was saved on this node no longer fits a disk that another node has used since.
+        if (!resource.Config.StartsWith('/'))
+            return Domain.Refusal(domain.Do("start", "--force-boot"));
+        domain.RememberName();
+        // Without a UUID in the file, libvirt invents one and then refuses the name of a domain that is defined.
+        return Domain.Refusal(
+            domain.Do("domuuid") is { Ok: true } defined && DomainFile.WithUuid(resource.Config, defined.Output.Trim()) is { } xml
+                ? domain.Virsh(["create", "/dev/stdin"], xml)
+                : domain.Virsh(["create", resource.Config]));
     }
 }

@@ -1,0 +1,7 @@
+namespace ClusterPortal.Agent.Host.Resources.Kinds;
+
+internal sealed record DomainState(ResourceWord Word)
+{
+    /// <value>It exists, but will never run again: it has crashed, or is the stale copy of a migration. Only destroy ends it.</value>
+    public bool Defunct { get; init; }
+}

@@ -1,0 +1,54 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model;
+
+/// <summary>A resource of a group on one node, or on none.</summary>
+/// <param name="Node">Null: it runs on no node that reports.</param>
+/// <param name="Detail">Its last status text.</param>
+public sealed record ResourceRow(Resource Declared, string? Node, GroupState State, string Detail)
+{
+    /// <value>Its last failure, on this node or on one that it has left.</value>
+    public string? Error { get; init; }
+
+    public string? FailedOn { get; init; }
+
+    /// <value>Null where the agent does not say: for an address, and in the first release.</value>
+    public DateTimeOffset? FailedAt { get; init; }
+
+    /// <summary>In the order in which they start; one row for each node that has the resource.</summary>
+    public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
+    {
+        var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).ToList();
+        return [.. group.Resources.SelectMany(resource => Rows(group, resource, fresh))];
+    }
+
+    private static IEnumerable<ResourceRow> Rows(Group group, Resource resource, List<NodeStatus> fresh)
+    {
+        var rows = fresh.Select(node => On(node, group, resource)).OfType<ResourceRow>().ToList();
+        foreach (var row in rows.DefaultIfEmpty(new ResourceRow(resource, null, GroupState.Stopped, "")))
+        {
+            var (node, error, at) = fresh.Where(n => n.Name == row.Node || !rows.Exists(other => other.Node == n.Name))
+                .Select(n => Failure(n, group, resource)).Where(f => f.Error is not null).OrderByDescending(f => f.At).FirstOrDefault();
+            yield return row with { Error = error, FailedOn = node, FailedAt = at };
+        }
+    }
+
+    /// <summary>What has no report of its own, such as an address, is as its group is.</summary>
+    private static ResourceRow? On(NodeStatus node, Group group, Resource resource)
+    {
+        if (node.Report!.Resources.FirstOrDefault(r => r.Resource == resource.Name && r.Group == group.Name) is { } own)
+            return new ResourceRow(resource, node.Name, own.State, own.State is GroupState.Started ? own.Detail : "");
+        return node.Report.Groups.FirstOrDefault(g => g.Group == group.Name)?.State is { } state
+            && (state is GroupState.Started || (resource.EndsWithLease && state is GroupState.Starting or GroupState.Stopping))
+            && !group.Resources.TakeWhile(r => r != resource).Append(resource).Any(r => r.Disabled is true)
+                ? new ResourceRow(resource, node.Name, state, "")
+                : null;
+    }
+
+    private static (string? Node, string? Error, DateTimeOffset? At) Failure(NodeStatus node, Group group, Resource resource) =>
+        node.Report!.ResourceFailures?.FirstOrDefault(f => f.Resource == resource.Name) is { } failure
+            ? (node.Name, failure.Detail, failure.Since)
+            : (node.Name, node.Report.Groups.FirstOrDefault(g => g.Group == group.Name && g.FailedResource == resource.Name)?.Error, null);
+}

@@ -1,0 +1,89 @@
+using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.Resources;
+
+/// <summary>The real virsh with libvirt's test driver, which reads its domains from a file anew at each call.</summary>
+public sealed class VirtualMachineTests : IDisposable
+{
+    private const string Virsh = "/usr/bin/virsh";
+    private const string Uuid = "5f1b0c52-7a0e-4d6b-9a55-0c3d2e1f4a01";
+    private const int Running = 1, Paused = 3, ShutOff = 5, Crashed = 6; // virDomainState
+
+    private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
+    private readonly TemporaryFolder _folder = new();
+
+    [FoundFact(Virsh)]
+    public void Only_a_hypervisor_that_answers_proves_a_stop()
+    {
+        Assert.Equal(ResourceCondition.Unknown, Ask("guest"));
+        Hypervisor();
+        Assert.Equal(ResourceCondition.Stopped, Ask("guest"));
+        Assert.Equal(ResourceCondition.Stopped, Ask(Uuid));
+        Assert.Null(Machine("guest").Stop(Long, default));
+        foreach (var (state, expected) in new[]
+        {
+            (Running, ResourceCondition.Running), (Paused, ResourceCondition.Running),
+            (ShutOff, ResourceCondition.Stopped), (Crashed, ResourceCondition.Unknown),
+        })
+        {
+            Hypervisor(state);
+            Assert.Equal(expected, Ask("guest"));
+        }
+    }
+
+    [FoundFact(Virsh)]
+    public void The_paused_copy_of_a_migration_is_not_taken_for_the_machine()
+    {
+        Hypervisor(Paused, $"<metadata><cp:migrating xmlns:cp='{Domain.MigrationMark}'/></metadata>");
+        Assert.Equal(ResourceCondition.Unknown, Ask("guest"));
+    }
+
+    [FoundFact(Virsh)]
+    public void A_file_starts_with_or_without_a_uuid_whether_or_not_the_domain_is_defined()
+    {
+        foreach (var defined in new int?[] { null, ShutOff })
+        {
+            Hypervisor(defined);
+            Assert.Null(Machine(Config("")).Start(Long));
+            Assert.Null(Machine(Config($"<uuid>{Uuid}</uuid>")).Start(Long));
+        }
+
+        Assert.Null(Machine("guest").Start(Long));
+        Assert.Contains(Uuid, Machine(Config($"<uuid>{Guid.NewGuid()}</uuid>")).Start(Long), StringComparison.Ordinal);
+    }
+
+    [FoundFact(Virsh)]
+    public void A_machine_is_still_found_when_its_file_is_gone()
+    {
+        Hypervisor(Running);
+        var file = Config("");
+        Assert.Null(Machine(file).Start(Long));
+        File.Delete(file);
+        Assert.Equal(ResourceCondition.Running, Ask(file));
+    }
+
+    public void Dispose()
+    {
+        new Domain(Declared(_folder["other-name.xml"]), Long).ForgetName();
+        _folder.Dispose();
+    }
+
+    private static string Xml(string more) => "<domain type='test' xmlns:test='http://libvirt.org/schemas/domain/test/1.0'>"
+        + $"<!-- a guest --><memory>8192</memory><name>guest</name><os><type>hvm</type></os>{more}</domain>";
+
+    private void Hypervisor(int? state = null, string more = "") => File.WriteAllText(
+        _folder["node.xml"], $"<node>{(state is null ? "" : Xml($"<uuid>{Uuid}</uuid><test:runstate>{state}</test:runstate>{more}"))}</node>");
+
+    private string Config(string more)
+    {
+        File.WriteAllText(_folder["other-name.xml"], Xml(more));
+        return _folder["other-name.xml"];
+    }
+
+    private VmResource Declared(string config) => new() { Name = "vm", Config = config, Hypervisor = "test://" + _folder["node.xml"] };
+
+    private VirtualMachine Machine(string config) => new(Declared(config));
+
+    private ResourceCondition Ask(string config) => Machine(config).Ask(Long, default, default)!.Condition;
+}
