@@ -179,6 +179,7 @@ public sealed partial class ClusterNode
             case GroupResult result: _groups.Ended(result); break;
             case GroupFailure failure: _groups.Failed(failure); break;
             case ResourceEnded ended: _groups.Unblock(ended); break;
+            case MigrationResult migration: _groups.Migrated(migration); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case GateLost: LoseLease("gate-lost"); break;
             case StandbyChanged standby: SetStandby(standby); break;
@@ -289,6 +290,7 @@ public sealed partial class ClusterNode
         _clones.Work(_hadLease && _views.Installed ? LeaseEnd : Instant.Past);
         _coordinator.Work();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
+        _groups.Migrate(StartsUntil);
         _notifications.Work();
         _departure.Work();
         if (_lastLives.Update(_views.Accepted.Members))
@@ -347,6 +349,9 @@ public sealed partial class ClusterNode
         }));
     }
 
+    /// <summary>The end of the lease, unless the others may count this node as fenced.</summary>
+    private Instant StartsUntil => _hadLease && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
+
     /// <summary>True: nothing is left that was ordered and could not be done yet.</summary>
     private bool Obey()
     {
@@ -364,7 +369,7 @@ public sealed partial class ClusterNode
                 _groups.RestartUnextended(orders);
         }
 
-        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, _hadLease && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past, _support.LeaseEndIn(_views.Accepted.Id));
+        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, StartsUntil, _support.LeaseEndIn(_views.Accepted.Id));
     }
 
     /// <summary>When time alone may change what was settled, whatever is heard until then.</summary>

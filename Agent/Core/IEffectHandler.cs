@@ -17,6 +17,8 @@ public interface IEffectHandler
 
     void Handle(AnnounceGroup effect);
 
+    void Handle(MigrateGroup effect);
+
     void Handle(NotifyGroup effect);
 
     void Handle(PersistState effect);

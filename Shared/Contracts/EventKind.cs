@@ -91,6 +91,15 @@ public static class EventKind
     /// <summary>A resource failed and is tried again on the same node (group, resource, failures, threshold).</summary>
     public const string GroupRestarting = "group-restarting";
 
+    /// <summary>A virtual machine is being copied to another node while it runs (group, target).</summary>
+    public const string MigrationStarted = "migration-started";
+
+    /// <summary>(group, target, tookMs)</summary>
+    public const string MigrationDone = "migration-done";
+
+    /// <summary>If the machine still has to move, it is shut down and booted instead (group, target, reason).</summary>
+    public const string MigrationFailed = "migration-failed";
+
     /// <summary>"No one owns resources": the group cannot run for now (group, reason: as in a placement's WaitingFor, remedies).</summary>
     public const string GroupWaiting = "group-waiting";
 

@@ -24,6 +24,7 @@ public static class PlacementWords
             "conditions" => $"a condition on {on} has not passed yet",
             "start" => $"it is starting on {on}",
             "stop-elsewhere" => $"it is stopping on {on}",
+            "migration" => $"it is migrating to {on}",
             "dependency" => $"{on} must start first",
             "dependents" or "apart" => $"{on} must stop first",
             var other => other,

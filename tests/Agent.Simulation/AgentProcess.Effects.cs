@@ -41,6 +41,8 @@ public sealed partial class AgentProcess : IEffectHandler
 
     void IEffectHandler.Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);
 
+    void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
+
     void IEffectHandler.Handle(NotifyGroup effect) => _cluster.Notified?.Invoke(_machine.Name, effect);
 
     void IEffectHandler.Handle(PersistState effect) => Persist(effect);

@@ -372,7 +372,7 @@ public sealed partial class AgentProcess
         Fenced = [],
         Polls = default,
         Boot = 0,
-        Groups = [.. packet.Groups.Select(word => word with { Eligibility = default })],
+        Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default })],
     };
 
     /// <summary>One write after the other.</summary>

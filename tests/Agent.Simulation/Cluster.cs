@@ -60,6 +60,12 @@ public sealed class Cluster
 
     public Troubles Troubles { get; } = new();
 
+    /// <value>By virtual machine: rises whenever it runs on, which makes the copies of earlier migrations stale.</value>
+    public Dictionary<string, long> GuestAges { get; } = new(StringComparer.Ordinal);
+
+    /// <value>Virtual machines that went on from a migration's copy.</value>
+    public int LiveMigrations { get; set; }
+
     /// <value>Hears every event that an agent says, and whose.</value>
     public Action<string, EmitEvent>? Listener { get; set; }
 

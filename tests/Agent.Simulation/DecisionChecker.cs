@@ -25,7 +25,7 @@ internal sealed class DecisionChecker(AgentProcess process)
         foreach (var effect in effects)
         {
             if (effect is StartGroup start)
-                Starts(start);
+                Starts(start, effects.Exists(e => e is MigrateGroup { Step: MigrationStep.Resume } resume && resume.Group == start.Group));
             if (effect is RestartGroup)
                 _startedIn.Clear(); // a copy that was started beside another may restart in place until one of them is stopped
             if (effect is not SendHeartbeat { Packet: var packet })
@@ -83,13 +83,14 @@ internal sealed class DecisionChecker(AgentProcess process)
     public bool WasOutside(string node, Resource resource) =>
         !_startedIn.TryGetValue(resource.Identity, out var members) || !process.Core.Roster.Names(members).Contains(node);
 
-    private void Starts(StartGroup start)
+    /// <param name="migrated">It is taken from the node that ran it, so the leases of others do not matter.</param>
+    private void Starts(StartGroup start, bool migrated)
     {
         foreach (var resource in start.Resources.Skip(start.Keeps))
             _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
         if (start.LeaseEnd <= process.Machine.Now)
             throw Broken($"starts {start.Group} without the right to run", 2);
-        if (!RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
+        if (migrated || !RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
             return;
         var members = process.Core.Roster.Names(process.Core.AcceptedView.Members);
         foreach (var other in process.Cluster.Machines)

@@ -41,7 +41,8 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
     public TimeSpan Lifetime { get; set; }
 
     /// <value>Of the revision held.</value>
-    public ClusterTopology Topology => cluster.Revisions[_revision];
+    public ClusterTopology Topology =>
+        Outdated ? SimulatedHypervisor.WithoutMigration(cluster.Revisions[_revision]) : cluster.Revisions[_revision];
 
     /// <value>Its agent was asked to end.</value>
     public bool Leaving { get; private set; }

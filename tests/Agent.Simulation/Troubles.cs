@@ -13,6 +13,12 @@ public sealed class Troubles
     /// <value>What a start or stop takes longer than usual.</value>
     public TimeSpan Takes { get; set; }
 
+    /// <value>How long a live migration takes at least.</value>
+    public TimeSpan Migration { get; set; } = TimeSpan.FromMilliseconds(300);
+
+    /// <value>Migrations fail at their very end, when the target has a whole copy.</value>
+    public bool MigrationsFail { get; set; }
+
     /// <value>How long a fence device needs.</value>
     public TimeSpan Fencing { get; set; } = TimeSpan.FromSeconds(1);
 
@@ -39,6 +45,7 @@ public sealed class Troubles
         _stops.Clear();
         _ended.Clear();
         Unfenceable.Clear();
+        MigrationsFail = false;
     }
 
     private static void Set(Dictionary<(string, string), string> troubles, (string, string) where, bool fails, string error)

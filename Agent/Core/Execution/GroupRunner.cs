@@ -159,6 +159,9 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
         Advance(run);
     }
 
+    public void Migrate(MigrateGroup order) =>
+        programs.Migrate(order, error => ports.OnLoop(() => ports.Answer(new MigrationResult(order, error))));
+
     public void Announce(string group)
     {
         if (_runs.TryGetValue(group, out var run))

@@ -11,6 +11,9 @@ public interface IProgramRunner
     /// <param name="done">Gets null once it has stopped for certain, or why that is not certain.</param>
     void Stop(string group, Resource resource, Action<string?> done);
 
+    /// <param name="done">Gets null, or why the step failed; before the answer to any later start or stop of the group.</param>
+    void Migrate(MigrateGroup order, Action<string?> done);
+
     /// <summary>Until it is stopped: calls back each time that it turns unhealthy.</summary>
     void Monitor(string group, Resource resource, Action<string> failed);
 

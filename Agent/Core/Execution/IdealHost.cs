@@ -38,6 +38,8 @@ public abstract class IdealHost : IEffectHandler
 
     public void Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);
 
+    public void Handle(MigrateGroup effect) => _groups.Migrate(effect);
+
     public void Handle(PersistState effect) => Answer(effect.State);
 
     public void Handle(NotifyGroup effect)

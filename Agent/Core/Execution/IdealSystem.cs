@@ -49,6 +49,8 @@ internal sealed class IdealSystem(Func<Instant> clock) : ILease, IVipFilter, IAd
 
     public void Stop(string group, Resource resource, Action<string?> done) => done(null);
 
+    public void Migrate(MigrateGroup order, Action<string?> done) => done(null);
+
     public void Monitor(string group, Resource resource, Action<string> failed) { }
 
     public void AwaitEnd(string group, Resource resource, Action ended) { }

@@ -65,6 +65,8 @@ internal sealed class Composition
     {
         DirectorResource => resource.Identity,
         IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Interface} {ip.Label} {ip.Broadcast}",
+        VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
+            AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
         _ => JsonSerializer.Serialize(
             resource with { StartTimeoutMs = 0, StopTimeoutMs = 0, MonitorIntervalMs = 0, MonitorTimeoutMs = 0, OnFail = FailureAction.Restart },
             ContractJson.Default.Resource),

@@ -160,6 +160,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         var (standing, desk) = (standings[group.Name], _desks[group.Name]);
         if (!standing.Silent.IsEmpty)
             return new Wait("reports", node.Name(node.First(standing.Silent)));
+        if (MigrationUnderWay(group, desk, standing) is { } underWay)
+            return underWay;
         var needed = Dependencies(group, standings);
         if (standing.Runners.IsEmpty)
             return Place(group, desk, standings, needed);
@@ -174,7 +176,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             && needed.TrueForAll(other => other.Stands);
         if (!keeps && Dependent(group, standings) is { } dependent)
             return new Wait("dependents", dependent.Name);
-        if (!keeps && WaitsWhileItRuns(group, standing) is { } outside)
+        if (!keeps && (WaitsWhileItRuns(group, standing) ?? Migrate(group, desk, standing, needed)) is { } outside)
             return outside;
         if (keeps && Append(group, desk, standing) is { } appending)
             return appending;
@@ -268,7 +270,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             ("group", group.Name),
             ("target", node.Name(target)),
             ("from", node.Names(runners.Without(target < 0 ? node.Self : target))),
-            ("reason", adopted ? "adopt" : target < 0 ? "stop" : "start"));
+            ("reason", adopted ? "adopt" : target < 0 ? "stop" : starts ? "start" : "migrate"));
     }
 
     private void PublishOrders()

@@ -57,7 +57,8 @@ internal sealed class Departure(NodeContext node, ViewAgreement views, LocalGrou
 
     /// <summary>A start that is under way and then the stop, each with the status calls around it.</summary>
     private static long LongestMs(Resource resource) =>
-        resource.EndsWithLease ? 0 : (long)resource.StartTimeoutMs + resource.StopTimeoutMs + (4L * resource.MonitorTimeoutMs);
+        resource.EndsWithLease ? 0 : (long)resource.StartTimeoutMs + resource.StopTimeoutMs + (4L * resource.MonitorTimeoutMs)
+            + (resource is VmResource { AllowMigrate: true } machine ? machine.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0);
 
     /// <summary>
     /// What stops elsewhere may have to go before a group here. And a node that is handing over too may need this one's vote: without a

@@ -23,6 +23,7 @@ internal sealed class LocalGroup(string name)
     {
         Holds = Idle ? 0 : _holds,
         Eligibility = Eligibility,
+        Migration = Migration,
     };
 
     /// <summary>A coordinator of the first release does not read conditions, but it avoids a node that has failed.</summary>
@@ -82,6 +83,16 @@ internal sealed class LocalGroup(string name)
 
     /// <summary>Only fencing this node ends what it runs.</summary>
     public bool FenceMe { get; set; }
+
+    public MigrationWord Migration { get; set; }
+
+    /// <summary>The other node of <see cref="Migration"/>.</summary>
+    public int MigrationPeer { get; set; }
+
+    /// <summary>The latest step of <see cref="Migration"/>; on the target, the one that it waits to take.</summary>
+    public MigrateGroup? MigrationOrder { get; set; }
+
+    public Instant MigratesSince { get; set; }
 
     public bool Idle => State is GroupState.Stopped or GroupState.Failed;
 

@@ -28,9 +28,10 @@ internal sealed partial class LocalGroups(NodeContext node)
 
     public IEnumerable<string> NotStopped => _all.Where(group => !group.Idle && !LeftAlone(group)).Select(group => group.Name);
 
-    /// <summary>A start or stop is being carried out.</summary>
+    /// <summary>A start, stop or migration is being carried out.</summary>
     public bool AnyInTransition =>
-        Array.Exists(_all, group => group is { State: GroupState.Stopping } or { State: GroupState.Starting, LeftRunning: false });
+        Array.Exists(_all, group => group is { State: GroupState.Stopping } or { State: GroupState.Starting, LeftRunning: false }
+            or { Migration.State: MigrationState.Sending });
 
     public int Running
     {
@@ -131,7 +132,8 @@ internal sealed partial class LocalGroups(NodeContext node)
         {
             if (!_groups.TryGetValue(order.Group, out var group) || !Above(group.Obeyed, view.Id.Term, order.Number))
                 continue;
-            if (order.Target == node.Self ? Start(group, order.Holds, leaseEnd, leaseEndInView) : StopOrdered(group))
+            if (ObeyMigration(group, order, leaseEnd)
+                ?? (order.Target == node.Self ? Start(group, order.Holds, leaseEnd, leaseEndInView) : StopOrdered(group)))
             {
                 group.Obeyed = (view.Id.Term, order.Number);
                 node.Changed = true;
@@ -200,7 +202,7 @@ internal sealed partial class LocalGroups(NodeContext node)
     /// <summary>Gates close at once even while a start is under way; a blocked group is tried again. Groups here that need this one go first.</summary>
     public void Stop(LocalGroup group, string reason)
     {
-        if (group.State == GroupState.Stopping)
+        if (group.State == GroupState.Stopping || StopsAwaiting(group))
             return;
         group.State = GroupState.Stopping;
         group.Attempt++;

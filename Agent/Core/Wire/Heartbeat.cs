@@ -167,6 +167,8 @@ public readonly record struct GroupWord(string Group, GroupState State, ulong Ob
     /// <summary>What the sender's conditions for the group add up to.</summary>
     public Eligibility Eligibility { get; init; }
 
+    public MigrationWord Migration { get; init; }
+
     /// <summary>-1: there is no word of that group. Agents list groups by name, but the format does not require it.</summary>
     internal static int PositionIn(ReadOnlySpan<GroupWord> words, string group)
     {

@@ -80,6 +80,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
                 case HeartbeatAdditions.Boot: _boot = (uint)_reader.Number(uint.MaxValue); break;
                 case HeartbeatAdditions.Conditions: Conditions(groups, end); break;
+                case HeartbeatAdditions.Migrations: Migrations(groups, end); break;
                 default: _reader.Take(length); break;
             }
 
@@ -115,6 +116,20 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             if (_reader.Refusal is null)
                 groups[group] = groups[group] with { Eligibility = eligibility };
+            last = group;
+        }
+    }
+
+    private void Migrations(List<GroupWord> groups, int end)
+    {
+        for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
+        {
+            var group = _reader.Below(groups.Count);
+            var migration = new MigrationWord((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
+            if (group <= last || migration.State == MigrationState.None)
+                _reader.Refuse(HeartbeatCodec.Malformed);
+            if (_reader.Refusal is null)
+                groups[group] = groups[group] with { Migration = migration };
             last = group;
         }
     }

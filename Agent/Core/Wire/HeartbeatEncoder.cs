@@ -27,6 +27,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Polls();
         Boot();
         Conditions();
+        Migrations();
         return _writer.Written;
     }
 
@@ -255,6 +256,21 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Wrap(HeartbeatAdditions.Conditions, start);
     }
 
+    private void Migrations()
+    {
+        var start = _writer.Written;
+        for (var i = 0; i < packet.Groups.Length; i++)
+        {
+            if (packet.Groups[i].Migration is not { State: not MigrationState.None } migration)
+                continue;
+            _writer.Byte((byte)i);
+            _writer.Byte((byte)migration.State);
+            _writer.Number(migration.Ticket);
+        }
+
+        _writer.Wrap(HeartbeatAdditions.Migrations, start);
+    }
+
     private readonly int PlaceOfGroup(string group) =>
         GroupWord.PositionIn(packet.Groups.AsSpan(), group) is >= 0 and var place ? place : packet.Groups.Length;
 
@@ -311,4 +327,6 @@ internal static class HeartbeatAdditions
     public const byte Boot = 5;
 
     public const byte Conditions = 6;
+
+    public const byte Migrations = 7;
 }

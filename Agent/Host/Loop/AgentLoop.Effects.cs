@@ -24,6 +24,8 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);
 
+    void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
+
     void IEffectHandler.Handle(NotifyGroup effect) => _parts.Notify?.Invoke(effect);
 
     void IEffectHandler.Handle(PersistState effect) => _parts.Persist(effect.State, () => Post(effect.State));

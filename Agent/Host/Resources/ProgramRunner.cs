@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -27,6 +28,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     private readonly CancellationTokenSource _end = new();
     private readonly ResourceHistory _history = new();
     private readonly ResourceFailures _failures = new();
+    private readonly MigrationRunner _migrations = new();
 
     /// <value>Called on another thread when a route of that group was missing and is back.</value>
     public Action<string, Resource>? RouteRestored { get; init; }
@@ -71,6 +73,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         ArgumentNullException.ThrowIfNull(resource);
         if (_monitored.TryRemove(resource, out var monitoring))
             monitoring.Cancel(); // a status program that hangs would hold the stop up
+        _migrations.Abort(group);
         Of(group).Post(() =>
         {
             Say(group, resource, GroupState.Stopping, "");
@@ -80,6 +83,23 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
                 Forget(group, resource);
             else
                 Say(group, resource, GroupState.Blocked, refusal);
+            done(refusal);
+        });
+    }
+
+    public void Migrate(MigrateGroup order, Action<string?> done)
+    {
+        ArgumentNullException.ThrowIfNull(order);
+        var step = _migrations.Prepare(order, _end.Token);
+        Of(order.Group).Post(() =>
+        {
+            var (refusal, now) = (step(), time.GetUtcNow());
+            if (refusal is not null && order.Step != MigrationStep.Discard)
+            {
+                var report = new ResourceReport { Resource = order.Machine.Name, Group = order.Group, Since = now, At = now };
+                _failures.Note(report with { State = GroupState.Failed, Detail = Sentence.Text($"live migration failed: {refusal}") });
+            }
+
             done(refusal);
         });
     }

@@ -18,6 +18,15 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Every_invariant_holds_in_every_history() => Play(Sample + 1, 5_000);
 
     [Fact]
+    public void A_migrating_guest_never_runs_twice_or_from_a_stale_copy()
+    {
+        var outcomes = Enumerable.Range(1, 30).AsParallel().Select(seed => SeedRun.Run(new Plan((ulong)seed) { Guests = true })).ToList();
+
+        Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
+        Assert.True(outcomes.Sum(o => o.LiveMigrations) > outcomes.Count, "hardly anything migrated: the faults prove nothing");
+    }
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         ulong[] seeds = [1, 2, 3, 4, 5, 6, 7, 8];

@@ -151,6 +151,7 @@ public sealed class HeartbeatCodecTests
             {
                 Holds = uint.MaxValue,
                 Eligibility = new(EligibilityState.Faulted, -Eligibility.MostWeight, Eligibility.MostCause),
+                Migration = new(MigrationState.Failed, uint.MaxValue),
             })],
             Orders = [.. Enumerable.Range(1_000, 255).Select(i => new Order($"{i:D64}", uint.MaxValue, 63))],
             LongestPromise = HeartbeatCodec.MaxDuration,

@@ -28,11 +28,11 @@ internal sealed class ClusterDraw
         Fast = _lingers && random.OneIn(3);
         Initdead = (LongestDeadtime * 11 / 10) + (_lingers ? 3_400 : 100); // longer than any promise of any revision: a lost disk is made up for by it
         NoQuorum = plan.NoQuorum ?? (Policy == QuorumPolicy.Majority && random.OneIn(6) ? random.Pick([NoQuorumPolicy.Freeze, NoQuorumPolicy.Freeze, NoQuorumPolicy.Ignore]) : NoQuorumPolicy.Stop);
-        HasServices = random.OneIn(3);
+        HasServices = random.OneIn(3) || plan.Guests;
         AllFenced = NoQuorum != NoQuorumPolicy.Stop || (HasServices && random.OneIn(2));
         BearsSplits = !Exclusive && random.OneIn(2);
-        Groups = DrawGroups();
-        HasPrimary = HasServices && !BearsSplits && Exclusive && random.OneIn(2);
+        Groups = plan.Guests ? [.. DrawGroups().Select((group, i) => (group.Item1, $"migrating vm guest{i + 1}"))] : DrawGroups();
+        HasPrimary = HasServices && !plan.Guests && !BearsSplits && Exclusive && random.OneIn(2);
         if (HasPrimary)
             Groups[0] = (Groups[0].Name, "primary disk-primary, " + Groups[0].Resources);
     }

@@ -12,12 +12,16 @@ public sealed record Plan(ulong Seed)
 
     public NoQuorumPolicy? NoQuorum { get; init; }
 
+    /// <value>Every group is a virtual machine that migrates live.</value>
+    public bool Guests { get; init; }
+
     /// <value>Storms begin until then; the last one is told to its end.</value>
     public TimeSpan Length { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <value>The one command that runs it again.</value>
     public string Command =>
         $"./portal simulate --seed {Seed}{(Nodes is { } nodes ? $" --nodes {nodes}" : "")}{(Policy is { } policy ? $" --policy {policy}" : "")}"
+        + (Guests ? " --guests" : "")
         + $"{(NoQuorum is { } then ? $" --without-quorum {then}" : "")}{(Length == TimeSpan.FromMinutes(5) ? "" : $" --minutes {Length.TotalMinutes:0}")}";
 }
 
@@ -40,6 +44,8 @@ public enum Verdict
 /// <param name="Failure">Null: every invariant held.</param>
 public sealed record Outcome(Plan Plan, ulong Hash, TimeSpan Simulated, long Events, long Openings, long Moves, Verdict Verdict, string? Failure)
 {
+    public int LiveMigrations { get; init; }
+
     /// <value>How often each thing happened, by its sentence.</value>
     public IReadOnlyDictionary<string, int> Faults { get; init; } = new Dictionary<string, int>(StringComparer.Ordinal);
 }

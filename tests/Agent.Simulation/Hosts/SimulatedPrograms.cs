@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Shared.Topology;
 
@@ -12,6 +13,11 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     private readonly Cluster _cluster = process.Cluster;
     private readonly Dictionary<string, Action<string>> _routes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Action> _blocked = new(StringComparer.Ordinal);
+    private SimulatedHypervisor? _hypervisor;
+
+    private SimulatedHypervisor Hypervisor => _hypervisor ??= new SimulatedHypervisor(process, Run);
+
+    public void Migrate(MigrateGroup order, Action<string?> done) => Hypervisor.Migrate(order, done);
 
     public void Start(string group, Resource resource, Action<string?> done) => After(_cluster.Speed.StartMax, () =>
     {
@@ -28,6 +34,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     {
         _routes.Remove(resource.Identity);
         _blocked.Remove(resource.Identity);
+        Hypervisor.Interrupt(group);
         After(_cluster.Speed.StopMax, () =>
         {
             var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
@@ -81,6 +88,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         if (other is not null && service is { Exclusive: true, OnEveryMember: false } && !MayRunTwice(service, other))
             throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
         _machine.Kernel.Services.Add(service.Identity);
+        Hypervisor.Runs(service);
     }
 
     /// <summary>A takeover by timeout accepts a second copy, but only beside a node that is outside the view.</summary>

@@ -122,6 +122,7 @@ internal sealed class Declarations
         ["service", var name] => new SystemdResource { Name = name, Unit = name },
         ["mount", var name] => new FilesystemResource { Name = name, Device = "/dev/" + name, Directory = "/" + name, FsType = "ext4" },
         ["vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml" },
+        ["migrating", "vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml", AllowMigrate = true },
         ["clone", var name] => new SystemdResource { Name = name, Unit = name, OnEveryMember = true },
         ["promotable", var name] => new OcfResource { Name = name, Type = "drbd", OnEveryMember = true, Promotable = true },
         ["primary", var name] => new PrimaryResource { Name = name, Of = name.Replace("-primary", "", StringComparison.Ordinal) },

@@ -34,6 +34,7 @@ internal static class Expectations
         known.Add("the service {name} runs on {nodes...}", (s, a) => Same(a[1], Running(s, a[0])));
         known.Add("the service {name} runs nowhere", (s, a) => Same("", Running(s, a[0])));
         known.Add("{node} is off", (s, a) => Same("off", s.Cluster[a[0]].Powered ? "on" : "off"));
+        known.Add("{number} live migrations", (s, a) => Same(a[0], s.Cluster.LiveMigrations.ToString(CultureInfo.InvariantCulture)));
         known.Add("{group} nowhere", (s, a) => Same("", Nodes(s.Runners(a[0]))));
         known.Add("{group} on {nodes...}", (s, a) => Same(a[1], Nodes(s.Runners(a[0]))));
         return known;
