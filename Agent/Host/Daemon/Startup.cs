@@ -6,7 +6,6 @@ using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
@@ -35,11 +34,8 @@ internal static partial class Startup
     /// <summary>Runs the code of a failover once, so that a real one does not wait for the compiler.</summary>
     public static void WarmUp(ClusterTopology? topology, string node, IKernel kernel)
     {
-        var isNative = !RuntimeFeature.IsDynamicCodeSupported;
-        if (isNative)
-            StartupPages.Release(); // first, so that the pages of a failover are mapped again before memory is locked
         Rehearse(topology, node, kernel);
-        if (isNative)
+        if (!RuntimeFeature.IsDynamicCodeSupported)
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true); // returns the garbage to the kernel
     }
 
