@@ -50,7 +50,7 @@ pair_down() {
 }
 
 install_pair() {
-  local address
+  local address host
   step "Booting ${servers[*]}"
   machines down "$pair_lab" # left by an "up" that was killed
   machines up "$pair_lab" 4
@@ -61,6 +61,7 @@ install_pair() {
   step "Importing build/demo/lvs-dr-pair"
   import_pair </dev/null
   step "Running the dashboard's command on each node"
+  for host in "${servers[@]}"; do twice create_node_command "$host" </dev/null; done
   on_all_guests install_pair_node
   wait_for 300 in_pair_lab curl -sf -m 2 -o /dev/null "http://$pair_vip/lvs_testpage.html" ||
     fail "Nothing answers at $pair_vip. lvs-master says: $(on_guest lvs-master 'clusterportal-agent status' </dev/null)"
@@ -93,9 +94,15 @@ import_pair() {
     clusterportal import --name $demo_cluster --voter web1=${lan_addresses[web1]} --voter web2=${lan_addresses[web2]} lvs-dr-pair"
 }
 
+# On a busy machine the portal's guest can be too slow for its own database timeout. The command is safe to run again.
 install_pair_node() { # host
-  on_guest web2 "clusterportal create node-command $1 --secret-file $1.command >/dev/null && cat $1.command" | on_guest "$1" 'sh && sync'
+  local command
+  command=$(on_guest web2 "cat $1.command")
+  twice run_node_command "$1"
 }
+
+create_node_command() { on_guest web2 "clusterportal create node-command $1 --secret-file $1.command >/dev/null"; } # host
+run_node_command() { on_guest "$1" 'sh && sync' <<<"$command"; } # host
 
 announce_pair() {
   local link

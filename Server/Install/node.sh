@@ -60,12 +60,14 @@ request() { # path below /install, output file, more options of curl
   shift 2
   [ -z "$fingerprint" ] || set -- "$@" --pinnedpubkey "$fingerprint"
   if [ -n "$ca_file" ]; then set -- "$@" --cacert "$ca_file"; elif [ -n "$fingerprint" ]; then set -- "$@" --insecure; fi
+  # A portal that is restarting or waiting for its database answers 503.
+  set -- --retry 4 --retry-max-time 60 "$@"
   curl -fsSg --connect-timeout 20 --speed-limit 1 --speed-time 60 --max-time 1800 -o "$output" "$@" "$portal/install/$path" && return
   case $? in
     90) refuse "The key of $portal does not match the fingerprint. Copy a new command; if that fails too, another server is answering." ;;
     60 | 77) refuse "The certificate of $portal is not trusted. Name its certificate authority with --ca-file." ;;
     18 | 56 | 92) refuse "The download of $path was cut short. Check the network and any proxy, then run the command again." ;;
-    22) refuse "The portal did not serve $path. Check its log and its setting Downloads:Directory." ;;
+    22) refuse "The portal did not serve $path. Check its log, its database and its setting Downloads:Directory." ;;
     23) refuse "$output cannot be written. Free some space, or set TMPDIR." ;;
     *) refuse "$portal cannot be reached. Check the URL, the firewall and https_proxy." ;;
   esac
