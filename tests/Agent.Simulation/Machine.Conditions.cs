@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Failover;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -38,7 +37,7 @@ public sealed partial class Machine
                 sums[group] = host with { Weight = declared.Weight };
         }
 
-        foreach (var (group, scored) in Eligibility.Of(Topology, PromotionScores.Of(Topology.Groups, ScoreOf)))
+        foreach (var (group, scored) in Eligibility.Of(Topology, PromotionReports))
         {
             var other = sums.GetValueOrDefault(group);
             sums[group] = scored.RulesOut && !other.RulesOut ? scored : other with { Weight = scored.Weight };

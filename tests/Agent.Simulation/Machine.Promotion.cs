@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -12,6 +14,8 @@ public sealed partial class Machine
 
     private IEnumerable<Resource> Promotables =>
         Topology.Groups.SelectMany(group => group.Resources).Where(resource => resource is OcfResource { Promotable: true });
+
+    public IReadOnlyList<ConditionReport> PromotionReports => PromotionScores.Of(Topology.Groups, ScoreOf);
 
     public bool Runs(string clone) => Promotables.Any(resource => resource.Name == clone && Kernel.Services.Contains(resource.Identity));
 

@@ -43,6 +43,19 @@ public sealed class PageTests : Circuit
     }
 
     [Fact]
+    public void A_group_that_would_not_fail_over_is_named_with_the_remedy()
+    {
+        var healthy = Samples.Healthy();
+        PlacementReport[] plan = [new() { Group = "lvs", Risk = new FailoverRisk(FailoverRisk.NoFencing, ["lvs-master"]) }];
+        var page = Render<Groups>(p => p.Add(m => m.Cluster, "web-pair"));
+
+        Portal.Push(healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Placement = plan } })] });
+
+        page.WaitForAssertion(() => Assert.Contains("will not fail over by itself from lvs-master", page.Markup));
+        Assert.Contains("Add a fence device", page.Markup);
+    }
+
+    [Fact]
     public void The_table_in_memory_is_said() =>
         Assert.Contains("this kernel has no ip_vs", Render<Map>(p => p.Add(m => m.Cluster, "web-pair")).Find(".tag.memory").TextContent);
 

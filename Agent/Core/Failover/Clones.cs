@@ -9,6 +9,8 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
     /// <summary>When a clone that runs nowhere is tried again.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
+    private bool Standby => node.Standby || node.Declared(node.Self) is { Standby: true };
+
     public void Work(Instant leaseEnd)
     {
         NextDeadline = Instant.Never;
@@ -23,13 +25,13 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
             if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > node.Now && !AnotherStartsFirst(declared))
                 groups.Begin(local, declared, leaseEnd);
-            else if (!wanted && local.State == GroupState.Started && !(node.Standby && groups.IsNeeded(local)))
-                groups.Stop(local, node.Standby ? "standby" : "ordered");
+            else if (!wanted && local.State == GroupState.Started && !(Standby && groups.IsNeeded(local)))
+                groups.Stop(local, Standby ? "standby" : "ordered");
         }
     }
 
     private bool Wanted(Group declared, LocalGroup local) =>
-        !declared.Disabled && !node.Standby && !node.IsWitness(node.Self) && Obstacles.Allows(declared, node.Name(node.Self))
+        !declared.Disabled && !Standby && !node.IsWitness(node.Self) && Obstacles.Allows(declared, node.Name(node.Self))
         && local.Eligibility.State != EligibilityState.Faulted
         && (local.FailCount < local.Threshold || RetryIsDue(declared, local))
         && declared.Constraints.All(constraint => !node.Order.Requires(declared, constraint) || Stands(constraint, running: !local.Idle));

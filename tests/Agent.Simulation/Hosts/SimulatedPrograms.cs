@@ -91,11 +91,11 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         Hypervisor.Runs(service);
     }
 
-    /// <summary>A takeover by timeout accepts a second copy, but only beside a node that is outside the view.</summary>
+    /// <summary>A takeover by timeout accepts a second copy, but only if one of the two was started without the other node in the view.</summary>
     private bool MayRunTwice(Resource service, Machine other) =>
         _cluster.Revisions.Any(topology => topology.Groups.Any(group =>
             group.Takeover == TakeoverPolicy.Timeout && group.Resources.Any(r => r.Identity == service.Identity)))
-        && process.Decisions.WasOutside(other.Name, service);
+        && (process.Decisions.WasOutside(other.Name, service) || (other.Agent?.Decisions.WasOutside(_machine.Name, service) ?? true));
 
     /// <summary>As in the agent, the core learns of a score before it learns that the action has ended.</summary>
     private void Scored(Resource resource)

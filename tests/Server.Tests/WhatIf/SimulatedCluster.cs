@@ -69,6 +69,6 @@ internal sealed class SimulatedCluster(string scenario)
             State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
             RulesOut = condition.Value.RulesOut,
             Weight = condition.Value.Weight,
-        })],
+        }), .. machine.PromotionReports],
     };
 }
