@@ -35,7 +35,7 @@ groups:
     constraints: [{ kind: with, group: disks }]
     resources:
       - { kind: primary, name: disk-primary, of: disk, startTimeoutMs: 90000, stopTimeoutMs: 90000 }
-      - { kind: filesystem, name: data, device: /dev/drbd0, directory: /srv/data, fsType: ext4, startTimeoutMs: 60000, stopTimeoutMs: 60000 }
+      - { kind: filesystem, name: data, device: /dev/drbd0, directory: /srv/data, fsType: ext4, stopTimeoutMs: 60000 }
       - kind: ocf
         name: postgresql
         type: pgsql

@@ -160,10 +160,12 @@ public sealed class Cluster
         // By the revision that it has read: a newer one may still wait behind the request to stop.
         var topology = process.Cluster.Revisions[(int)process.Core.Revision - 1];
         var maintained = topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
-        var unmanaged = topology.Groups.Where(group => group.Unmanaged == true).SelectMany(group => group.Resources).Select(r => r.Identity);
+        var unmanaged = topology.Groups.Where(group => group.Unmanaged == true)
+            .SelectMany(group => group.Resources).Select(r => r.Identity);
         var kernel = process.Machine.Kernel;
         if (notStopped is []
-            && kernel.Addresses.Select(address => address.ToString()).Concat(maintained ? [] : kernel.Services.Except(unmanaged, StringComparer.Ordinal))
+            && kernel.Addresses.Select(address => address.ToString())
+                .Concat(maintained ? [] : kernel.Services.Except(unmanaged, StringComparer.Ordinal))
                 .FirstOrDefault() is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 

@@ -27,7 +27,8 @@ public sealed partial class Machine
     /// <summary>Tells the agent the declared conditions together with what it found out about the host.</summary>
     internal void TellConditions(bool always = false)
     {
-        if (Agent is null || !(always || _conditions.Count > 0 || Promotables.Any() || Topology.Groups.Any(group => group.Notify is not null)))
+        if (Agent is null
+            || !(always || _conditions.Count > 0 || Promotables.Any() || Topology.Groups.Any(group => group.Notify is not null)))
             return;
         var sums = _conditions.ToDictionary(StringComparer.Ordinal);
         foreach (var (group, host) in Agent.HostConditions)

@@ -12,7 +12,8 @@ internal sealed partial class Coordinator
         var needed = new List<Standing>();
         foreach (var constraint in group.Constraints)
         {
-            if (node.Order.Requires(group, constraint) && standings.TryGetValue(constraint.Group, out var other) && !other.Group.OnEveryMember)
+            if (node.Order.Requires(group, constraint) && standings.TryGetValue(constraint.Group, out var other)
+                && !other.Group.OnEveryMember)
                 needed.Add(other);
         }
 

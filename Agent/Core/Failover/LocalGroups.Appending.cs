@@ -17,7 +17,7 @@ internal sealed partial class LocalGroups
         || (group is { State: GroupState.Started or GroupState.Starting, LeftRunning: false }
             && Holding.Kept(group.Kept ?? group.Resources, declared.Resources) > 0);
 
-    /// <summary>Stops the last resources if the declaration has only lost those. The group counts as holding them until they have stopped.</summary>
+    /// <summary>Stops the last resources if the declaration has lost only those. They count as held until they have stopped.</summary>
     private bool Trim(LocalGroup group, Group declared)
     {
         if (group.State != GroupState.Started || Holding.Kept(declared.Resources, group.Resources) == 0)

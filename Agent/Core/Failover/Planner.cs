@@ -53,7 +53,8 @@ public static class Planner
         var targets = nowhere.ToDictionary(pair => pair.Key, _ => -1, StringComparer.Ordinal);
         foreach (var group in order)
         {
-            var placement = nowhere.GetValueOrDefault(group.Declared.Name) ?? Place(picture, group, targets, followers[group.Declared.Name]);
+            var placement = nowhere.GetValueOrDefault(group.Declared.Name)
+                ?? Place(picture, group, targets, followers[group.Declared.Name]);
             targets[group.Declared.Name] = placement.Target;
             plan.Add(placement);
         }

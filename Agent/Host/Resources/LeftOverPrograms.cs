@@ -27,7 +27,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     private volatile IReadOnlyList<string> _running = [];
     private volatile IReadOnlyList<UnstoppedGroup> _unstopped = [];
 
-    /// <summary>Null until the declared groups are being cleared: whether this agent or an earlier one may have started the group.</summary>
+    /// <summary>Null until the declared groups are being cleared: whether an agent may have started the group.</summary>
     private volatile Func<string, bool>? _wasStarted;
     private volatile bool _looking;
     private volatile bool _droppedGone;
@@ -119,7 +119,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         }
     }
 
-    /// <summary>A group counts as running if all of it runs; an unmanaged one, of which nothing may be stopped, if any of it does.</summary>
+    /// <summary>A group counts as running if all of it runs; an unmanaged one, which is never cleared, if any of it does.</summary>
     private void Find(ClusterTopology topology, List<Group> groups, Action again)
     {
         var found = new ConcurrentDictionary<string, byte>(StringComparer.Ordinal);
@@ -152,7 +152,8 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     private void ClearTorn(IEnumerable<Group> groups, Action again)
     {
         var recorded = Unrecorded ? null : programs.Started?.Read();
-        List<(string Group, Resource Resource)> torn = [.. groups.SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r)))];
+        List<(string Group, Resource Resource)> torn =
+            [.. groups.SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r)))];
         torn.ForEach(r => _unproven[r.Resource.Name] = r.Group);
         _wasStarted = group => recorded?.Any(started => started.Name == group) ?? true;
         _worker.PostAt(LeaseClock.Now + Patience, () => JoinAnyway(again));
@@ -167,7 +168,8 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     {
         if (_gone || _lastTry || _wasStarted is not { } wasStarted)
             return _gone;
-        List<UnstoppedGroup> unstopped = [.. _unproven.Values.Distinct(StringComparer.Ordinal).Select(g => new UnstoppedGroup(g, !wasStarted(g)))];
+        List<UnstoppedGroup> unstopped =
+            [.. _unproven.Values.Distinct(StringComparer.Ordinal).Select(g => new UnstoppedGroup(g, !wasStarted(g)))];
         if (!keep && !unstopped.TrueForAll(group => group.Foreign))
             return false;
         _unstopped = unstopped;

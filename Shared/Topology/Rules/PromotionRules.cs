@@ -23,7 +23,8 @@ internal static class PromotionRules
     {
         if (primary.OnEveryMember || !primary.Exclusive)
             findings.Error(at, "primary-not-exclusive", $"Only one node can be primary: {primary.Name} must be exclusive and not a clone.");
-        var clone = topology.Groups.FirstOrDefault(g => g.Resources.Any(r => r is OcfResource { Promotable: true } && r.Name == primary.Of));
+        var clone = topology.Groups
+            .FirstOrDefault(g => g.Resources.Any(r => r is OcfResource { Promotable: true } && r.Name == primary.Of));
         if (clone is null)
             findings.Error(at + "/of", "unknown-promotable", $"There is no promotable ocf resource named {primary.Of}.");
         else if (clone != group && !group.Constraints.Any(c => c.Kind is ConstraintKind.With && c.Group == clone.Name))

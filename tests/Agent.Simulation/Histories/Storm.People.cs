@@ -82,7 +82,11 @@ internal sealed partial class Storm
         var (groups, turn) = (_cluster.Groups, _random.Below(_cluster.Groups.Count));
         var turned = groups.Select((group, i) => (group.Name, groups[(i + turn) % groups.Count].Resources)).ToList();
         if (_cluster.HasPrimary)
-            turned = [.. turned.Select((group, i) => (group.Name, (i == 0 ? Primary : "") + group.Resources.Replace(Primary, "", StringComparison.Ordinal)))];
+        {
+            turned = [.. turned.Select((group, i) =>
+                (group.Name, (i == 0 ? Primary : "") + group.Resources.Replace(Primary, "", StringComparison.Ordinal)))];
+        }
+
         groups.Clear();
         groups.AddRange(turned);
         Publish(string.Join("; ", groups.Select(group => $"group {group.Name} of {group.Resources}")));

@@ -91,7 +91,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         Hypervisor.Runs(service);
     }
 
-    /// <summary>A takeover by timeout accepts a second copy, but only if one of the two was started without the other node in the view.</summary>
+    /// <summary>A takeover by timeout accepts a second copy, if one of the two started without the other's node in its view.</summary>
     private bool MayRunTwice(Resource service, Machine other) =>
         _cluster.Revisions.Any(topology => topology.Groups.Any(group =>
             group.Takeover == TakeoverPolicy.Timeout && group.Resources.Any(r => r.Identity == service.Identity)))

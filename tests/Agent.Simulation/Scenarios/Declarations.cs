@@ -116,7 +116,7 @@ internal sealed class Declarations
         known.Add("resource {resource} is enabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = null }));
     }
 
-    /// <summary>An address by itself; service, mount, vm, clone, route, table, promotable and primary (CLONE-primary) with a name.</summary>
+    /// <summary>An address by itself, or a kind and a name. The primary role of the clone X is named X-primary.</summary>
     private static Resource Resource(string text) => text.Split(' ') switch
     {
         ["service", var name] => new SystemdResource { Name = name, Unit = name },

@@ -32,7 +32,10 @@ internal static class OcfAgent
     }
 
     public static ProgramCall Call(OcfResource resource, KindSurroundings around, ProgramTask task) =>
-        new(PathOf(resource, around.OcfRoot), task.Verb == "status" ? "monitor" : task.Verb) { Environment = Describe(resource, around, task) };
+        new(PathOf(resource, around.OcfRoot), task.Verb == "status" ? "monitor" : task.Verb)
+        {
+            Environment = Describe(resource, around, task),
+        };
 
     public static string PathOf(OcfResource resource, string root) => $"{root}/resource.d/{resource.Provider}/{resource.Type}";
 

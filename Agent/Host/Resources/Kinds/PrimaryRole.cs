@@ -21,7 +21,7 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
         return _copy.Change("promote", longest, CancellationToken.None);
     }
 
-    /// <summary>A failed primary may refuse the demotion. Stopping the copy ends the role too, and the clone's monitor notices that.</summary>
+    /// <summary>A failed primary may refuse the demotion. Stopping the copy ends the role too, as its monitor will notice.</summary>
     public string? Stop(TimeSpan longest, CancellationToken cancellation)
     {
         if (_copy is null || Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero, cancellation) is

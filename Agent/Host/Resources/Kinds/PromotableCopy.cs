@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
-/// <summary>This node's copy of a promotable OCF clone. As a resource it runs in either role; <see cref="PrimaryRole"/> changes the role.</summary>
+/// <summary>This node's copy of a promotable OCF clone. It runs in either role; <see cref="PrimaryRole"/> changes the role.</summary>
 internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around, PromotableCopies copies) : IResourceKind
 {
     /// <summary>The exit status of the last monitor action.</summary>
