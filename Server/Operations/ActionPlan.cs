@@ -25,5 +25,7 @@ internal sealed record ActionPlan(string Subject)
     public Func<ClusterStatus, Sentence?> WaitsFor { get; init; } = static _ => null;
 
     /// <value>How long that may take.</value>
-    public TimeSpan ThroughWithin { get; init; } = TimeSpan.FromMinutes(2);
+    public TimeSpan ThroughWithin { get; init; } = UsuallyThroughWithin;
+
+    public static TimeSpan UsuallyThroughWithin => TimeSpan.FromMinutes(2);
 }

@@ -54,6 +54,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not said so yet"
             : isStandby && report.Groups.FirstOrDefault(g => g.State is not (GroupState.Stopped or GroupState.Failed)) is { } group ? (Sentence)$"{group.Group} still runs on {node}"
             : null,
+        ThroughWithin = MovesWithin(status.Topology.Groups.Where(group => Runs(status, group.Name, node))),
     };
 
     private static Func<string, ActionPlan> Maintenance(bool isOn) => node => new(node)
@@ -72,8 +73,15 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Nodes = [coordinator],
             Command = new(default, request.Kind, group, request.Target),
             WaitsFor = now => request.Target is null || Runs(now, group, request.Target) ? null : (Sentence)$"{group} does not run on {request.Target} yet",
+            ThroughWithin = MovesWithin(status.Topology.Groups.Where(g => g.Name == group)),
         });
     }
+
+    /// <summary>A virtual machine may use up the time of its migration, and then those of a shutdown and a boot.</summary>
+    private static TimeSpan MovesWithin(IEnumerable<Group> groups) => ActionPlan.UsuallyThroughWithin + TimeSpan.FromMilliseconds(groups
+        .Select(group => LiveMigration.MachineOf(group.Resources)).OfType<VmResource>()
+        .Select(vm => (long)(vm.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs) + vm.StopTimeoutMs + vm.StartTimeoutMs)
+        .DefaultIfEmpty().Max());
 
     private Answer<ActionPlan> Restart(string group)
     {

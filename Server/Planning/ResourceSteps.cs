@@ -36,6 +36,11 @@ internal static class ResourceSteps
         _ => new($"stop {resource.Name}", $"stop {resource.Identity}"),
     };
 
+    public static PlannedStep Migrate(Resource machine, string node) =>
+        new($"migrate {machine.Name}", $"virsh migrate --live --suspend {machine.Name} {LiveMigration.TargetUri((VmResource)machine, node)}");
+
+    public static PlannedStep Resume(Resource machine) => new($"resume {machine.Name}", $"virsh resume {machine.Name}");
+
     private static string Address(IpResource ip) =>
         string.Create(CultureInfo.InvariantCulture, $"{ip.Address}/{ip.PrefixLength ?? (ip.Address.Contains(':', StringComparison.Ordinal) ? 128 : 32)}{(ip.Interface is { } device ? " dev " + device : "")}");
 

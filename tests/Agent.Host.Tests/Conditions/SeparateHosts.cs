@@ -123,11 +123,11 @@ internal sealed class SeparateHosts : IDisposable
         _inits[host].Kill();
     }
 
-    public string Ask(int host, string verb)
+    public string Ask(int host, string verb, string? target = null)
     {
         try
         {
-            return ControlClient.Ask(StateOf(host), new ControlRequest(verb)).Text ?? "";
+            return ControlClient.Ask(StateOf(host), new ControlRequest(verb, Target: target)).Text ?? "";
         }
         catch (AgentException)
         {

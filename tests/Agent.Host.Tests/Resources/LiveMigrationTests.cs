@@ -21,32 +21,52 @@ public sealed class LiveMigrationTests : IDisposable
     private string Hypervisor => $"qemu+unix:///system?socket={Hosts.Here}/libvirt-sock";
 
     [RootFact]
-    public void A_guest_migrates_live_and_exactly_one_copy_runs_after_each_fault()
+    public void A_guest_migrates_on_standby_failback_and_shutdown_and_stays_when_the_target_is_lost()
     {
-        StartCluster();
+        StartCluster(migrateTimeoutMs: null);
         RunsOnlyOn(1, Booted);
 
         Hosts.Ask(1, "standby");
         RunsOnlyOn(2, Migrated);
 
-        // The connection for the memory is refused, so the guest fails back by a shutdown and a boot.
-        Block(1, "reject with tcp reset");
         Hosts.Ask(1, "online");
-        RunsOnlyOn(1, Booted);
-        Assert.Contains("Connection refused", Assert.Single(Hosts.Report(2)!.ResourceFailures!).Detail, StringComparison.Ordinal);
+        RunsOnlyOn(1, Migrated);
 
         Hosts.SignalAgent(1, "TERM");
         Assert.Equal(0, Hosts.WaitForAgentEnd(1));
         RunsOnlyOn(2, Migrated);
 
         // The migration hangs, and then its target loses power.
-        Block(1, "ct original bytes gt 20000 drop");
+        Stall(1);
         Hosts.StartAgent(1);
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
         Hosts.PowerOff(1);
-        Hosts.Until(() => Hosts.Events(2, EventKind.MigrationFailed) == 2, "the migration is not aborted");
+        Hosts.Until(() => Hosts.Events(2, EventKind.MigrationFailed) == 1, "the migration is not aborted");
         Assert.StartsWith("running", State(2), StringComparison.Ordinal);
         Assert.Equal(1, Hosts.Events(2, EventKind.GroupStopping));
+    }
+
+    [RootFact]
+    public void A_guest_boots_on_the_target_after_a_timeout_and_after_the_loss_of_the_source()
+    {
+        StartCluster(migrateTimeoutMs: 2_000);
+        RunsOnlyOn(1, Booted);
+        Stall(2);
+        Hosts.Ask(1, "standby");
+        RunsOnlyOn(2, Booted);
+        Assert.Contains("took longer than", Assert.Single(Hosts.Report(1)!.ResourceFailures!).Detail, StringComparison.Ordinal);
+
+        Hosts.Revise(3, Topology(migrateTimeoutMs: null));
+        Hosts.Until(() => Hosts.Report(1)?.RevisionNumber == 2 && Hosts.Report(2)?.RevisionNumber == 2, "the revision does not spread");
+        Stall(1);
+        Hosts.Ask(1, "online");
+        Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
+        Assert.Equal(0, Hosts.Events(2, EventKind.GroupStopping));
+        Hosts.PowerOff(2);
+        Hosts.Until(() => Hosts.Report(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
+
+        Hosts.Ask(1, "confirm-fenced", target: "b");
+        Hosts.Until(() => State(1) == Booted, "the guest does not boot");
     }
 
     public void Dispose()
@@ -65,11 +85,12 @@ public sealed class LiveMigrationTests : IDisposable
 
     private string State(int host) => Hosts.Run(host, $"LC_ALL=C virsh -c '{Hypervisor}' domstate --reason guest 2>/dev/null || true").Trim();
 
-    private void Block(int host, string how) => Hosts.Run(host,
-        "nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; flush chain inet cut in; "
-        + $"add rule inet cut in tcp dport 49152-49215 {how}'");
+    /// <summary>The connection for the guest's memory opens, and then carries nothing.</summary>
+    private void Stall(int host) => Hosts.Run(host,
+        "nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }; "
+        + "add rule inet cut in tcp dport 49152-49215 meta length gt 200 drop'");
 
-    private void StartCluster()
+    private void StartCluster(int? migrateTimeoutMs)
     {
         File.WriteAllText(_folder["guest.xml"], """
             <domain type='qemu'><name>guest</name><memory unit='MiB'>16</memory><os><type arch='x86_64' machine='pc'>hvm</type></os>
@@ -97,6 +118,11 @@ public sealed class LiveMigrationTests : IDisposable
 
         foreach (var host in new[] { 1, 2 })
             Hosts.Until(() => Hosts.Run(host, $"virsh -c '{Hypervisor}' version >/dev/null 2>&1 && echo up || true") != "", "no libvirtd");
+        Hosts.StartAgents(Topology(migrateTimeoutMs));
+    }
+
+    private ClusterTopology Topology(int? migrateTimeoutMs)
+    {
         var guest = new VmResource
         {
             Name = "guest",
@@ -104,15 +130,16 @@ public sealed class LiveMigrationTests : IDisposable
             Hypervisor = Hypervisor,
             AllowMigrate = true,
             MigrationUri = "qemu+tcp://{node}/system",
+            MigrateTimeoutMs = migrateTimeoutMs,
             StartTimeoutMs = 120_000,
-            StopTimeoutMs = 1_500, // it has no system that could shut down
+            StopTimeoutMs = 1_000, // it has no system that could shut down
         };
-        Hosts.StartAgents(SeparateHosts.Trio(new Group
+        return SeparateHosts.Trio(new Group
         {
             Name = "guest",
             Resources = [guest],
             Preferences = [new NodePreference("a", 2), new NodePreference("b", 1)],
             PreferredOnly = true,
-        }));
+        });
     }
 }

@@ -54,6 +54,27 @@ public sealed class PlanTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task A_guest_that_has_to_leave_its_node_is_migrated_if_it_may_be()
+    {
+        var guest = new VmResource { Name = "guest", Config = "guest" };
+        var topology = _topology with { Groups = [_topology.Groups[0] with { Resources = [guest] }], VirtualServices = [] };
+        await portal.CreateAsync(topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
+        await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n.Report is not null) == 2);
+
+        Assert.Equal(["start guest", "stop guest"], await StepsAsync(guest));
+        Assert.Equal(["migrate guest", "resume guest"], await StepsAsync(guest with { AllowMigrate = true }));
+
+        async Task<IEnumerable<string>> StepsAsync(VmResource machine)
+        {
+            var group = topology.Groups[0] with { Resources = [machine], Preferences = [new("lb2", 1)], PreferredOnly = true };
+            var plan = await PlanAsync(topology with { Groups = [group] });
+            return plan.Nodes.SelectMany(n => n.Steps).Select(s => s.Netlink).Order(StringComparer.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task Puts_how_late_heartbeats_were_beside_the_timing()
     {
         await portal.CreateAsync(_topology);
