@@ -21,7 +21,7 @@ public sealed record ImportRequest
     public IReadOnlyList<ImportVoter> Voters { get; init; } = [];
 
     /// <value>Values that the files lack, by <see cref="ImportQuestion.Key"/>.</value>
-    public IReadOnlyDictionary<string, string> Answers { get; init; } = new Dictionary<string, string>(StringComparer.Ordinal);
+    public IReadOnlyDictionary<string, string> Answers { get; set; } = new Dictionary<string, string>(StringComparer.Ordinal);
 }
 
 /// <param name="Name">Any name or path: the content tells the format. Included files are found by their paths.</param>
@@ -35,10 +35,10 @@ public sealed record ImportVoter(string Name, string Address);
 public sealed record ImportReport
 {
     /// <value>What will behave differently than under the predecessor.</value>
-    public IReadOnlyList<ImportDifference> Differences { get; init; } = [];
+    public IReadOnlyList<ImportDifference> Differences { get; set; } = [];
 
     /// <value>Values that the files lack; <see cref="ImportRequest.Answers"/> gives them.</value>
-    public IReadOnlyList<ImportQuestion> Questions { get; init; } = [];
+    public IReadOnlyList<ImportQuestion> Questions { get; set; } = [];
 
     public required IReadOnlyList<ImportLine> Lines { get; init; }
 

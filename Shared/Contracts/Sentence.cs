@@ -71,6 +71,19 @@ public sealed class Sentence : IEquatable<Sentence>
             ? message
             : new() { Text = value.ToString() };
 
+    /// <summary>The same sentence with each text in its gaps changed.</summary>
+    internal Sentence WithArguments(Func<string, string> change)
+    {
+        var changed = new Sentence(0, _parts.Count);
+        changed._parts.AddRange(_parts.Select(p => (p.Text, p.Filled switch
+        {
+            Sentence inner => inner.WithArguments(change),
+            string text => change(text),
+            _ => (object?)null,
+        })));
+        return changed;
+    }
+
     public void AppendLiteral(string value) => _parts.Add((value, null));
 
     public void AppendFormatted(string? value) => _parts.Add(("", value ?? ""));

@@ -1,69 +1,130 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
-using ClusterPortal.Shared.Formats.Heartbeat;
 
 namespace ClusterPortal.Shared.Formats;
 
-/// <summary>The files of one import by format; those that cannot be read are refused with a line that says why.</summary>
+/// <summary>The files of one import by format. Those that are not read get one line that says why.</summary>
 internal sealed class ImportFiles
 {
-    public const int MaxFiles = 32;
+    /// <summary>XML may be one long line; in other formats such a line is damage, and costly to read.</summary>
+    public const int LongestLine = 65_536;
 
-    private ImportFiles(IReadOnlyList<SourceFile> all, IReadOnlySet<string> ldirectordConfigs)
-    {
-        All = all;
-        LdirectordConfigs = ldirectordConfigs;
-    }
+    private static readonly string[] BackupEndings =
+        [".bak", ".old", ".orig", ".ori", ".save", ".sample", ".example", ".default", ".dist", ".rpmsave", ".rpmnew", ".dpkg-", ".ucf-", "~", "_bak", "-bak"];
 
-    public IReadOnlyList<SourceFile> All { get; }
+    private readonly List<SourceFile> _all;
+
+    private ImportFiles(List<SourceFile> all) => _all = all;
+
+    public IReadOnlyList<SourceFile> All => _all;
 
     /// <value>The names, in lower case, by which haresources may call the ldirectord files that are here.</value>
-    public IReadOnlySet<string> LdirectordConfigs { get; }
+    public IReadOnlySet<string> LdirectordConfigs =>
+        _all.Where(f => f.Kind is FormatKind.Ldirectord).Select(f => FormatKinds.LastPart(f.Name)).ToHashSet(StringComparer.Ordinal);
 
-    public SourceFile? One(FormatKind kind) => All.FirstOrDefault(f => f.Kind == kind && !f.IsRefused);
+    public SourceFile? One(FormatKind kind) => Each(kind).FirstOrDefault();
 
-    public IEnumerable<SourceFile> Each(FormatKind kind) => All.Where(f => f.Kind == kind && !f.IsRefused);
+    public IEnumerable<SourceFile> Each(FormatKind kind) => _all.Where(f => f.Kind == kind && f is { IsRefused: false, IsIncluded: false });
 
-    public static ImportFiles Open(IReadOnlyList<ImportFile> files)
+    public static ImportFiles Open(IReadOnlyList<ImportFile> uploaded)
     {
-        var named = Named(files);
-        var read = new List<SourceFile>();
-        foreach (var file in files.Take(MaxFiles))
+        var names = uploaded.Select(f => f.Name).ToList();
+        var files = new ImportFiles([.. uploaded.SelectMany(f => Parts(f, names))]);
+        var readable = files._all.FindAll(f => !f.IsRefused);
+        foreach (var file in readable)
         {
-            var kind = FormatKinds.Of(file.Name);
-            if (kind is FormatKind.Unknown && named.Contains(FormatKinds.LastPart(file.Name)))
-                kind = FormatKind.Ldirectord;
-            read.Add(Open(file, kind, read));
+            file.Kind = FormatSniffer.Of(file);
+            if (file.Kind is not FormatKind.Cib && file.Lines.FirstOrDefault(l => l.Text.Length > LongestLine) is { } line)
+                file.Refuse(files.Severity(file), $"This line has more than {LongestLine} characters, so the file was not read.", line.Number);
         }
-        foreach (var file in files.Skip(MaxFiles))
-            read.Add(SourceFile.Refused(file, FormatKind.Unknown, 1, 1, $"At most {MaxFiles} files are read in one import."));
-        var configs = read.Where(f => f is { Kind: FormatKind.Ldirectord, IsRefused: false }).Select(f => FormatKinds.LastPart(f.Name));
-        return new ImportFiles(read, configs.ToHashSet(StringComparer.Ordinal));
+        KeepalivedFolders.Arrange(files._all);
+        files.RefuseUnusable();
+        files.RefuseCopies();
+        files.RefuseRivals();
+        return files;
     }
 
-    private static SourceFile Open(ImportFile file, FormatKind kind, List<SourceFile> before) => kind switch
+    /// <summary>After the readers: says why each remaining file was not read.</summary>
+    public void Close()
     {
-        FormatKind.Cib => SourceFile.Refused(file, kind, 1, 1, $"The CIB is not read as XML: save what \"crm configure show\" prints as crm.txt, and import that. Nothing of this file was taken."),
-        FormatKind.Unknown => SourceFile.Refused(file, kind, 1, 1,
-            $"Unknown file name. Rename it to ha.cf, authkeys, haresources, hosts, ldirectord.cf, ipvsadm.rules, keepalived.conf, "
-            + $"corosync.conf or crm.txt."),
-        _ when FormatKinds.Manager(kind) is { } manager && before.Find(f => FormatKinds.Manager(f.Kind) is { } other && other != manager) is { } rival =>
-            SourceFile.Refused(file, kind, 1, 1, $"This is a file of {manager}, and {rival.Name} is one of {FormatKinds.Manager(rival.Kind)}: a cluster comes from one of them. Leave the other's files out."),
-        FormatKind.Ldirectord or FormatKind.Ipvsadm or FormatKind.Keepalived => SourceFile.Read(file, kind),
-        _ when before.Find(f => f.Kind == kind) is { } same => SourceFile.Refused(file, kind, 1, 1,
-            $"There is already one {FormatKinds.LastPart(file.Name)} ({same.Name}), and heartbeat requires the same on all nodes. "
-            + $"Leave this one out."),
-        _ => SourceFile.Read(file, kind),
-    };
+        var anyRead = _all.Exists(f => f is { IsRefused: false, Kind: not (FormatKind.Unknown or FormatKind.Script) });
+        foreach (var file in _all.Where(f => f is { IsRefused: false, WasIncluded: false }))
+        {
+            if (file.IsIncluded)
+                file.Refuse(ImportOutcome.Warning, $"Not read: no include line that applies names this file.");
+            else if (file.Kind is FormatKind.Script && anyRead)
+                file.Refuse(ImportOutcome.Ignored, $"A script that declares no virtual service. If the cluster runs it, it must stay on the nodes.");
+            else if (file.Kind is FormatKind.Script or FormatKind.Unknown)
+                file.Refuse(!anyRead ? ImportOutcome.Error : file.Statements.Any() ? ImportOutcome.Warning : ImportOutcome.Ignored,
+                    $"Not read: this is not a configuration of keepalived, heartbeat, ldirectord, ipvsadm, Corosync or Pacemaker.");
+        }
+        if (!anyRead && !_all.Exists(f => f.Lines[0].HasError))
+            _all.FirstOrDefault()?.Lines[0].Error(1, $"None of the files is a configuration that can be imported.");
+    }
 
-    /// <summary>Names that haresources gives to ldirectord's files (ldirectord::www is /etc/ha.d/conf/www).</summary>
-    private static HashSet<string> Named(IReadOnlyList<ImportFile> files)
+    private static List<SourceFile> Parts(ImportFile file, List<string> names)
     {
-        var haresources = files.FirstOrDefault(f => FormatKinds.Of(f.Name) is FormatKind.Haresources);
-        if (haresources is null)
-            return [];
-        var source = SourceFile.Read(haresources, FormatKind.Haresources);
-        return source.IsRefused ? [] : Haresources.Read(source).SelectMany(g => g.Resources)
-            .Where(r => r.Script == "ldirectord" && r.Arguments.Count > 0).Select(r => r.Arguments[0].ToLowerInvariant()).ToHashSet(StringComparer.Ordinal);
+        var needed = names.Count == 1 || FormatKinds.IsUsualName(FormatKinds.LastPart(file.Name));
+        var source = SourceFile.Read(file, needed ? ImportOutcome.Error : ImportOutcome.Warning);
+        if (names.Find(original => IsBackupOf(file.Name, original)) is { } current)
+            return [source.Refuse(ImportOutcome.Ignored, $"Not read: this is a backup or a sample of {current}.")];
+        var last = FormatKinds.LastPart(file.Name);
+        if (!needed && (last.StartsWith("readme", StringComparison.Ordinal) || last.EndsWith(".md", StringComparison.Ordinal)))
+            return [source.Refuse(ImportOutcome.Ignored, $"Not read: this is documentation.")];
+        return source.IsRefused ? [source] : PastedText.Split(source);
+    }
+
+    /// <summary>keepalived.conf.backup is not among them: it usually belongs to the backup node.</summary>
+    private static bool IsBackupOf(string name, string original)
+    {
+        if (original.Length == 0 || name.Length <= original.Length || !name.StartsWith(original, StringComparison.Ordinal))
+            return false;
+        var ending = name[original.Length..];
+        var isDate = ending.Length > 6 && ending.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or '_') && ending.Count(c => c == '.') < 2;
+        return isDate || Array.Exists(BackupEndings, e => ending.StartsWith(e, StringComparison.OrdinalIgnoreCase));
+    }
+
+    private ImportOutcome Severity(SourceFile file) =>
+        file.Kind is FormatKind.Unknown or FormatKind.Script && _all.Count > 1 ? ImportOutcome.Warning : ImportOutcome.Error;
+
+    private void RefuseUnusable()
+    {
+        var pacemaker = One(FormatKind.Crm) ?? One(FormatKind.Cib);
+        foreach (var file in _all.Where(f => f is { IsRefused: false, IsIncluded: false, Kind: not (FormatKind.Unknown or FormatKind.Script) }))
+        {
+            if (file.Kind is FormatKind.Pcs)
+                file.Refuse(pacemaker is null ? ImportOutcome.Error : ImportOutcome.Ignored,
+                    $"The text of \"pcs config\" is not read. Import what \"pcs cluster cib\" prints instead.");
+            else if (file.Kind is FormatKind.Haresources && pacemaker is not null)
+                file.Refuse(ImportOutcome.Warning, $"Not read: under Pacemaker, the resources are those of {pacemaker.Name}.");
+            else if (!file.Statements.Any())
+                file.Refuse(file.Kind is FormatKind.Hosts or FormatKind.Ipvsadm && _all.Count > 1 ? ImportOutcome.Ignored : ImportOutcome.Error,
+                    $"The file has no statement, only comments or blank lines. Check that it is the right file, or leave it out.");
+        }
+    }
+
+    /// <summary>Two keepalived nodes may have equal files, and each is a node.</summary>
+    private void RefuseCopies()
+    {
+        var seen = new Dictionary<(FormatKind, string), SourceFile>();
+        foreach (var file in _all.Where(f => f is { IsRefused: false, IsIncluded: false }
+            && f.Kind is not (FormatKind.Keepalived or FormatKind.Unknown or FormatKind.Script)))
+        {
+            var key = (file.Kind, string.Join('\n', file.Statements.Select(s => string.Join(' ', Token.Split(s).Select(t => t.Text)))));
+            // In Pacemaker's syntax # also begins #uname.
+            if (file.Kind is FormatKind.Crm or FormatKind.Cib)
+                key.Item2 = string.Join('\n', file.Statements);
+            if (!seen.TryAdd(key, file))
+                file.Refuse(ImportOutcome.Applied, $"Same as {seen[key].Name}; it counts once.");
+        }
+    }
+
+    private void RefuseRivals()
+    {
+        var managed = _all.FindAll(f => f is { IsRefused: false, IsIncluded: false } && FormatKinds.Manager(f.Kind) is not null);
+        // Pacemaker also ran on heartbeat, in place of Corosync.
+        var onHeartbeat = managed.TrueForAll(f => f.Kind is FormatKind.HaCf or FormatKind.Authkeys or FormatKind.Crm or FormatKind.Cib);
+        foreach (var file in managed.Where(f => !onHeartbeat && FormatKinds.Manager(f.Kind) != FormatKinds.Manager(managed[0].Kind)))
+            file.Refuse(ImportOutcome.Error, $"This is a file of {FormatKinds.Manager(file.Kind)}, and {managed[0].Name} is one of {FormatKinds.Manager(managed[0].Kind)}: a cluster comes from one of them. Leave the other's files out.");
     }
 }

@@ -11,26 +11,54 @@ internal sealed class ImportedPaths
     public const string Lan = "lan";
 
     private readonly List<HeartbeatPath> _paths = [];
+    private readonly List<HeartbeatPath> _standIns = [];
+    private readonly ImportedMembership _members;
+    private readonly ImportContext _context;
+
+    private ImportedPaths(ImportedMembership members, ImportContext context) => (_members, _context) = (members, context);
 
     public IReadOnlyList<HeartbeatPath> Paths => _paths;
 
     public bool HasLan => _paths.Exists(p => p.Name == Lan);
 
-    /// <param name="heartbeat">The file.</param>
-    /// <param name="withVoters">Nodes that heartbeat did not know must be heard too.</param>
-    /// <param name="addressesKnown">Every director's address is known.</param>
-    /// <param name="addressNamed">The node that an address belongs to by hosts; null when none.</param>
-    public static ImportedPaths Build(ImportedMembership heartbeat, bool withVoters, bool addressesKnown, Func<string, string?> addressNamed)
+    /// <param name="withVoters">Nodes that the files do not name must be heard too.</param>
+    public static ImportedPaths Build(ImportedCluster cluster, ImportContext context, bool withVoters)
     {
-        var paths = new ImportedPaths();
-        paths._paths.AddRange(heartbeat.Paths);
-        foreach (var medium in heartbeat.Media.Where(m => m.Kind is not PathKind.Unicast))
+        var members = cluster.Members;
+        var paths = new ImportedPaths(members, context);
+        paths._paths.AddRange(members.Paths);
+        foreach (var medium in members.Media.Where(m => m.Kind is not PathKind.Unicast))
             paths.Add(medium);
-        foreach (var medium in heartbeat.Media.Where(m => m.Kind is PathKind.Unicast))
-            paths.Unicast(medium, addressesKnown, addressNamed);
-        if (withVoters || (paths._paths.Count == 0 && addressesKnown))
-            paths.AddLan(heartbeat.Port);
+        foreach (var medium in members.Media.Where(m => m.Kind is PathKind.Unicast))
+            paths.Unicast(medium, withVoters);
+        if (withVoters || (paths._paths.Count == 0 && (members.Nodes.Count > 1 ? paths.AskAddresses(required: false) : paths.AddressesKnown)))
+            paths.AddLan(members.Port);
+        if (paths._paths.Count == 0 && members.Nodes.Count > 1)
+            paths.Guess(cluster);
+        if (paths.HasLan)
+            paths.AskAddresses(required: true);
         return paths;
+    }
+
+    public string? AddressOf(ImportedNode node) =>
+        node.Address ?? node.Addresses.FirstOrDefault(a => a.Path == Lan)?.Address ?? _context.AddressOf(node.Name);
+
+    private bool AddressesKnown => _members.Nodes.Count > 0 && _members.Nodes.TrueForAll(n => AddressOf(n) is not null);
+
+    private bool AskAddresses(bool required)
+    {
+        foreach (var node in _members.Nodes.Where(n => n.Address is null && n.Addresses.All(a => a.Path != Lan) && _context.HostAddress(n.Name) is null))
+            _context.AskAddress(node.Name, required);
+        return AddressesKnown;
+    }
+
+    /// <summary>The files of a cluster without its communication layer, such as a CIB alone.</summary>
+    private void Guess(ImportedCluster cluster)
+    {
+        var device = cluster.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface).FirstOrDefault(i => i is not null) ?? "eth0";
+        _paths.Add(new HeartbeatPath { Name = ImportedNames.Plain("bcast-" + device), Kind = PathKind.Broadcast, Interface = device });
+        cluster.Notes.Add(ImportNote.Of("path-guessed", $"The files do not say how the nodes reach each other, so heartbeats are broadcast "
+            + $"on {device}. Give the nodes' addresses to use unicast instead.") with { Differs = true });
     }
 
     private void Add(Medium medium)
@@ -44,8 +72,12 @@ internal sealed class ImportedPaths
         };
         if (_paths.Find(p => p.Name == path.Name) is not null)
         {
-            medium.Line.Warning(medium.Column, $"The path {path.Name} is there already; one is enough.");
-            return;
+            if (_paths.Contains(path))
+            {
+                medium.Line.Applied($"Heartbeat path {path.Name}: {Meaning(path)}.");
+                return;
+            }
+            path = path with { Name = $"{path.Name}-{_paths.Count + 1}" };
         }
         _paths.Add(path);
         medium.Line.Applied($"Heartbeat path {path.Name}: {Meaning(path)}.");
@@ -58,29 +90,41 @@ internal sealed class ImportedPaths
         _ => $"broadcast on {path.Interface}, UDP port {path.Port}",
     };
 
-    /// <summary>
-    /// ucast names the peer as this node sees it. A unicast path here holds every node's address, so the file of one node is half of it.
-    /// </summary>
-    private void Unicast(Medium medium, bool addressesKnown, Func<string, string?> addressNamed)
+    /// <summary>A unicast path needs every node's address, and this medium has only a peer's.</summary>
+    private void Unicast(Medium medium, bool withVoters)
     {
-        if (_paths.Find(p => p.Kind is PathKind.Broadcast or PathKind.Multicast && p.Interface == medium.Interface) is { } same)
+        var node = _members.Nodes.Find(n => AddressOf(n) == medium.Address)?.Name;
+        if (_paths.Find(p => p.Kind is PathKind.Broadcast or PathKind.Multicast && p.Interface == medium.Interface) is { } same && !_standIns.Contains(same))
         {
             medium.Line.Translated(
                 $"Carried by path {same.Name}, which reaches the peer {medium.Address} over the same interface and wire. heartbeat counted two media here. "
                 + $"A unicast path needs every node's address on {medium.Interface}, and this file has the peer's alone.");
         }
-        else if (addressNamed(medium.Address!) is { } node)
+        else if (AskAddresses(required: withVoters) && node is not null)
         {
             AddLan(medium.Port);
-            medium.Line.Translated($"{medium.Address} is {node}'s address in hosts: the unicast path {Lan} joins all nodes by their addresses there.");
+            medium.Line.Translated($"{medium.Address} is the address of {node}: the unicast path {Lan} joins all nodes.");
         }
-        else if (addressesKnown)
+        else if (AddressesKnown)
         {
             AddLan(medium.Port);
-            medium.Line.Warning(medium.Column, $"The file has the peer's address {medium.Address} on {medium.Interface} alone, not this node's: the unicast path {Lan} takes the addresses of hosts instead. Add a path with every node's address on {medium.Interface}.");
+            medium.Line.Warning(medium.Column, $"Heartbeats will use the nodes' main addresses instead of {medium.Address} on {medium.Interface}, "
+                + $"because the other addresses on that network are unknown. Import each node's file, or give the addresses.");
         }
         else
-            medium.Line.Warning(medium.Column, $"A unicast path needs every node's address, and the file has the peer's {medium.Address} alone. Import hosts too, or add the path with all addresses.");
+            Broadcast(medium);
+    }
+
+    private void Broadcast(Medium medium)
+    {
+        var path = new HeartbeatPath { Name = Name(medium), Kind = PathKind.Broadcast, Interface = medium.Interface, Port = medium.Port };
+        if (!_paths.Exists(p => p.Name == path.Name))
+        {
+            _paths.Add(path);
+            _standIns.Add(path);
+        }
+        medium.Line.Warning(medium.Column, $"Heartbeats will be broadcast on {medium.Interface}, because the files do not give every node's address. "
+            + $"If this network drops broadcasts, as most clouds do, give the addresses or import each node's file.");
     }
 
     private void AddLan(int port)

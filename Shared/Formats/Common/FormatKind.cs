@@ -9,6 +9,14 @@ internal enum FormatKind
     Ldirectord,
     Ipvsadm,
 
+    /// <summary>What <c>ipvsadm -Ln</c> prints.</summary>
+    IpvsListing,
+
+    /// <summary>A shell script that sets up a director or a real server.</summary>
+    LvsScript,
+
+    /// <summary>Any other program.</summary>
+    Script,
     Corosync,
 
     /// <summary>What <c>crm configure show</c> prints.</summary>
@@ -25,7 +33,7 @@ internal enum FormatKind
 
 internal static class FormatKinds
 {
-    /// <summary>Which format a file has, by the last part of its name.</summary>
+    /// <summary>The format that the last part of a name suggests.</summary>
     public static FormatKind Of(string name)
     {
         var last = LastPart(name);
@@ -45,6 +53,9 @@ internal static class FormatKinds
             _ => FormatKind.Unknown,
         };
     }
+
+    public static bool IsUsualName(string last) => last is "ha.cf" or "authkeys" or "haresources" or "hosts" or "corosync.conf" or "cib.xml"
+        or "crm.txt" or "keepalived.conf" or "ldirectord.cf" or "ipvsadm.rules";
 
     /// <summary>The cluster manager whose file it is; null for files that go with any.</summary>
     public static string? Manager(FormatKind kind) => kind switch

@@ -40,7 +40,10 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
     /// <summary>The address of a host name in a file, which the predecessor looked up at run time; asks when hosts does not have it.</summary>
     public string? Resolve(string name) => Given("address." + name) is null && HostAddress(name) is { } known ? known
         : Uri.CheckHostName(name) is not UriHostNameType.Dns || !name.Any(char.IsAsciiLetter) ? null
-        : Ask("address." + name, ImportQuestionKind.Address, $"What is the IP address of {name}?", required: true);
+        : AskAddress(name, required: true);
+
+    public string? AskAddress(string node, bool required) =>
+        Ask("address." + node, ImportQuestionKind.Address, $"What is the IP address of {node}?", required);
 
     /// <summary>Puts a question into the report, and returns its answer if the request has a valid one.</summary>
     /// <param name="required">Without an answer the cluster cannot work, so the import is refused.</param>
@@ -55,14 +58,14 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
             answer = Addresses.Parse(answer)?.ToString() ?? Wrong(key, $"The answer to {key} must be an IP address.");
         else if (choices is not null && !choices.Contains(answer, StringComparer.Ordinal))
             answer = Wrong(key, $"The answer to {key} must be one of: {string.Join(", ", choices)}.");
-        _questions.TryAdd(key, new ImportQuestion(key, kind, question.ToString())
+        _questions[key] = new ImportQuestion(key, kind, question.ToString())
         {
             Said = question,
-            Required = required,
+            Required = required || _questions.GetValueOrDefault(key)?.Required is true,
             Answered = answer is not null,
             Suggested = suggested,
             Choices = choices ?? [],
-        });
+        };
         return answer;
     }
 

@@ -24,6 +24,9 @@ internal sealed class ImportedCluster
     /// <value>The reader has set each group's failure threshold and timeout, so the import's defaults do not apply.</value>
     public bool OwnFailurePolicy { get; set; }
 
+    /// <value>The predecessor fenced, even if no device could be imported.</value>
+    public bool HadFencing { get; set; }
+
     /// <value>The reader's last changes to the assembled topology.</value>
     public Func<ClusterTopology, ClusterTopology> Adjust { get; set; } = topology => topology;
 }

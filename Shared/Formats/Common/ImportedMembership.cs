@@ -28,6 +28,8 @@ internal sealed class ImportedMembership
 
     public List<FenceDevice> FenceDevices { get; } = [];
 
+    public bool HasStonith { get; set; }
+
     public int Port { get; set; } = 694;
 
     public int Baud { get; set; } = 19_200;

@@ -1,38 +1,31 @@
-using System.Text;
-using System.Text.Unicode;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
-/// <summary>The bytes of an imported file as lines, or the one reason why they are not read.</summary>
-internal sealed class SourceFile
+/// <summary>An imported file as lines, or the one reason why it is not read.</summary>
+internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, string? mode)
 {
     public const int MaxBytes = 8 * 1024 * 1024;
 
     /// <summary>Five thousand services with ten real servers each take up to 330,000, in keepalived.conf.</summary>
     public const int MaxLines = 400_000;
 
-    private SourceFile(string name, FormatKind kind, IReadOnlyList<SourceLine> lines, string? mode)
-    {
-        Name = name;
-        Kind = kind;
-        Lines = lines;
-        Mode = mode;
-        Path = Includes.Segments(name) is { Length: > 0 } path ? path : [""];
-    }
+    /// <value>As the user gave it; for a part of pasted text, the name in its heading.</value>
+    public string Name { get; } = name;
 
-    /// <value>As the user gave it.</value>
-    public string Name { get; }
+    public FormatKind Kind { get; set; } = FormatKind.Unknown;
 
-    public FormatKind Kind { get; }
+    public IReadOnlyList<SourceLine> Lines { get; private set; } = lines;
 
-    public IReadOnlyList<SourceLine> Lines { get; }
+    public string? Mode { get; } = mode;
 
-    public string? Mode { get; }
-
-    public string[] Path { get; }
+    public string[] Path { get; } = Includes.Segments(name) is { Length: > 0 } path ? path : [""];
 
     public string Text => string.Join('\n', Lines.Select(l => l.Text));
+
+    /// <value>The lines that are neither blank nor comments, without indentation.</value>
+    public IEnumerable<string> Statements => Lines.Select(l => l.Clean.Trim())
+        .Where(t => t.Length > 0 && t[0] is not ('#' or '!') && !t.StartsWith("//", StringComparison.Ordinal));
 
     /// <value>Another file has an include line that matches this one.</value>
     public bool IsIncluded { get; set; }
@@ -43,49 +36,41 @@ internal sealed class SourceFile
     /// <value>It looks like a node's main file rather than a fragment.</value>
     public bool IsMain { get; set; }
 
-    public static SourceFile Read(ImportFile file, FormatKind kind)
+    /// <value>The group of haresources that runs this file.</value>
+    public string? Group { get; set; }
+
+    /// <value>No reader sees it, and its one line says why.</value>
+    public bool IsRefused { get; private set; }
+
+    /// <param name="outcome">What it means for the import if the file is too large or not text.</param>
+    public static SourceFile Read(ImportFile file, ImportOutcome outcome)
     {
-        var content = file.Content;
-        if (content.Length > MaxBytes)
-            return Refused(file, kind, 1, 1, $"The file has {content.Length} bytes; at most {MaxBytes} are read, and nothing of it was. Import the configuration itself, not an archive or a log.");
-        var bytes = content.AsSpan();
-        if (bytes.StartsWith(Encoding.UTF8.Preamble))
-            bytes = bytes[Encoding.UTF8.Preamble.Length..];
-        if (NotText(bytes) is { } at)
+        var source = new SourceFile(file.Name, [new SourceLine(file.Name, 1, "")], file.Mode);
+        if (file.Content.Length > MaxBytes)
+            return source.Refuse(outcome, $"The file has {file.Content.Length} bytes; at most {MaxBytes} are read, and nothing of it was. Import the configuration itself, not an archive or a log.");
+        var bytes = TextDecoding.Narrow(file.Content);
+        if (bytes.Span.IndexOf((byte)0) is >= 0 and var at)
         {
-            var before = bytes[..at];
-            var line = before.Count((byte)'\n') + 1;
-            Sentence what = bytes[at] == 0 ? (Sentence)$"a NUL byte (a binary file, or UTF-16)" : (Sentence)$"the byte 0x{bytes[at]:X2}, which is not UTF-8";
-            return Refused(file, kind, line, at - before.LastIndexOf((byte)'\n'), $"The file is not text: here is {what}. Nothing of it was read; save it as UTF-8 and import it again.");
+            var before = bytes.Span[..at];
+            return source.Refuse(outcome, $"The file is not text: it has a NUL byte. If it is an archive, unpack it and import its files.",
+                before.Count((byte)'\n') + 1, at - before.LastIndexOf((byte)'\n'));
         }
-        var text = Encoding.UTF8.GetString(bytes);
-        var lines = (text.EndsWith('\n') ? text[..^1] : text).Split('\n');
-        if (lines.Length > MaxLines)
-            return Refused(file, kind, MaxLines + 1, 1, $"The file has {lines.Length} lines; at most {MaxLines} are read, and nothing of it was.");
-        return new SourceFile(file.Name, kind, [.. lines.Select((l, i) => new SourceLine(file.Name, i + 1, l.EndsWith('\r') ? l[..^1] : l))], file.Mode);
+        var ranges = TextDecoding.Lines(bytes).Take(MaxLines + 1).ToList();
+        if (ranges.Count > MaxLines)
+        {
+            var count = TextDecoding.Lines(bytes).Count();
+            return source.Refuse(outcome, $"The file has {count} lines; at most {MaxLines} are read, and nothing of it was.", MaxLines + 1);
+        }
+        source.Lines = [.. TextDecoding.Decode(bytes, ranges).Select((text, i) => new SourceLine(file.Name, i + 1, text))];
+        return source;
     }
 
-    /// <summary>A file that is not read at all: one line says why.</summary>
-    public static SourceFile Refused(ImportFile file, FormatKind kind, int line, int column, Sentence message)
+    /// <summary>Replaces its lines by one without text, so that nothing of a file that was not understood is shown.</summary>
+    public SourceFile Refuse(ImportOutcome outcome, Sentence message, int? number = null, int column = 1)
     {
-        var refused = new SourceLine(file.Name, line, "");
-        refused.Error(column, message);
-        return new SourceFile(file.Name, kind, [refused], file.Mode) { IsRefused = true };
-    }
-
-    public bool IsRefused { get; private init; }
-
-    private static int? NotText(ReadOnlySpan<byte> bytes)
-    {
-        if (Utf8.IsValid(bytes) && !bytes.Contains((byte)0))
-            return null;
-        var rest = bytes;
-        while (rest.Length > 0)
-        {
-            if (rest[0] == 0 || Rune.DecodeFromUtf8(rest, out _, out var length) is not System.Buffers.OperationStatus.Done)
-                return bytes.Length - rest.Length;
-            rest = rest[length..];
-        }
-        return null;
+        var line = new SourceLine(Lines[0].File, number ?? Lines[0].Number, "");
+        line.Say(outcome, message, column);
+        (Lines, IsRefused) = ([line], true);
+        return this;
     }
 }

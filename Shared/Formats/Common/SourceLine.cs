@@ -5,12 +5,14 @@ namespace ClusterPortal.Shared.Formats.Common;
 /// <summary>A line of an imported file, and what the readers say of it. Whatever they say, it ends as exactly one <see cref="ImportLine"/>.</summary>
 internal sealed class SourceLine
 {
-    private readonly List<Sentence> _said = [];
-    private readonly List<Sentence> _dirt = [];
+    /// <summary>A line in a loop is read many times.</summary>
+    private const int MostMessages = 20;
+
+    private readonly List<(ImportOutcome Outcome, Sentence Message)> _said = [];
+    private readonly List<(int Column, Sentence What)> _dirt = [];
     private readonly List<(int Start, int Length)> _secrets = [];
     private ImportOutcome? _outcome;
     private int _column;
-    private int _dirtColumn;
 
     public SourceLine(string file, int number, string text)
     {
@@ -19,8 +21,8 @@ internal sealed class SourceLine
         Text = text;
         Clean = Typography.Undress(text, (column, what) =>
         {
-            _dirtColumn = _dirtColumn == 0 ? column : _dirtColumn;
-            _dirt.Add($"Column {column}: {what}.");
+            if (_dirt.Count < 100)
+                _dirt.Add((column, what));
         });
     }
 
@@ -40,6 +42,12 @@ internal sealed class SourceLine
     /// <value>Nothing but a comment, in a format that has other signs for it than #.</value>
     public bool IsComment { get; set; }
 
+    /// <value>The column at which its comment begins, if the reader knows.</value>
+    public int? CommentAt { get; set; }
+
+    /// <value>The warnings of its readers: each says what will behave differently.</value>
+    public IEnumerable<Sentence> Warnings => _said.Where(s => s.Outcome is ImportOutcome.Warning).Select(s => Blotted(s.Message));
+
     /// <summary>"ha.cf line 3", for messages on other lines.</summary>
     public override string ToString() => $"{File} line {Number}";
 
@@ -54,18 +62,23 @@ internal sealed class SourceLine
     public void Error(int column, Sentence message) => Say(ImportOutcome.Error, message, column);
 
     /// <summary>Part of the line is a secret and must not be shown again.</summary>
-    public void Secret(int column, int length) => _secrets.Add((column - 1, length));
+    public void Secret(int column, int length)
+    {
+        var start = Math.Clamp(column - 1, 0, Text.Length);
+        var secret = (start, Math.Clamp(length, 0, Text.Length - start));
+        if (secret.Item2 > 0 && !_secrets.Contains(secret))
+            _secrets.Add(secret);
+    }
 
     /// <summary>Several things may be said of one line; the gravest outcome is the line's, and its column.</summary>
-    private void Say(ImportOutcome outcome, Sentence message, int column = 1)
+    public void Say(ImportOutcome outcome, Sentence message, int column = 1)
     {
-        if (_outcome is null || outcome > _outcome)
-        {
-            _outcome = outcome;
-            _column = column;
-        }
-        if (!_said.Contains(message))
-            _said.Add(message);
+        var graver = _outcome is null || outcome > _outcome;
+        if (graver)
+            (_outcome, _column) = (outcome, column);
+        var room = _said.Count < MostMessages || graver || (outcome is ImportOutcome.Warning && _said.Count < 2 * MostMessages);
+        if (room && !_said.Contains((outcome, message)))
+            _said.Add((outcome, message));
     }
 
     public ImportLine Report()
@@ -73,24 +86,61 @@ internal sealed class SourceLine
         // No line is dropped silently, not even by a mistake of a reader.
         if (_outcome is null && !IsComment && Token.Split(Clean) is { Count: > 0 } words)
             Error(words[0].Column, $"This line was not understood. Fix or remove it.");
-        var outcome = _outcome ?? ImportOutcome.Empty;
-        var said = _said;
-        // What was dressed up in a comment changes nothing.
-        if (_dirt.Count > 0 && outcome is not ImportOutcome.Empty)
+        var (outcome, column) = (_outcome ?? ImportOutcome.Empty, _column);
+        var said = _said.Select(s => s.Message).Distinct().ToList();
+        var dirt = _dirt.Count == 0 || outcome is ImportOutcome.Empty ? [] : _dirt.FindAll(d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
+        if (dirt.Count > 0)
         {
-            said = [.. said, .. _dirt.Take(5), .. _dirt.Count > 5 ? (Sentence[])[$"There are {_dirt.Count - 5} more."] : []];
+            said.AddRange(dirt.Take(5).Select(d => (Sentence)$"Column {d.Column}: {d.What}."));
+            if (dirt.Count > 5)
+                said.Add($"There are {dirt.Count - 5} more.");
             if (outcome < ImportOutcome.Warning)
-                (outcome, _column) = (ImportOutcome.Warning, _dirtColumn);
+                (outcome, column) = (ImportOutcome.Warning, dirt[0].Column);
         }
-        var message = said is [var only] ? only : Sentence.Join(said);
-        return new ImportLine(File, Number, Math.Max(1, _column), Blotted(), outcome, message.ToString()) { Said = message };
+        var message = Blotted(said is [var only] ? only : Sentence.Join(said));
+        return new ImportLine(File, Number, Math.Max(1, column), Blotted(outcome), outcome, message.ToString()) { Said = message };
     }
 
-    private string Blotted()
+    private int Comment()
     {
-        var text = Text;
-        foreach (var (start, length) in _secrets.OrderByDescending(s => s.Start))
-            text = string.Concat(text.AsSpan(0, Math.Min(start, text.Length)), "***", text.AsSpan(Math.Min(start + length, text.Length)));
-        return text;
+        for (var i = 0; i < Clean.Length; i++)
+        {
+            if (Clean[i] == '#' || (Clean.AsSpan(i) is ['!', ..] or ['/', '/', ..] && (i == 0 || char.IsWhiteSpace(Clean[i - 1]))))
+                return i + 1;
+        }
+        return int.MaxValue;
+    }
+
+    private bool IsSecret(int index) => _secrets.Exists(s => s.Start <= index && index < s.Start + s.Length);
+
+    private Sentence Blotted(Sentence message) => _secrets.Count == 0 ? message : message.WithArguments(argument =>
+    {
+        // A short secret inside a longer word is a coincidence.
+        foreach (var secret in _secrets.Take(MostMessages).Select(s => Clean.Substring(s.Start, s.Length).Trim('"', '\'')))
+        {
+            if (secret.Length >= 4 || (secret.Length > 0 && argument == secret))
+                argument = argument.Replace(secret, "***", StringComparison.Ordinal);
+        }
+        return argument;
+    });
+
+    private string Blotted(ImportOutcome outcome)
+    {
+        var hidden = _secrets;
+        var unread = outcome is ImportOutcome.Empty or ImportOutcome.Ignored or ImportOutcome.Error or ImportOutcome.Warning;
+        // Old passwords stay behind in comments, also after a line that was understood.
+        var from = unread && hidden.Count == 0 ? 0 : Math.Min(Text.Length, Comment() - 1);
+        if (from < Text.Length && SecretWords.Start(Clean[from..]) is { } rest && from + rest < Text.Length)
+            hidden = [.. hidden, (from + rest, Text.Length - from - rest)];
+        if (hidden.Count == 0)
+            return Text;
+        var (text, at) = (new System.Text.StringBuilder(), 0);
+        foreach (var (start, length) in hidden.OrderBy(s => s.Start))
+        {
+            if (start >= at)
+                text.Append(Text, at, start - at).Append("***");
+            at = Math.Max(at, start + length);
+        }
+        return text.Append(Text, at, Text.Length - at).ToString();
     }
 }

@@ -16,7 +16,10 @@ internal sealed class AuthkeysReader
         var reader = new AuthkeysReader();
         foreach (var line in source.Lines)
         {
+            // A secret may look like a remark.
             var tokens = Token.Split(line.Clean);
+            if (tokens.Count < 3 || tokens[1].Text.ToLowerInvariant() is not ("md5" or "sha1"))
+                tokens = Token.Split(Remarks.Cut(line));
             if (tokens.Count > 0 && tokens[0].Text.Equals("auth", StringComparison.OrdinalIgnoreCase))
                 reader.Auth(line, tokens);
             else if (tokens.Count > 0)

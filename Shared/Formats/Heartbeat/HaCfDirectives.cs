@@ -10,13 +10,19 @@ internal static class HaCfDirectives
     public static readonly FrozenSet<string> Taken = new[]
     {
         "keepalive", "deadtime", "warntime", "initdead", "udpport", "baud", "node", "ping", "ping_group", "auto_failback", "nice_failback", "respawn",
-        "crm", "pacemaker", "bcast", "ucast", "ucast6", "mcast", "mcast6", "serial",
+        "crm", "pacemaker", "bcast", "ucast", "ucast6", "mcast", "mcast6", "serial", "ping6", "udp",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <value>Those that may come several times, each with its own value.</value>
     public static readonly FrozenSet<string> Repeatable = new[]
     {
-        "node", "ping", "ping_group", "respawn", "bcast", "ucast", "ucast6", "mcast", "mcast6", "serial",
+        "node", "ping", "ping_group", "respawn", "bcast", "ucast", "ucast6", "mcast", "mcast6", "serial", "ping6", "udp",
+    }.ToFrozenSet(StringComparer.Ordinal);
+
+    /// <value>Those that are not taken although their loss changes behaviour.</value>
+    public static readonly FrozenSet<string> Lost = new[]
+    {
+        "stonith", "stonith_host", "watchdog", "deadping", "hbaping", "autojoin", "env", "quorum_server",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     private static readonly Sentence Logging = $"Logging: the agent writes to the journal, and every event is in the portal's history.";
@@ -35,7 +41,7 @@ internal static class HaCfDirectives
         ["apiauth"] = $"Access to heartbeat's client programs; the portal's roles replace it.",
         ["stonith"] = Stonith,
         ["stonith_host"] = Stonith,
-        ["watchdog"] = $"The watchdog is set in the agent's own configuration of each node.",
+        ["watchdog"] = $"No watchdog resets a hung node until you start each agent with --watchdog.",
         ["crm_daemon_dir"] = Pacemaker,
         ["crmd_spawns_pengine"] = Pacemaker,
         ["record_config_changes"] = Pacemaker,
@@ -59,6 +65,7 @@ internal static class HaCfDirectives
         ["uuidfrom"] = $"Nodes are known by name and by the key they were enrolled with.",
         ["realtime"] = Process,
         ["rtprio"] = Process,
+        ["normalpoll"] = Process,
         ["memreserve"] = Process,
         ["max_rexmit_delay"] = $"Heartbeats repeat their whole state, so nothing is retransmitted.",
         ["use_apphbd"] = $"apphbd is not used: systemd's watchdog and the kernel's lease watch the agent.",
@@ -66,6 +73,8 @@ internal static class HaCfDirectives
         ["cluster"] = $"The cluster's name is chosen at import, and its identity is a UUID.",
         ["quorum_server"] = $"heartbeat's quorum server is not used: choose the quorum policy majority or witness.",
     }.ToFrozenDictionary(StringComparer.Ordinal);
+
+    public static readonly FrozenSet<string> All = Taken.Concat(NotTaken.Keys).ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>STONITH parameters hold passwords.</summary>
     public static void HideSecrets(string directive, SourceLine line, List<Token> words)

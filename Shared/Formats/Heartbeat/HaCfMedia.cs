@@ -7,22 +7,24 @@ namespace ClusterPortal.Shared.Formats.Heartbeat;
 /// <summary>The lines of ha.cf that name a medium: bcast, ucast, mcast, serial.</summary>
 internal static class HaCfMedia
 {
-    public static IEnumerable<Medium> Read(string directive, SourceLine line, List<Token> words, int port, int baud) => directive switch
+    public static IEnumerable<Medium> Read(string directive, SourceLine line, List<Token> words, int port, int baud,
+        Func<string, string?> resolve) => directive switch
     {
-        "bcast" => [.. words.Select(w => new Medium(PathKind.Broadcast, line, w.Column) { Interface = w.Text, Port = port })],
-        "ucast" or "ucast6" => Unicast(line, words, port),
+        // udp is the name that bcast had in heartbeat 1.
+        "bcast" or "udp" => [.. words.Select(w => new Medium(PathKind.Broadcast, line, w.Column) { Interface = w.Text, Port = port })],
+        "ucast" or "ucast6" => Unicast(line, words, port, resolve),
         "mcast" or "mcast6" => Multicast(line, words),
         _ => [.. words.Select(w => new Medium(PathKind.Serial, line, w.Column) { Device = w.Text, Baud = baud })],
     };
 
-    private static IEnumerable<Medium> Unicast(SourceLine line, List<Token> words, int port)
+    private static IEnumerable<Medium> Unicast(SourceLine line, List<Token> words, int port, Func<string, string?> resolve)
     {
         if (words.Count < 2)
             line.Error(words[0].Column, $"ucast needs an interface and the peer's address: ucast eth1 192.168.1.251.");
-        else if (Addresses.Parse(words[1].Text) is null)
-            line.Error(words[1].Column, $"{words[1].Text} is not an IP address.");
+        else if ((Addresses.Parse(words[1].Text.Split('%')[0])?.ToString() ?? resolve(words[1].Text)) is not { } address)
+            line.Error(words[1].Column, $"{words[1].Text} is not an IP address. Write the address, or import the hosts file that defines the name.");
         else
-            return [new Medium(PathKind.Unicast, line, words[0].Column) { Interface = words[0].Text, Address = words[1].Text, Port = port }];
+            return [new Medium(PathKind.Unicast, line, words[0].Column) { Interface = words[0].Text, Address = address, Port = port }];
         return [];
     }
 

@@ -6,21 +6,36 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats.Heartbeat;
 
 /// <summary>Reads ha.cf (ha.cf(5) of heartbeat 3.0.6). Directives are read in order: a port or speed holds for the media that follow.</summary>
-internal sealed class HaCfReader
+internal sealed class HaCfReader(ImportContext context)
 {
-    private readonly ImportedMembership _file = new();
+    /// <summary>Without auto_failback the default is legacy, which fails back.</summary>
+    private readonly ImportedMembership _file = new() { Failback = FailbackMode.On };
+    private readonly List<SourceLine> _pings = [];
+    private bool _ipfail;
     private readonly Dictionary<string, (string Value, SourceLine Line)> _seen = new(StringComparer.Ordinal);
 
-    public static ImportedMembership Read(SourceFile source)
+    public static ImportedMembership Read(SourceFile source, ImportContext context)
     {
-        var reader = new HaCfReader();
+        var reader = new HaCfReader(context);
         foreach (var line in source.Lines)
         {
-            var tokens = Token.Split(line.Clean, " \t\f\v,");
+            var tokens = Token.Split(Remarks.Cut(line), " \t\f\v,");
             if (tokens.Count > 0)
                 reader.Directive(line, tokens[0], tokens[1..]);
         }
+        reader.Finish();
         return reader._file;
+    }
+
+    private void Finish()
+    {
+        foreach (var line in _pings.Where(_ => !_ipfail))
+            line.Warning(1, $"Without ipfail, heartbeat only logged the loss of a ping node. Now a node that loses it yields its groups.");
+        if (_file.InitdeadMs < _file.Timing.DeadtimeMs)
+        {
+            _file.InitdeadMs = _file.Timing.DeadtimeMs;
+            _seen["initdead"].Line.Warning(1, $"initdead is raised to deadtime ({_file.InitdeadMs} ms), the least that is allowed.");
+        }
     }
 
     private void Directive(SourceLine line, Token name, List<Token> words)
@@ -29,7 +44,11 @@ internal sealed class HaCfReader
         if (HaCfDirectives.NotTaken.TryGetValue(directive, out var reason))
         {
             HaCfDirectives.HideSecrets(directive, line, words);
-            line.Ignored(reason);
+            _file.HasStonith |= directive is "stonith" or "stonith_host";
+            if (HaCfDirectives.Lost.Contains(directive) && words is not [{ Text: "none" }])
+                line.Warning(name.Column, reason);
+            else
+                line.Ignored(reason);
         }
         else if (!HaCfDirectives.Taken.Contains(directive))
             line.Error(name.Column, $"{name.Text} is not an ha.cf directive.{Nearest(directive)} Fix or remove the line.");
@@ -55,7 +74,7 @@ internal sealed class HaCfReader
             case "node":
                 Node(line, words);
                 break;
-            case "ping" or "ping_group":
+            case "ping" or "ping6" or "ping_group":
                 Ping(directive, line, name, words);
                 break;
             case "auto_failback" or "nice_failback":
@@ -68,7 +87,7 @@ internal sealed class HaCfReader
                 Crm(directive, line, words[0]);
                 break;
             default:
-                _file.Media.AddRange(HaCfMedia.Read(directive, line, words, _file.Port, _file.Baud));
+                _file.Media.AddRange(HaCfMedia.Read(directive, line, words, _file.Port, _file.Baud, context.Resolve));
                 break;
         }
     }
@@ -169,7 +188,9 @@ internal sealed class HaCfReader
         var before = _file.Nodes.Count;
         foreach (var word in words)
         {
-            if (_file.Nodes.Find(n => n.Name == word.Text)?.Line is { } first)
+            if (_file.Nodes.Count > TopologyRules.MaxNodes)
+                line.Error(word.Column, $"At most {TopologyRules.MaxNodes} nodes are read.");
+            else if (_file.Nodes.Find(n => n.Name.Equals(word.Text, StringComparison.OrdinalIgnoreCase))?.Line is { } first)
                 line.Warning(word.Column, $"Node {word.Text} is already named on line {first.Number}.");
             else
                 _file.Nodes.Add(new ImportedNode(word.Text, line));
@@ -180,24 +201,39 @@ internal sealed class HaCfReader
 
     private void Ping(string directive, SourceLine line, Token name, List<Token> words)
     {
-        var addresses = directive == "ping" ? words : words[1..];
-        if (addresses.Count == 0)
+        var hosts = directive == "ping_group" ? words[1..] : words;
+        if (hosts.Count == 0)
         {
             line.Error(name.Column, $"ping_group needs a name and then addresses.");
             return;
         }
-        foreach (var word in addresses.Where(w => Addresses.Parse(w.Text) is null))
-            line.Error(word.Column, $"{word.Text} is not an IP address. Use an address, because a name may not resolve during an outage.");
-        if (line.HasError)
+        var addresses = hosts.Select(h => PingAddress(line, h)).OfType<string>().Distinct(StringComparer.Ordinal).ToList();
+        if (addresses.Count == 0 || line.HasError)
             return;
+        _pings.Add(line);
+        List<PingGroup> groups = directive == "ping_group"
+            ? [new PingGroup { Name = ImportedNames.Plain(words[0].Text), Addresses = addresses }]
+            : addresses.ConvertAll(a => new PingGroup { Name = "ping-" + a.Replace(':', '-'), Addresses = [a] });
+        _file.PingGroups.AddRange(groups.FindAll(g => directive == "ping_group" || !_file.PingGroups.Exists(p => p.Name == g.Name)));
         if (directive == "ping_group")
-        {
-            _file.PingGroups.Add(new PingGroup { Name = words[0].Text, Addresses = [.. addresses.Select(w => w.Text)] });
             line.Applied($"Ping group {words[0].Text}: any of {addresses.Count} addresses counts. A node that loses it yields to one that reaches it.");
-            return;
+        else
+            line.Translated($"Each ping node becomes a ping group of one address: {string.Join(", ", addresses)}.");
+    }
+
+    private string? PingAddress(SourceLine line, Token host)
+    {
+        if (Addresses.Parse(host.Text.Split('%')[0]) is { } address)
+            return address.ToString();
+        if (!host.Text.Any(char.IsAsciiLetter) || Uri.CheckHostName(host.Text) is not UriHostNameType.Dns)
+        {
+            line.Error(host.Column, $"{host.Text} is not an IP address.");
+            return null;
         }
-        _file.PingGroups.AddRange(addresses.Select(w => new PingGroup { Name = "ping-" + w.Text.Replace(':', '-'), Addresses = [w.Text] }));
-        line.Translated($"Each ping node becomes a ping group of one address: {string.Join(", ", addresses.Select(w => w.Text))}.");
+        var known = context.HostAddress(host.Text) ?? context.AskAddress(host.Text, required: false);
+        if (known is null)
+            line.Warning(host.Column, $"{host.Text} is not pinged until you give its address, because a name may not resolve during an outage.");
+        return known;
     }
 
     private void Failback(string directive, SourceLine line, Token word)
@@ -205,8 +241,8 @@ internal sealed class HaCfReader
         var value = word.Text.ToLowerInvariant();
         if (value == "legacy" && directive == "auto_failback")
         {
-            _file.Failback = FailbackMode.Off;
-            line.Warning(word.Column, $"auto_failback legacy was for rolling upgrades of heartbeat 1; here it becomes off. Set failback to on if the preferred node shall take its groups back.");
+            _file.Failback = FailbackMode.On;
+            line.Translated($"Failback on: groups return to their preferred node.");
             return;
         }
         bool? on = value switch { "on" or "true" or "yes" or "y" or "1" => true, "off" or "false" or "no" or "n" or "0" => false, _ => null };
@@ -224,29 +260,35 @@ internal sealed class HaCfReader
             line.Translated($"nice_failback is the old, opposite name of auto_failback. {meaning}");
     }
 
-    private static void Respawn(SourceLine line, List<Token> words)
+    private void Respawn(SourceLine line, List<Token> words)
     {
         var program = words.Count > 1 ? words[1].Text : words[0].Text;
         switch (program[(program.LastIndexOf('/') + 1)..])
         {
-            case "ipfail":
+            case "ipfail" or "pingd":
+                _ipfail = true;
                 line.Translated($"ipfail is built in: the ping groups do its work.");
                 break;
-            case "dopd" or "ccm" or "cib" or "crmd" or "attrd" or "lrmd" or "pingd" or "stonithd" or "mgmtd":
+            case "dopd":
+                line.Warning(1, $"dopd needs heartbeat, so DRBD can no longer outdate its peer. Remove the fence-peer handler from DRBD and add a fence device.");
+                break;
+            case "ccm" or "cib" or "crmd" or "attrd" or "lrmd" or "pengine" or "stonithd" or "mgmtd" or "hbagent" or "cibmon":
                 line.Ignored($"{program} is part of heartbeat or Pacemaker and has no place here.");
                 break;
             default:
-                line.Ignored($"The agent starts no programs of its own beside the cluster. To keep {program} running, make it a systemd unit, or a resource of a group.");
+                line.Warning(1, $"The agent starts no programs of its own beside the cluster. To keep {program} running, make it a systemd unit, or a resource of a group.");
                 break;
         }
     }
 
-    private static void Crm(string directive, SourceLine line, Token word)
+    private void Crm(string directive, SourceLine line, Token word)
     {
         if (word.Text.ToLowerInvariant() is "off" or "no" or "false" or "n" or "0")
             line.Applied($"Pacemaker is not used, so haresources applies.");
+        else if ((context.One(FormatKind.Crm) ?? context.One(FormatKind.Cib)) is { } cib)
+            line.Translated($"heartbeat ran Pacemaker, so the resources are those of {cib.Name}.");
         else
-            line.Warning(word.Column, $"With {directive} {word.Text} heartbeat ran Pacemaker, which ignores haresources: the resources are in its CIB, which is not read here. Add them by hand.");
+            line.Warning(word.Column, $"With {directive} {word.Text} heartbeat ran Pacemaker, which ignores haresources. Import its CIB too, or the resources are missing.");
     }
 
     private static Sentence? Nearest(string directive) => Spelling.Meant(HaCfDirectives.Taken.Concat(HaCfDirectives.NotTaken.Keys), directive);

@@ -28,14 +28,14 @@ internal static class HaIpAddress
         int? prefix = null;
         foreach (var part in parts.Skip(1).Where(p => p.Length > 0))
         {
-            if (prefix is null && part == parts[1])
+            if (prefix is null && part == parts[1] && char.IsAsciiDigit(part[0]))
                 prefix = Addresses.PrefixLength(part, address.AddressFamily);
             else if (Addresses.Parse(part) is { } broadcast)
                 resource = resource with { Broadcast = broadcast.ToString() };
             else
                 resource = resource with { Interface = part.Split(':')[0], Label = part.Contains(':', StringComparison.Ordinal) ? part : null };
         }
-        if (parts.Length > 1 && parts[1].Length > 0 && prefix is null)
+        if (parts.Length > 1 && parts[1] is [>= '0' and <= '9', ..] && prefix is null)
         {
             source.Line.Error(source.Column, $"{parts[1]} is not a valid prefix length for {parts[0]}.");
             return null;

@@ -15,28 +15,33 @@ internal static class HaScripts
         ["db2"] = ["instance"],
         ["Delay"] = ["startdelay", "stopdelay", "mondelay"],
         ["ICP"] = ["driveid", "device"],
-        ["ids"] = ["ids_dir"],
+        ["ids"] = ["informixdir", "informixserver", "onconfig"],
         ["IPsrcaddr"] = ["ipaddress"],
         ["LinuxSCSI"] = ["scsi"],
         ["LVM"] = ["volgrpname"],
         ["portblock"] = ["protocol", "portno", "action"],
         ["Raid1"] = ["raidconf", "raiddev"],
         ["ServeRAID"] = ["serveraid", "mergegroup"],
-        ["WAS"] = ["config", "port"],
+        ["WAS"] = ["config"],
         ["WinPopup"] = ["hostfile"],
         ["Xinetd"] = ["service"],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    public static Resource? Read(HaResource source)
+    /// <summary>heartbeat waited for a script without limit; a database may need minutes.</summary>
+    private const int TimeoutMs = 300_000;
+
+    /// <param name="script">The script itself, if it is among the files.</param>
+    public static Resource? Read(HaResource source, SourceFile? script)
     {
-        if (source.Script == "Filesystem")
-            return Filesystem(source);
-        if (source.Script == "OCF")
+        var resource = source.Script switch
         {
-            source.Line.Error(source.Column, $"OCF is heartbeat's own wrapper: name the agent, or add the resource by hand as kind ocf.");
-            return null;
-        }
-        return Wrapped.TryGetValue(source.Script, out var parameters) ? Ocf(source, parameters) : Lsb(source);
+            "Filesystem" => Filesystem(source),
+            "OCF" => Wrapper(source),
+            "WAS" when source.Arguments is [var port] && port.All(char.IsAsciiDigit) => Ocf(source, ["port"]),
+            _ when Wrapped.TryGetValue(source.Script, out var parameters) => Ocf(source, parameters),
+            _ => (Resource)Lsb(source, script),
+        };
+        return resource is null ? null : resource with { StartTimeoutMs = TimeoutMs, StopTimeoutMs = TimeoutMs };
     }
 
     /// <summary>The script's arguments for an agent that heartbeat wraps; null where it has none for a parameter.</summary>
@@ -50,12 +55,13 @@ internal static class HaScripts
 
     private static FilesystemResource? Filesystem(HaResource source)
     {
-        if (source.Arguments.Count < 3)
+        if (source.Arguments.Count < 2)
         {
             source.Line.Error(source.Column, $"Filesystem needs a device, a directory and a type: Filesystem::/dev/sdb1::/data::ext4.");
             return null;
         }
-        var (device, directory, type) = (source.Arguments[0], source.Arguments[1], source.Arguments[2]);
+        var (device, directory, type) = (MountSource.Argument(source.Arguments[0]), source.Arguments[1], source.Arguments.ElementAtOrDefault(2));
+        type ??= device.Contains(":/", StringComparison.Ordinal) ? "nfs" : "auto";
         source.Line.Translated($"Filesystem: {device} ({type}) is mounted on {directory}.");
         return new FilesystemResource
         {
@@ -83,9 +89,26 @@ internal static class HaScripts
         return new OcfResource { Name = ImportedNames.Plain(source.Script), Type = source.Script, Parameters = parameters };
     }
 
-    private static LsbResource Lsb(HaResource source)
+    /// <summary><c>OCF::agent::instance</c> keeps its parameters in a file of their own.</summary>
+    private static OcfResource? Wrapper(HaResource source)
+    {
+        if (source.Arguments is not [var type, var instance])
+        {
+            source.Line.Error(source.Column, $"OCF needs an agent and an instance: OCF::pgsql::main.");
+            return null;
+        }
+        source.Line.Warning(source.Column, $"The OCF agent {type} starts without parameters. Add those of /etc/ha.d/conf/OCF/{type}/{instance} to the resource.");
+        return new OcfResource { Name = ImportedNames.Plain(instance), Type = type };
+    }
+
+    private static LsbResource Lsb(HaResource source, SourceFile? script)
     {
         source.Line.Translated($"{source.Script} is run as an init script, from /etc/ha.d/resource.d or /etc/init.d. Where it is a systemd unit today, change its kind to systemd.");
-        return new LsbResource { Name = ImportedNames.Plain(source.Script), Script = source.Script, Arguments = source.Arguments };
+        var resource = new LsbResource { Name = ImportedNames.Plain(source.Script), Script = source.Script, Arguments = source.Arguments, StatusWords = true };
+        // Scripts such as killnfsd do their work whatever the action, so a monitor would repeat it.
+        if (script?.Statements.Any(s => s.Contains("status", StringComparison.Ordinal)) ?? !source.Script.StartsWith("kill", StringComparison.Ordinal))
+            return resource;
+        source.Line.Translated($"{source.Script} has no status action, so it is not monitored.");
+        return resource with { MonitorIntervalMs = 0 };
     }
 }

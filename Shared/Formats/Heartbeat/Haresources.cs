@@ -19,7 +19,7 @@ internal static class Haresources
         SourceLine? first = null;
         foreach (var line in source.Lines)
         {
-            var tokens = Token.Split(line.Clean);
+            var tokens = Token.Split(Remarks.Cut(line));
             var continues = tokens.Count > 0 && tokens[^1].Text.EndsWith('\\');
             if (continues)
                 tokens[^1] = tokens[^1] with { Text = tokens[^1].Text[..^1] };
@@ -57,7 +57,8 @@ internal static class Haresources
             return new HaResource("IPaddr", [token.Text], token.Column, line);
         var parts = token.Text.Split("::", 2);
         // An IPv6 address has the separator in it.
-        var arguments = parts.Length == 1 ? [] : Addresses.Parse(parts[1].Split('/')[0]) is not null ? [parts[1]] : parts[1].Split("::");
+        var arguments = parts.Length == 1 ? [] : Addresses.Parse(parts[1].Split('/')[0]) is not null ? [parts[1]]
+            : parts[1].Split("::", StringSplitOptions.RemoveEmptyEntries);
         return new HaResource(parts[0], arguments, token.Column, line);
     }
 }

@@ -9,6 +9,9 @@ namespace ClusterPortal.Shared.Formats.Ipvsadm;
 internal sealed class IpvsadmReader
 {
     private readonly OrderedDictionary<IpvsServiceKey, ImportedService> _services = [];
+    private readonly Func<string, string?> _resolve;
+
+    private IpvsadmReader(Func<string, string?> resolve) => _resolve = resolve;
 
     public SyncDaemon? Daemon { get; private set; }
 
@@ -16,18 +19,22 @@ internal sealed class IpvsadmReader
 
     public static IpvsadmReader Read(IEnumerable<SourceFile> sources, Func<string, string?> resolve)
     {
-        var reader = new IpvsadmReader();
-        foreach (var line in sources.Where(s => !s.IsRefused).SelectMany(s => s.Lines))
+        var reader = new IpvsadmReader(resolve);
+        foreach (var line in sources.SelectMany(s => s.Lines))
         {
-            var tokens = Token.Split(line.Clean);
-            if (tokens.Count == 0)
-                continue;
-            if (IpvsadmParser.Parse(tokens, resolve, new LineComplaints(line)) is { } command)
-                reader.Take(line, command);
-            else if (!line.HasError)
-                throw new InvalidOperationException($"{line} was refused without a reason.");
+            if (Token.Split(Remarks.Cut(line)) is { Count: > 0 } tokens)
+                reader.Take(line, tokens);
         }
         return reader;
+    }
+
+    /// <summary>One ipvsadm command, with or without the program's name.</summary>
+    public void Take(SourceLine line, List<Token> tokens)
+    {
+        if (tokens is [{ Text: var only }] && only.EndsWith("ipvsadm", StringComparison.Ordinal))
+            line.Ignored(NotTaken("list"));
+        else if (IpvsadmParser.Parse(tokens, _resolve, new LineComplaints(line)) is { } command)
+            Take(line, command);
     }
 
     private void Take(SourceLine line, IpvsadmCommand command)
@@ -60,6 +67,17 @@ internal sealed class IpvsadmReader
                 };
                 line.Translated($"Connections are synchronised over {Daemon.Interface} with id {Daemon.SyncId}: master where the group runs, backup elsewhere, whatever state the line names.");
                 break;
+            case IpvsadmVerb.Clear:
+                foreach (var cleared in Services.Where(s => s.Line.File == line.File))
+                {
+                    _services.Remove(cleared.Key);
+                    line.Warning(1, $"Removes {cleared.Shown} from what earlier lines declare.");
+                }
+                line.Ignored(NotTaken(command.Option));
+                break;
+            case IpvsadmVerb.SetTimeouts:
+                line.Warning(1, $"The timeouts of the connection table are not imported. Keep this command in the directors' boot scripts.");
+                break;
             default:
                 line.Ignored(NotTaken(command.Option));
                 break;
@@ -69,7 +87,6 @@ internal sealed class IpvsadmReader
     private static Sentence NotTaken(string option) => option switch
     {
         "clear" => $"The table is never cleared: it is changed step by step into what is declared, so that connections survive.",
-        "set" => $"Timeouts of the connection table are the kernel's own (/proc/sys/net/netfilter, ipvsadm --set); the topology does not hold them.",
         "stop-daemon" => $"The synchronisation daemon stops with the group that declares it.",
         _ => $"--{option} shows or saves a table and declares nothing.",
     };
@@ -94,9 +111,11 @@ internal sealed class IpvsadmReader
         if (_services.TryGetValue(command.Key, out var before))
         {
             if (command.Verb is IpvsadmVerb.AddService)
-                line.Warning(1, $"Service already exists: it was added on {before.Line}. The newer settings apply.");
-            else
-                line.Applied($"Changes {before.Shown} to scheduler {service.Scheduler}.");
+            {
+                line.Warning(1, $"Service already exists: it was added on {before.Line}. As with ipvsadm, the first settings apply.");
+                return;
+            }
+            line.Applied($"Changes {before.Shown} to scheduler {service.Scheduler}.");
             before.Service = declared;
             return;
         }
@@ -123,9 +142,11 @@ internal sealed class IpvsadmReader
             LowerThreshold = destination.LowerThreshold,
         };
         if (service.Servers.TryGetValue(Named(destination), out var before) && command.Verb is IpvsadmVerb.AddServer)
-            line.Warning(command.ServerColumn, $"Destination already exists: it was added on {before.Line}. The newer settings apply.");
-        else
-            line.Applied($"Real server {IpvsCompiler.Endpoint(destination.Key)} of {service.Shown}, {Words.Of(server.Forwarding)}, weight {destination.Weight}.");
+        {
+            line.Warning(command.ServerColumn, $"Destination already exists: it was added on {before.Line}. As with ipvsadm, the first settings apply.");
+            return;
+        }
+        line.Applied($"Real server {IpvsCompiler.Endpoint(destination.Key)} of {service.Shown}, {Words.Of(server.Forwarding)}, weight {destination.Weight}.");
         if (command.GivenPort is { } given && given != destination.Key.Port)
             line.Warning(command.ServerColumn, $"With {Words.Of(server.Forwarding)} packets keep their port: {given} becomes {destination.Key.Port}, as ipvsadm does.");
         service.Servers[Named(destination)] = new ImportedServer(server, line, command.ServerColumn);

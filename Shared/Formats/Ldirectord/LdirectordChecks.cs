@@ -15,26 +15,35 @@ internal static class LdirectordChecks
     public static HealthCheck Build(LdirectordVirtual source, LdirectordSettings global)
     {
         var (type, connects) = Type(source);
-        var service = Service(source, ref type);
-        // ldirectord(8): 5 s and 30 s; where one of the two is not given it is the other.
-        var check = source.Settings.CheckTimeout ?? global.CheckTimeout;
-        var negotiate = source.Settings.NegotiateTimeout ?? global.NegotiateTimeout;
-        var timeout = type is CheckType.Negotiate ? negotiate ?? check ?? 30 : check ?? negotiate ?? 5;
+        var service = Service(source, connects, ref type);
+        var method = Method(source);
+        // ldirectord cannot connect over UDP, and pings instead.
+        if (type is CheckType.Connect && source.Key is { Protocol: IpvsProtocol.Udp, Fwmark: 0 })
+        {
+            type = CheckType.Ping;
+            source.Line.Translated($"A connect check of a UDP service is a ping, as in ldirectord.");
+        }
+        // Either timeout stands in for the other, and those of the virtual come before the global ones.
+        var own = source.Settings;
+        var timeout = type is CheckType.Negotiate
+            ? own.NegotiateTimeout ?? own.CheckTimeout ?? global.NegotiateTimeout ?? global.CheckTimeout ?? 30
+            : own.CheckTimeout ?? own.NegotiateTimeout ?? global.CheckTimeout ?? global.NegotiateTimeout ?? 5;
+        var attempts = type is CheckType.Ping ? own.CheckCount ?? global.CheckCount ?? 1 : 1;
         var password = Take(source, "passwd", v => v, _ => $"The login password; the portal never displays it.");
         var secret = Take(source, "secret", v => v, _ => $"The RADIUS secret; the portal never displays it.");
         return AsLdirectordAsks(source, new HealthCheck
         {
             Type = type,
             Service = service,
-            ConnectsPerNegotiate = connects,
+            ConnectsPerNegotiate = type is CheckType.Negotiate ? connects : 0,
             IntervalMs = (source.Settings.CheckInterval ?? global.CheckInterval ?? 10) * 1_000,
             TimeoutMs = timeout * 1_000,
-            FailureCount = source.Settings.FailureCount ?? global.FailureCount ?? 1,
+            FailureCount = Math.Min(1_000, attempts * (own.FailureCount ?? global.FailureCount ?? 1)),
             Port = Port(source),
             Request = Take(source, "request", v => Request(service, v), v => $"Asks for {v}."),
-            Receive = Receive(source),
+            Receive = Receive(source, method),
             VirtualHost = Take(source, "virtualhost", v => v, v => $"With the host name {v}."),
-            Method = Method(source),
+            Method = method,
             Login = Take(source, "login", v => v, v => $"Signs in as {v}."),
             Password = password,
             Secret = secret,
@@ -47,7 +56,7 @@ internal static class LdirectordChecks
     /// <summary>A real server's own request. It may be a whole URL, and then the check goes where that says.</summary>
     public static HealthCheck ForServer(HealthCheck check, string request, string? receive, SourceLine line)
     {
-        check = check with { Request = Request(check.Service, request), Receive = receive ?? check.Receive };
+        check = check with { Request = Request(check.Service, request), Receive = receive is "" || check.Method is "HEAD" ? null : receive ?? check.Receive };
         if (check.Service is not ("http" or "https") || !Uri.TryCreate(check.Request, UriKind.Absolute, out var url)
             || url.Scheme != check.Service)
             return check;
@@ -68,9 +77,14 @@ internal static class LdirectordChecks
         _ => check,
     };
 
-    /// <summary>ldirectord puts the slash before a path itself.</summary>
-    private static string Request(string? service, string value) =>
-        service is "http" or "https" && !value.StartsWith('/') && !value.Contains("://", StringComparison.Ordinal) ? "/" + value : value;
+    /// <summary>ldirectord puts a slash before every request, and takes it off again for other protocols than HTTP.</summary>
+    private static string Request(string? service, string value) => service switch
+    {
+        "http" or "https" => (value.StartsWith('/') || value.Contains("://", StringComparison.Ordinal) ? value : "/" + value)
+            .Replace(" ", "%20", StringComparison.Ordinal),
+        "dns" or "simpletcp" or "mysql" or "pgsql" or "http_proxy" when value is ['/', _, ..] => value[1..],
+        _ => value,
+    };
 
     private static (CheckType Type, int Connects) Type(LdirectordVirtual source)
     {
@@ -102,10 +116,14 @@ internal static class LdirectordChecks
         return (CheckType.Connect, 0);
     }
 
-    private static string? Service(LdirectordVirtual source, ref CheckType type)
+    /// <summary>The protocol that the virtual names, or that ldirectord takes from its port.</summary>
+    public static string? ServiceName(LdirectordVirtual source) =>
+        source.Value("service")?.ToLowerInvariant() ?? LdirectordDirectives.ServiceOf(source.Key.Port);
+
+    private static string? Service(LdirectordVirtual source, int connects, ref CheckType type)
     {
         var given = source.Values.TryGetValue("service", out var value) ? value : default;
-        var name = given.Value?.ToLowerInvariant() ?? LdirectordDirectives.ServiceOf(source.Key.Port);
+        var name = ServiceName(source);
         if (type is not CheckType.Negotiate)
         {
             given.Line?.Applied($"Used by negotiate checks only.");
@@ -116,14 +134,16 @@ internal static class LdirectordChecks
             given.Line?.Applied($"The check speaks {name}.");
             return name;
         }
-        type = CheckType.Connect;
-        if (given.Line is null)
-            source.Line.Warning(1, $"ldirectord has no protocol for port {source.Key.Port} to negotiate with: the check is connect. Name one with service =.");
-        else if (name is "none" or "oracle")
-            given.Line.Warning(given.Column, name == "none" ? (Sentence)$"Nothing to negotiate: the check is connect."
-                : $"Oracle checks are not supported, so this becomes a connect check. Use an external command for more.");
+        type = name is null or "none" && connects == 0 ? CheckType.On : CheckType.Connect;
+        var line = given.Line ?? source.Line;
+        if (name is null or "none")
+            line.Translated(type is CheckType.On
+                ? (Sentence)$"With no service to negotiate, ldirectord counts every server as up, and so does the check on. Use connect to check them."
+                : $"Nothing to negotiate: the check is connect.");
+        else if (name is "oracle")
+            line.Warning(1, $"Oracle checks are not supported, so this becomes a connect check. Use an external command for more.");
         else
-            given.Line.Error(given.Column, $"There is no service {given.Value}: {string.Join(' ', CheckServices.Names)}.");
+            line.Error(given.Column, $"There is no service {given.Value}: {string.Join(' ', CheckServices.Names)}.");
         return null;
     }
 
@@ -140,10 +160,15 @@ internal static class LdirectordChecks
         return null;
     }
 
-    private static string? Receive(LdirectordVirtual source)
+    private static string? Receive(LdirectordVirtual source, string? method)
     {
         if (!source.Values.TryGetValue("receive", out var given))
             return null;
+        if (method is "HEAD")
+        {
+            given.Line.Warning(given.Column, $"The answer to HEAD has no body to match, so only its status counts.");
+            return null;
+        }
         try
         {
             _ = CheckPattern.Compile(given.Value);
@@ -171,9 +196,9 @@ internal static class LdirectordChecks
     private static List<string> Command(LdirectordVirtual source, CheckType type)
     {
         if (!source.Values.TryGetValue("checkcommand", out var given))
-            return [];
+            return type is CheckType.Command ? ["/bin/true", .. Appended] : [];
         // What ldirectord hands to it.
-        List<string> command = [.. Quoting.Split(given.Value).Select(t => t.Text), .. Appended];
+        List<string> command = [.. Quoting.Command(given.Value), .. Appended];
         if (type is CheckType.Command)
             given.Line.Applied($"Runs {given.Value}; exit code 0 means up.");
         else

@@ -10,6 +10,7 @@ internal static class LdirectordDirectives
     public static readonly FrozenSet<string> Either = new[]
     {
         "checktimeout", "negotiatetimeout", "checkinterval", "failurecount", "fallback", "fallback6", "emailalert", "quiescent", "maintenancedir", "fallbackcommand",
+        "checkcount",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <value>Taken under a virtual only.</value>
@@ -26,7 +27,6 @@ internal static class LdirectordDirectives
     {
         ["autoreload"] = $"Changes reach the agents as revisions, the moment they are saved: nothing is reloaded.",
         ["callback"] = $"There is no file to copy to the peer: every agent gets the same revision from the portal.",
-        ["checkcount"] = $"Deprecated in ldirectord: failurecount says how many failures in a row take a server out, for ping too.",
         ["cleanstop"] = $"The table outlives the agent, whose stop changes nothing; services leave a node with the group that holds them.",
         ["comment"] = $"A comment for alert emails; the topology has names and a description.",
         ["emailalertfrom"] = Mail,
@@ -42,10 +42,15 @@ internal static class LdirectordDirectives
         ["supervised"] = $"systemd runs the agent.",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
+    /// <value>Those that are not taken although their loss changes behaviour.</value>
+    public static readonly FrozenSet<string> Lost = new[] { "callback", "emailalertfrom", "emailalertfreq", "smtp", "execute", "monitorfile" }
+        .ToFrozenSet(StringComparer.Ordinal);
+
     /// <value>ldirectord itself refuses these.</value>
     public static readonly FrozenSet<string> Obsolete = new[] { "connecttimeout", "timeout" }.ToFrozenSet(StringComparer.Ordinal);
 
-    public static IEnumerable<string> All => [.. Either, .. VirtualOnly, .. NotTaken.Keys, "virtual", "virtual6"];
+    public static readonly FrozenSet<string> All =
+        Either.Concat(VirtualOnly).Concat(NotTaken.Keys).Concat(["virtual", "virtual6"]).ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>Services that negotiate by default, by the virtual's port (ldirectord(8): service).</summary>
     public static string? ServiceOf(int port) => port switch
@@ -63,6 +68,7 @@ internal static class LdirectordDirectives
         636 => "ldaps",
         993 => "imaps",
         995 => "pops",
+        1521 => "oracle",
         1812 => "radius",
         3128 => "http_proxy",
         3306 => "mysql",

@@ -15,6 +15,9 @@ internal sealed class LdirectordSettings
 
     public int? FailureCount { get; set; }
 
+    /// <value>Attempts of one ping check.</value>
+    public int? CheckCount { get; set; }
+
     public bool? Quiescent { get; set; }
 
     public string? MaintenanceFolder { get; set; }
@@ -35,6 +38,9 @@ internal sealed class LdirectordVirtual(IpvsServiceKey key, SourceLine line)
     public IpvsServiceKey Key { get; set; } = key;
 
     public SourceLine Line { get; } = line;
+
+    /// <value>The line of its own checkinterval.</value>
+    public SourceLine? Interval { get; set; }
 
     public LdirectordSettings Settings { get; } = new();
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
-using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Shared.Formats.Ldirectord;
 
@@ -12,10 +10,11 @@ internal sealed class LdirectordReader
 {
     private readonly Func<string, string?> _resolve;
     private readonly LdirectordSettings _global = new();
-    private readonly OrderedDictionary<IpvsServiceKey, LdirectordVirtual> _virtuals = [];
+    private readonly List<LdirectordVirtual> _virtuals = [];
     private readonly HashSet<string> _mail = new(StringComparer.Ordinal);
     private LdirectordVirtual? _current;
     private bool _lost;
+    private bool _forks;
 
     private LdirectordReader(Func<string, string?> resolve) => _resolve = resolve;
 
@@ -28,17 +27,25 @@ internal sealed class LdirectordReader
         var reader = new LdirectordReader(resolve);
         foreach (var line in source.Lines)
             reader.Line(line);
-        reader.Services = [.. reader._virtuals.Values.Select(v => LdirectordServices.Build(v, reader._global))];
+        foreach (var line in reader._virtuals.Select(v => v.Interval).Where(_ => !reader._forks))
+            line?.Warning(1, $"Without fork=yes, ldirectord used the global checkinterval instead. This one applies now.");
+        // Duplicates are sought later: only protocol= tells tcp from udp.
+        reader.Services = [.. reader._virtuals.Select(v => LdirectordServices.Build(v, reader._global))];
         return reader;
     }
 
     private void Line(SourceLine line)
     {
-        var text = WithoutComment(line.Clean);
+        var text = Remarks.Cut(line);
         var indent = text.Length - text.TrimStart().Length;
         if (indent == text.Length)
             return;
         var equals = text.IndexOf('=', StringComparison.Ordinal);
+        if (text.Trim() == "supervised")
+        {
+            line.Ignored(LdirectordDirectives.NotTaken["supervised"]);
+            return;
+        }
         if (equals < 0)
         {
             line.Error(indent + 1, $"A line of ldirectord.cf is directive = value.");
@@ -53,8 +60,9 @@ internal sealed class LdirectordReader
 
     private void Directive(SourceLine line, string name, Token value, int indent)
     {
+        _forks |= name == "fork" && value.Text == "yes";
         if (LdirectordDirectives.NotTaken.TryGetValue(name, out var reason))
-            line.Ignored(reason);
+            line.Say(LdirectordDirectives.Lost.Contains(name) && value.Text != "0" ? ImportOutcome.Warning : ImportOutcome.Ignored, reason);
         else if (LdirectordDirectives.Obsolete.Contains(name))
             line.Error(indent + 1, $"{name} is obsolete and ldirectord refuses it: use checktimeout or negotiatetimeout.");
         else if (value.Text.Length == 0)
@@ -80,15 +88,9 @@ internal sealed class LdirectordReader
             line.Warning(1, $"A virtual begins in the first column; ldirectord would take this line as part of the one above.");
         if (LdirectordValues.Virtual(line, value, ipv6, _resolve) is not { } key)
             return;
-        if (_virtuals.TryGetValue(key, out var before))
-        {
-            line.Error(value.Column, $"{ImportedService.Name(key)} is declared before, on line {before.Line.Number}. Join the two or remove one.");
-            return;
-        }
         _current = new LdirectordVirtual(key, line);
         _lost = false;
-        _virtuals.Add(key, _current);
-        line.Applied($"Virtual service {ImportedService.Name(key)}.");
+        _virtuals.Add(_current);
     }
 
     private bool Inside(SourceLine line, string name, int indent)
@@ -125,8 +127,12 @@ internal sealed class LdirectordReader
     private void Setting(SourceLine line, string name, Token value, int indent)
     {
         // What is not indented is global, wherever it stands.
+        if (_virtuals.Count == 0 && !_lost)
+            indent = 0;
         if (indent > 0 && !Inside(line, name, indent))
             return;
+        if (indent > 0 && name == "checkinterval")
+            _current!.Interval = line;
         var settings = indent > 0 ? _current!.Settings : _global;
         if (indent == 0 && _virtuals.Count > 0)
             line.Warning(1,
@@ -140,7 +146,7 @@ internal sealed class LdirectordReader
                         : $"A failed server is removed from the table.");
                 break;
             case "fallbackcommand":
-                settings.FallbackCommand = [.. Quoting.Split(LdirectordValues.Unquoted(line, value)).Select(t => t.Text)];
+                settings.FallbackCommand = Quoting.Command(LdirectordValues.Unquoted(line, value));
                 line.Applied($"Run with start when no real server answers, and with stop when one does again.");
                 break;
             case "maintenancedir":
@@ -155,9 +161,7 @@ internal sealed class LdirectordReader
                     settings.Fallback6 = fallback;
                 break;
             case "emailalert":
-                var addresses = LdirectordValues.Unquoted(line, value).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-                _mail.UnionWith(addresses);
-                line.Translated($"The cluster's alerts go to {string.Join(", ", addresses)}.");
+                _mail.UnionWith(ImportedMail.Recipients(LdirectordValues.Unquoted(line, value), line, value.Column));
                 break;
             default:
                 Number(line, name, value, settings);
@@ -168,7 +172,7 @@ internal sealed class LdirectordReader
     private static void Number(SourceLine line, string name, Token value, LdirectordSettings settings)
     {
         var text = LdirectordValues.Unquoted(line, value);
-        if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number is < 1 or > 3_600)
+        if (LdirectordValues.Number(text) is not (>= 1 and <= 3_600 and var number))
         {
             line.Error(value.Column, $"{name} is a whole number from 1 to 3600, not {text}.");
             return;
@@ -187,24 +191,14 @@ internal sealed class LdirectordReader
                 settings.CheckInterval = number;
                 line.Applied($"Each server is checked every {number} s.");
                 break;
+            case "checkcount":
+                settings.CheckCount = number;
+                line.Translated($"For ping checks, {number} lost pings in a row count as one failure.");
+                break;
             default:
                 settings.FailureCount = number;
                 line.Applied($"{number} failures in a row take a server out.");
                 break;
         }
-    }
-
-    /// <summary>A comment begins with # outside quotes.</summary>
-    private static string WithoutComment(string text)
-    {
-        var quoted = false;
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (text[i] == '"')
-                quoted = !quoted;
-            else if (text[i] == '#' && !quoted)
-                return text[..i];
-        }
-        return text;
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Ipvs;
@@ -12,6 +11,7 @@ internal static class LdirectordServices
     public static ImportedService Build(LdirectordVirtual source, LdirectordSettings global)
     {
         Protocol(source);
+        source.Line.Applied($"Virtual service {ImportedService.Name(source.Key)}.");
         var check = LdirectordChecks.Build(source, global);
         var service = new VirtualService
         {
@@ -90,7 +90,7 @@ internal static class LdirectordServices
                 netmask.Line.Ignored($"A netmask groups clients of a persistent service; this one is not persistent.");
             return null;
         }
-        if (!int.TryParse(given.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < 1)
+        if (LdirectordValues.Number(given.Value) is not (>= 1 and var seconds))
         {
             given.Line.Error(given.Column, $"persistent is a number of seconds, not {given.Value}.");
             return null;
@@ -105,7 +105,8 @@ internal static class LdirectordServices
     {
         if (!source.Values.TryGetValue("ops", out var given))
             return false;
-        var on = LdirectordValues.YesNo(given.Line, new Token(given.Value, given.Column)) is true;
+        var on = LdirectordValues.YesNo(given.Line, new Token(given.Value, given.Column)) is true
+            && source.Key is { Protocol: IpvsProtocol.Udp, Fwmark: 0 };
         if (!given.Line.HasError)
             given.Line.Applied(on ? (Sentence)$"One-packet scheduling." : $"No one-packet scheduling.");
         return on;
@@ -116,7 +117,8 @@ internal static class LdirectordServices
         var fallback = source.Key.Ipv6
             ? source.Settings.Fallback6 ?? source.Settings.Fallback ?? global.Fallback6
             : source.Settings.Fallback ?? global.Fallback;
-        if (fallback is null)
+        // ldirectord keeps its global fallback for tcp and udp only.
+        if (fallback is null || (source.Key.Fwmark != 0 && (source.Settings.Fallback ?? source.Settings.Fallback6) is null))
             return null;
         return new FallbackServer(fallback.Address, Port(source, fallback.Forwarding, fallback.Port), fallback.Forwarding);
     }
@@ -129,7 +131,8 @@ internal static class LdirectordServices
     {
         var port = Port(source, real.Forwarding, real.Port);
         if (real.Port is { } given && given != port)
-            real.Line.Warning(real.Column, $"With {Words.Of(real.Forwarding)} packets keep their port: {given} becomes {port}, as in ldirectord.");
+            real.Line.Translated($"With {Words.Of(real.Forwarding)} packets keep their port: {given} becomes {port}, as in ldirectord.");
+        var own = Aimed(source, real, port, check);
         return new RealServer
         {
             Address = real.Address,
@@ -138,7 +141,19 @@ internal static class LdirectordServices
             Weight = real.Weight,
             UpperThreshold = real.Upper,
             LowerThreshold = real.Lower,
-            Check = real.Request is null ? null : LdirectordChecks.ForServer(check, real.Request, real.Receive, real.Line),
+            Check = real.Request is not null ? LdirectordChecks.ForServer(own, real.Request, real.Receive, real.Line) : own == check ? null : own,
         };
+    }
+
+    /// <summary>ldirectord checks checkport, else the port of the real line, else the usual port of the service.</summary>
+    private static HealthCheck Aimed(LdirectordVirtual source, LdirectordReal real, int port, HealthCheck check)
+    {
+        if (check is not { Port: null, Type: CheckType.Connect or CheckType.Negotiate })
+            return check;
+        var asked = real.Port is > 0 ? real.Port.Value : CheckServices.Port(LdirectordChecks.ServiceName(source));
+        if (asked != 0 || port != 0)
+            return asked == 0 || asked == port ? check : check with { Port = asked };
+        real.Line.Warning(real.Column, $"There is no port to check, so the server is pinged. Set checkport to check a port.");
+        return new HealthCheck { Type = CheckType.Ping, IntervalMs = check.IntervalMs, TimeoutMs = check.TimeoutMs, FailureCount = check.FailureCount };
     }
 }

@@ -25,6 +25,10 @@ internal static class LdirectordValues
         return value.Text[1..];
     }
 
+    /// <summary>ldirectord reads the leading digits, so 3s is 3.</summary>
+    public static int? Number(string text) =>
+        int.TryParse(text.TrimEnd('s', ';', ' '), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
     public static bool? YesNo(SourceLine line, Token value)
     {
         var text = Unquoted(line, value).ToLowerInvariant();
@@ -36,7 +40,7 @@ internal static class LdirectordValues
 
     public static IpvsServiceKey? Virtual(SourceLine line, Token value, bool ipv6, Func<string, string?> resolve)
     {
-        var text = Unquoted(line, value);
+        var text = Unquoted(line, value).Split([' ', '\t'])[0];
         if (uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var mark) && mark > 0)
             return new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, mark, ipv6);
         if (Endpoint(line, text, value.Column, resolve) is not { } endpoint)
@@ -62,7 +66,7 @@ internal static class LdirectordValues
         return new LdirectordFallback(endpoint.Address.ToString(), endpoint.Port, forwarding);
     }
 
-    /// <summary><c>ip[->ip][:port] gate|masq|ipip [weight] ["request", "receive"] ["&lt;l:N>"] ["&lt;u:N>"]</c>.</summary>
+    /// <summary><c>ip[->ip][:port] gate|masq|ipip [weight] ["request", "receive"] [l:N] [u:N]</c>.</summary>
     public static IReadOnlyList<LdirectordReal> Real(SourceLine line, Token value, Func<string, string?> resolve)
     {
         var words = Quoting.Split(value.Text);
@@ -94,25 +98,29 @@ internal static class LdirectordValues
         foreach (var word in words)
         {
             var column = value.Column + word.Column - 1;
-            if (word.Text.StartsWith("<l:", StringComparison.Ordinal) && Threshold(word.Text) is { } lower)
+            var isQuoted = value.Text[word.Column - 1] == '"';
+            if (Threshold(word.Text, 'l', isQuoted) is { } lower)
                 rest = rest with { Lower = lower };
-            else if (word.Text.StartsWith("<u:", StringComparison.Ordinal) && Threshold(word.Text) is { } upper)
+            else if (Threshold(word.Text, 'u', isQuoted) is { } upper)
                 rest = rest with { Upper = upper };
-            else if (texts == 0 && int.TryParse(word.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var weight) && weight <= 65_535)
+            else if (!isQuoted && word.Text == "-w")
+                continue;
+            else if (!isQuoted && texts == 0 && int.TryParse(word.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var weight) && weight <= 65_535)
                 rest = rest with { Weight = weight };
-            else if (texts++ is var n and < 2)
+            else if (isQuoted && texts++ is var n and < 2)
                 rest = n == 0 ? rest with { Request = word.Text } : rest with { Receive = word.Text };
             else
             {
-                line.Error(column, $"{word.Text} has no meaning here: after the forwarding come a weight, \"request\", \"receive\", \"<l:N>\", \"<u:N>\".");
+                line.Error(column, $"{word.Text} has no meaning here: after the forwarding come a weight, \"request\", \"receive\", l:N, u:N.");
                 return null;
             }
         }
         return rest;
     }
 
-    private static long? Threshold(string text) =>
-        text.EndsWith('>') && int.TryParse(text[3..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    /// <summary>ldirectord reads l:5; its manual prints "&lt;l:5>".</summary>
+    private static long? Threshold(string text, char letter, bool isQuoted) =>
+        (!isQuoted || text is ['<', .., '>']) && text.Trim('<', '>') is [var first, ':', .. var digits] && first == letter ? Number(digits) : null;
 
     private static ForwardingMethod? Forwarding(SourceLine line, Token value, Token word)
     {
@@ -152,7 +160,7 @@ internal static class LdirectordValues
     private static (IPAddress Address, int? Port)? Endpoint(SourceLine line, string text, int column, Func<string, string?> resolve)
     {
         Addresses.SplitPort(text, out var host, out var portText);
-        var address = Addresses.Parse(host) ?? (resolve(host) is { } known ? Addresses.Parse(known) : null);
+        var address = Addresses.Parse(host == "localhost" ? "127.0.0.1" : host) ?? (resolve(host) is { } known ? Addresses.Parse(known) : null);
         if (address is null)
         {
             line.Error(column, $"{host} is not an IP address. Write the address, or import the hosts file that defines the name.");

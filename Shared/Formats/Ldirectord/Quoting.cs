@@ -5,6 +5,15 @@ namespace ClusterPortal.Shared.Formats.Ldirectord;
 /// <summary>Words of a value in which blanks and commas separate, and quotes hold together.</summary>
 internal static class Quoting
 {
+    /// <summary>A command that ldirectord gave to a shell, as a program with arguments; more arguments are appended when it runs.</summary>
+    public static List<string> Command(string text)
+    {
+        if (text.AsSpan().ContainsAny("|&;<>()$`\\'\"*?~"))
+            return ["/bin/sh", "-c", text + " \"$@\"", "sh"];
+        List<string> words = [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
+        return text.StartsWith('/') ? words : ["/usr/bin/env", .. words];
+    }
+
     public static List<Token> Split(string text)
     {
         var tokens = new List<Token>();

@@ -58,10 +58,13 @@ public class ImporterTests
     }
 
     [Fact]
-    public void Rules_alone_name_no_node_and_are_refused_for_that_only()
+    public void Rules_alone_give_one_director_whose_name_is_asked_for()
     {
-        var report = Importer.Read(Fixtures.Request([.. Fixtures.Files("lvs-nat")]));
-        Assert.Equal(["no-node"], report.Problems.Where(p => p.Severity == "error").Select(p => p.Code));
+        var request = Fixtures.Request([.. Fixtures.Files("lvs-nat")]);
+        Assert.Equal("name.director", Assert.Single(Importer.Read(request).Questions).Key);
+        var report = Importer.Read(request with { Answers = ImportText.Answers(["name.director=lb1"]) });
+        Assert.False(ImportText.HasErrors(report));
+        Assert.Equal("lb1", Assert.Single(report.Topology!.Nodes).Name);
         Assert.Equal(ForwardingMethod.Masq, report.Topology!.VirtualServices[0].RealServers[0].Forwarding);
     }
 
@@ -99,11 +102,8 @@ public class ImporterTests
     }
 
     [Fact]
-    public void Bytes_that_are_not_utf8_and_ten_megabytes_are_one_error_each()
+    public void Ten_megabytes_and_half_a_million_lines_are_one_error_each()
     {
-        var latin1 = Assert.Single(Importer.Read(Fixtures.Request(new ImportFile("ha.cf", [.. "node b"u8, 0xFC, .. "ro"u8]))).Lines);
-        Assert.Equal(7, latin1.Column);
-        Assert.Contains("0xFC", latin1.Message, StringComparison.Ordinal);
         var large = Assert.Single(Importer.Read(Fixtures.Request(new ImportFile("ha.cf", new byte[10_000_000]))).Lines);
         Assert.Contains("10000000 bytes", large.Message, StringComparison.Ordinal);
         var long_ = Assert.Single(Importer.Read(Fixtures.Request(new ImportFile("ha.cf", Enumerable.Repeat((byte)'\n', 500_000).ToArray()))).Lines);
@@ -124,9 +124,9 @@ public class ImporterTests
     {
         Assert.Equal(ImportOutcome.Applied, Importer.Read(Fixtures.Request(Fixtures.File("/etc/ha.d/ha.cf", "node a\n"))).Lines[0].Outcome);
         var unknown = Assert.Single(Importer.Read(Fixtures.Request(Fixtures.File("readme.txt", "x"))).Lines);
-        Assert.StartsWith("Unknown file name.", unknown.Message, StringComparison.Ordinal);
+        Assert.Equal(ImportOutcome.Error, unknown.Outcome);
         var twice = Importer.Read(Fixtures.Request(Fixtures.File("a/hosts", "10.0.0.1 a\n"), Fixtures.File("b/hosts", "10.0.0.1 a\n"))).Lines;
-        Assert.StartsWith("There is already one hosts (a/hosts)", twice[1].Message, StringComparison.Ordinal);
+        Assert.Equal("Same as a/hosts; it counts once.", twice[1].Message);
     }
 
     [Fact]

@@ -19,11 +19,11 @@ public class LdirectordTableTests
     private static readonly string[] Examples =
     [
         "virtual=10.0.0.2:443", "virtual=7", "virtual6=[2001:db8::1]:80",
-        "real=10.0.0.12:80 masq 5", "real=10.0.0.12->10.0.0.13:80 gate", "real=10.0.0.12:80 gate 1 \"/alive\", \"ok\" \"<u:900>\" \"<l:700>\"", "virtual6=[2001:db8::1]:80; real6=[2001:db8::2]:80 gate",
+        "real=10.0.0.12:80 masq 5", "real=10.0.0.12->10.0.0.13:80 gate", "real=10.0.0.12:80 gate 1 \"/alive\", \"ok\" l:700 u:900", "virtual6=[2001:db8::1]:80; real6=[2001:db8::2]:80 gate",
         "checktype=connect", "checktype=ping", "checktype=5", "checktype=external; checkcommand=\"/usr/bin/probe -x\"", "checktype=external-perl", "checktype=on", "checktype=off",
         "service=smtp", "service=oracle", "service=none", "checkport=8080", "request=\"alive.html\"", "receive=\"ok\"", "httpmethod=HEAD", "virtualhost=www.example.net",
         "login=probe", "passwd=geheim", "service=mysql; database=shop", "service=radius; secret=geheim",
-        "checktype=connect; checktimeout=3", "negotiatetimeout=7", "checkinterval=4", "failurecount=3", "checkcount=3",
+        "checktype=connect; checktimeout=3", "negotiatetimeout=7", "checkinterval=4", "failurecount=3", "checktype=ping; checkcount=3",
         "scheduler=wlc", "scheduler=sh; schedflags=sh-port", "persistent=600", "persistent=600; netmask=255.255.255.0", "protocol=udp", "protocol=udp; ops=yes",
         "quiescent=yes", "readdquiescent=no", "fallback=127.0.0.1:80 gate", "virtual6=[2001:db8::1]:80; fallback6=[::1]:80", "fallbackcommand=\"/usr/bin/alarm\"", "maintenancedir=/etc/ldirectord/off",
         "emailalert=\"ops@example.net\"", "emailalertfrom=lvs@example.net", "emailalertfreq=3600", "emailalertstatus=running", "smtp=mail.example.net",
@@ -35,7 +35,10 @@ public class LdirectordTableTests
     public void The_documented_table_is_what_happens()
     {
         var table = string.Concat(Examples.Select(Row));
-        var documented = File.ReadAllText(Path.Combine(Fixtures.Repository, "docs", "ldirectord.md"));
+        var page = Path.Combine(Fixtures.Repository, "docs", "ldirectord.md");
+        if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
+            File.WriteAllText(page, File.ReadAllText(page).Split("|---|---|---|\n")[0] + "|---|---|---|\n" + table);
+        var documented = File.ReadAllText(page);
         Assert.True(documented.Contains("|---|---|---|\n" + table, StringComparison.Ordinal), $"docs/ldirectord.md needs this table:\n{table}");
     }
 
