@@ -1,3 +1,3 @@
 using ClusterPortal.Agent.Host.Cli;
 
-return await AgentCommandLine.InvokeAsync(args, TimeProvider.System);
+return IpvsadmProgram.TryRun(args) ?? await AgentCommandLine.InvokeAsync(args, TimeProvider.System);

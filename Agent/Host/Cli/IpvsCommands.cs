@@ -12,7 +12,7 @@ internal static class IpvsCommands
 {
     private const string ServiceOptions = "-t|-u|--sctp-service ADDRESS:PORT or -f MARK [-6]";
 
-    public static Command Build() => new("ipvs", "Look at and change the kernel's IPVS table, with ipvsadm's options.")
+    public static Command Build() => new("ipvs", "Show and change the kernel's IPVS table. ipvsadm's own syntax works too: ipvs -Ln.")
     {
         List(),
         Verb("save", "--save", "Print the table as rules. [-n]"),
@@ -91,7 +91,10 @@ internal static class IpvsCommands
             throw new AgentException(string.Join('\n', errors), ExitCodes.Usage);
         try
         {
-            return Run(ipvs, command);
+            IpvsActions.CarryOut(ipvs, command, Console.Out);
+            if (command.Verb == IpvsadmVerb.StartDaemon)
+                Compare(ipvs, command.Daemon!);
+            return ExitCodes.Ok;
         }
         catch (KernelException e)
         {
@@ -99,31 +102,9 @@ internal static class IpvsCommands
         }
     }
 
-    private static int Run(IIpvs ipvs, IpvsadmCommand command)
-    {
-        switch (command.Verb)
-        {
-            case IpvsadmVerb.AddService: return Apply(ipvs, [new AddService(command.Service!)]);
-            case IpvsadmVerb.EditService: return Apply(ipvs, [new EditService(command.Service!)]);
-            case IpvsadmVerb.DeleteService: return Apply(ipvs, [new DeleteService(command.Key)]);
-            case IpvsadmVerb.AddServer: return Apply(ipvs, [new AddDestination(command.Key, command.Destination!)]);
-            case IpvsadmVerb.EditServer: return Apply(ipvs, [new EditDestination(command.Key, command.Destination!)]);
-            case IpvsadmVerb.DeleteServer: return Apply(ipvs, [new DeleteDestination(command.Key, command.Destination!.Key)]);
-            case IpvsadmVerb.StartDaemon: Start(ipvs, command.Daemon!); break;
-            case IpvsadmVerb.StopDaemon: ipvs.Stop(command.Daemon!.State); break;
-            case IpvsadmVerb.SetTimeouts: ipvs.SetTimeouts(command.Timeouts!); break;
-            case IpvsadmVerb.Zero: ipvs.Zero(command.Key == default ? null : command.Key); break;
-            case IpvsadmVerb.Clear: ipvs.Flush(); break;
-            default: Console.Out.Write(IpvsOutput.Of(ipvs, command)); break;
-        }
-
-        return ExitCodes.Ok;
-    }
-
     /// <summary>Kernels adjust some settings of a daemon and pass over those they do not know: that is said.</summary>
-    private static void Start(IIpvs ipvs, IpvsSyncDaemon daemon)
+    private static void Compare(IIpvs ipvs, IpvsSyncDaemon daemon)
     {
-        ipvs.Start(daemon);
         if (ipvs.SyncDaemons().FirstOrDefault(d => d.State == daemon.State) is { } kept && !daemon.IsMetBy(kept))
             Console.Error.Write("The kernel keeps it otherwise than asked: " + IpvsadmTools.Daemons([kept]));
     }

@@ -9,6 +9,9 @@ namespace ClusterPortal.Shared.Formats;
 /// <summary>Understands one command in ipvsadm's options, and refuses in words what ipvsadm would refuse.</summary>
 public static class IpvsadmArguments
 {
+    /// <summary>Seconds of a bare <c>-p</c>. ipvsadm's manual says 300, but the program sets 360.</summary>
+    public const uint DefaultPersistence = 360;
+
     /// <param name="words">As given to ipvsadm, e.g. <c>--add-service -t 192.0.2.1:80 -s rr</c>.</param>
     /// <param name="host">Finds the address of a name.</param>
     /// <param name="port">Finds the number of a service's name.</param>

@@ -152,8 +152,9 @@ internal sealed class IpvsadmParser
             Key = key,
             Scheduler = scheduler,
             Flags = flags,
-            // ipvsadm(8): 300 s unless given, at most 31 days.
-            PersistenceTimeout = persistent is null ? 0 : persistent.Value is null ? 300 : (uint)(Number(persistent, 1, 31 * 86_400) ?? 0),
+            PersistenceTimeout = persistent is null ? 0
+                : persistent.Value is null ? IpvsadmArguments.DefaultPersistence
+                : (uint)(Number(persistent, 1, 31 * 86_400) ?? 0),
             Netmask = Netmask(key.Ipv6),
             PersistenceEngine = Option("pe")?.Value,
         };
