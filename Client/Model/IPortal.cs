@@ -77,6 +77,9 @@ public interface IPortal
 
     Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default);
 
+    /// <summary>Imports the files that observing agents find on their nodes. Unless it is a dry run, that makes a new revision.</summary>
+    Task<Answer<ImportReport>> Collect(string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default);
+
     Task<Answer<ClusterInfo>> Import(ImportRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>The demonstration's own: kill, start, cut or plug a node. Only where <see cref="ClusterStatus.Demonstration"/> is set.</summary>

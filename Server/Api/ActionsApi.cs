@@ -27,6 +27,9 @@ public static class ActionsApi
         (OperationKind.RunCheck, "Run a service's health checks now", """{ "service": "http", "node": "lb2" }"""),
         (OperationKind.SelfTest, "Let the directors test a service from end to end", """{ "service": "http" }"""),
         (OperationKind.RotateKeys, "Change the heartbeat key, node by node", """{ "why": "a laptop was lost" }"""),
+        (OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing", """{ "why": "before the migration" }"""),
+        (OperationKind.TakeOver, "Retire keepalived, heartbeat or Pacemaker, and adopt what it runs", """{ "why": "migration" }"""),
+        (OperationKind.HandBack, "Return the cluster to the software that a take-over retired", """{ "why": "migration postponed" }"""),
     ];
 
     public static void Map(RouteGroupBuilder api)
@@ -35,7 +38,8 @@ public static class ActionsApi
         foreach (var (kind, summary, example) in Kinds)
         {
             actions.MapPost("/" + kind, (string cluster, ActionRequest body, HttpContext http, ActionService service) => Start(cluster, kind, body, http, service))
-                .WithName(kind).WithSummary(summary).RequireAuthorization(kind == OperationKind.RotateKeys ? Roles.Admin : Roles.Operator)
+                .WithName(kind).WithSummary(summary)
+                .RequireAuthorization(kind == OperationKind.RotateKeys || CutOverService.Handles(kind) ? Roles.Admin : Roles.Operator)
                 .WithDescription("The answer is an operation: follow its Location until it has ended.").WithMetadata(new BodyExample(example));
         }
 

@@ -19,6 +19,7 @@ public static class ApiRoutes
         ActionsApi.Map(api);
         WhatIfApi.Map(api);
         ImportApi.Map(api);
+        CollectApi.Map(api);
         ExportApi.Map(api);
         AgentsApi.Map(api);
         SignInApi.Map(api);

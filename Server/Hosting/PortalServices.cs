@@ -82,6 +82,10 @@ public static class PortalServices
         services.AddSingleton<OperationRunner>();
         services.AddHostedService<OperationAdopter>();
         services.AddSingleton<ActionService>();
+        services.AddSingleton<CollectService>();
+        services.AddSingleton<CutOverService>();
+        services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.TakeOver));
+        services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.HandBack));
         services.AddSingleton<KeyRotation>();
         services.AddSingleton<IResumable>(s => s.GetRequiredService<KeyRotation>());
         services.AddSingleton<TrialService>();

@@ -14,6 +14,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     public Answer<ActionPlan> Plan() => request.Kind switch
     {
         OperationKind.Standby => ForNode(Standby(isStandby: true)),
+        OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
+            $"{holder} still observes and runs groups that this node would start again. Use take-over, or bring {holder} online first."),
         OperationKind.Online => ForNode(Standby(isStandby: false)),
         OperationKind.Maintenance => ForNode(Maintenance(isOn: true)),
         OperationKind.EndMaintenance => ForNode(Maintenance(isOn: false)),
@@ -173,6 +175,11 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             AnswerWithin = ChecksTake,
         });
     }
+
+    /// <summary>Another node that holds groups unknown to the cluster, unless the node of the request is an owner itself.</summary>
+    private string? HeldByObserver() => Report(status, request.Node ?? "")?.CutOver is { Observing: true, Groups.Count: 0 }
+        ? status.Nodes.FirstOrDefault(n => n.Report?.CutOver is { Observing: true, Groups.Count: > 0 })?.Name
+        : null;
 
     private long NewestEvent() => status.RecentEvents.Select(e => e.Id).DefaultIfEmpty().Max();
 

@@ -7,7 +7,9 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Operations;
 
 /// <summary>Operators' actions, each an operation: done by agents or by a change of the topology, and watched until the cluster shows it.</summary>
-public sealed class ActionService(LiveClusters live, AgentCommands agents, OperationRunner runner, TopologyService topologies, KeyRotation keys, PortalEvents events, TimeProvider time)
+public sealed class ActionService(
+    LiveClusters live, AgentCommands agents, OperationRunner runner, TopologyService topologies, KeyRotation keys,
+    CutOverService cutOver, PortalEvents events, TimeProvider time)
 {
     private const int MostTries = 5;
 
@@ -24,6 +26,8 @@ public sealed class ActionService(LiveClusters live, AgentCommands agents, Opera
             return Answers.NoCluster<ClusterOperation>(cluster);
         if (request.Kind == OperationKind.RotateKeys)
             return await keys.StartAsync(actor, there, request.Why, cancellationToken);
+        if (CutOverService.Handles(request.Kind))
+            return await cutOver.StartAsync(actor, there, request, cancellationToken);
         var planned = new ActionPlanner(request, there.Snapshots.Now).Plan();
         if (planned.Error is { } error)
             return new(null, error);

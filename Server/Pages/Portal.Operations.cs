@@ -30,6 +30,10 @@ public sealed partial class Portal
     public Task<Answer<ClusterOperation>> Start(string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => actions.StartAsync(actor, cluster, request, cancellationToken));
 
+    public Task<Answer<ImportReport>> Collect(
+        string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => collecting.CollectAsync(actor, cluster, request, dryRun, cancellationToken));
+
     public Task<Answer<ClusterOperation>> Cancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => operations.CancelAsync(actor, cluster, operation, cancellationToken));
 

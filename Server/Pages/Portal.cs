@@ -22,7 +22,7 @@ public sealed partial class Portal(
     AuthenticationStateProvider authentication, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
-    UserService users, Enrolment enrolment, NodeCommand nodeCommand, NavigationManager navigation) : IPortal
+    UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 

@@ -68,6 +68,9 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
 
     /// <value>For run-check: address:port; null: every real server.</value>
     public string? RealServer { get; init; }
+
+    /// <value>For cut-over: one of <see cref="CutOverStep"/>.</value>
+    public string? Step { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>
@@ -80,6 +83,9 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
         get => KeyedText.Of(Findings);
         init => Findings = KeyedText.Link(Findings, value);
     }
+
+    /// <value>The answer to a step of a cut-over.</value>
+    public CutOverAnswer? CutOver { get; init; }
 
     public static CommandResult Refused(Sentence why) => new(Ok: false, Sentence.Text(why));
 

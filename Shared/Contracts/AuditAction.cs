@@ -15,6 +15,7 @@ public static class AuditAction
     public const string RevokeAgent = "revoke-agent";
     public const string CreateCluster = "create-cluster";
     public const string ChangeTopology = "change-topology";
+    public const string Collect = "collect";
     public const string Rollback = "rollback";
     public const string RecoverRevision = "recover-revision";
     public const string RecoverKeys = "recover-keys";

@@ -129,6 +129,15 @@ public static class OperationKind
 
     /// <summary>A new heartbeat key, node by node.</summary>
     public const string RotateKeys = "rotate-keys";
+
+    /// <summary>Retire the predecessor, and adopt what it runs.</summary>
+    public const string TakeOver = "take-over";
+
+    /// <summary>The preflight of a take-over alone.</summary>
+    public const string CheckTakeOver = "check-take-over";
+
+    /// <summary>Return the cluster to the predecessor.</summary>
+    public const string HandBack = "hand-back";
 }
 
 /// <summary>An action that an operator asks for.</summary>

@@ -17,6 +17,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(AgentWelcome))]
 [JsonSerializable(typeof(AgentCommand))]
 [JsonSerializable(typeof(CommandResult))]
+[JsonSerializable(typeof(CutOverAnswer))]
 [JsonSerializable(typeof(EnrollRequest))]
 [JsonSerializable(typeof(EnrollResponse))]
 [JsonSerializable(typeof(ChallengeResponse))]

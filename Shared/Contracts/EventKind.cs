@@ -139,6 +139,12 @@ public static class EventKind
     /// <summary>At its start the agent found a resource running that may not run here now, and stopped it (group, resource).</summary>
     public const string LeftOverStopped = "left-over-stopped";
 
+    /// <summary>A new node changes nothing, because it has a predecessor or is on standby (predecessors).</summary>
+    public const string ObservingStarted = "observing-started";
+
+    /// <summary>The node joins the cluster, and adopts what runs on it (groups).</summary>
+    public const string ObservingEnded = "observing-ended";
+
     /// <summary>Another program removed or changed the VIP filter, and the agent installed it again (reason).</summary>
     public const string GateRestored = "gate-restored";
 

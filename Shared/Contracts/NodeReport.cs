@@ -78,6 +78,9 @@ public sealed record NodeReport
 
     /// <value>What the agent finds out about its machine, looked at once a minute.</value>
     public IReadOnlyList<PreflightFinding> Preflight { get; init; } = [];
+
+    /// <value>Null: the node does not observe, and has no predecessor to hand back to.</value>
+    public CutOverReport? CutOver { get; init; }
 }
 
 /// <summary>Whether a machine is ready to be a node.</summary>

@@ -69,6 +69,7 @@ public static class ClusterJudge
         var fresh = Fresh(status, now);
         var verdict = Disagreement(status, fresh)
             ?? Silence(status, fresh)
+            ?? Observing(fresh)
             ?? Addressing(status, fresh)
             ?? Outages(status, fresh)
             ?? LostServers(status, fresh)
@@ -129,6 +130,13 @@ public static class ClusterJudge
             return Of("unknown", "waiting-for-agents", ("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count)));
         return fresh.Count == 0 ? Of("unknown", "blind") : null;
     }
+
+    /// <summary>While no agent runs a group, the missing quorum and addresses are no outage: other software serves.</summary>
+    private static Verdict? Observing(List<NodeReport> fresh) =>
+        fresh.Where(r => r.CutOver is { Observing: true }).Select(r => r.Node).ToList() is [_, ..] nodes
+        && fresh.TrueForAll(r => r.Groups.All(g => g.State == GroupState.Stopped))
+            ? Of("warn", "observing", ("nodes", string.Join(", ", nodes)))
+            : null;
 
     private static Verdict? Addressing(ClusterStatus status, List<NodeReport> fresh)
     {

@@ -43,6 +43,7 @@ public static class AgentCommandLine
         ControlCommands.ConfirmFenced(),
         ControlCommands.Drill(),
         ControlCommands.Restart(time),
+        CutOverCommand.Build(time),
         RestoreHostCommand.Build(),
         IpvsCommands.Build(),
         SelfTestCommand.Build(),

@@ -32,7 +32,15 @@ internal static class ControlCommands
 
     public static Command Standby() => Asking("standby", "Hand everything over and run nothing until online.");
 
-    public static Command Online() => Asking("online", "End standby.");
+    public static Command Online()
+    {
+        var force = new Option<bool>("--force") { Description = "Also beside keepalived or the like, if that manages only other addresses." };
+        var directory = AgentCommandLine.StateDirOption();
+        var command = new Command("online", "End standby. A node that observes joins, and adopts what runs.") { force, directory };
+        command.SetAction(parsed =>
+            Print(parsed.GetRequiredValue(directory), new ControlRequest("online") { Force = parsed.GetValue(force) }));
+        return command;
+    }
 
     public static Command Move()
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
@@ -39,6 +40,8 @@ internal static class RestoreHostCommand
     {
         if (IsRunning(state))
             throw new AgentException("The agent is running and would apply its settings again. First: systemctl stop clusterportal-agent");
+        if (new CutOverFile(state).Load().Record is { Observing: true })
+            return; // all that is on the host belongs to the predecessor
         using var kernel = new LinuxKernel();
         if (ActiveVip(kernel, state) is { } vip)
         {

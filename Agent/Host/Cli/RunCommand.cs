@@ -84,6 +84,7 @@ internal static partial class RunCommand
             Watchdog = settings.Watchdog is { } device ? (device, TimeSpan.FromSeconds(settings.WatchdogSeconds)) : null,
             SettingsProblems = settings.Problems,
             Resolves = NameWatch.SystemResolves,
+            SeesPredecessors = true,
             Time = time,
             PortalIsAway = () => link is not { Connected: true },
         });

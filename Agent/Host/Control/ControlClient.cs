@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -9,6 +10,21 @@ namespace ClusterPortal.Agent.Host.Control;
 public static class ControlClient
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A step of a cut-over, answered as the portal's command would be; null: no agent answers.</summary>
+    public static CommandResult? CutOver(string stateDirectory, AgentCommand command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        try
+        {
+            var answer = Ask(stateDirectory, new ControlRequest(CutOverStep.Verb) { Step = command.Step, Peers = command.Peers });
+            return JsonSerializer.Deserialize(answer.Text ?? "null", ContractJson.Default.CommandResult);
+        }
+        catch (AgentException e)
+        {
+            return e.ExitCode == ExitCodes.NotRunning ? null : new CommandResult(Ok: false, e.Message);
+        }
+    }
 
     /// <exception cref="AgentException">No agent answers, or it refused.</exception>
     public static ControlResponse Ask(string stateDirectory, ControlRequest request)

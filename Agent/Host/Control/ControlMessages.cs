@@ -4,7 +4,7 @@ namespace ClusterPortal.Agent.Host.Control;
 
 /// <summary>One line of JSON to the agent's control socket.</summary>
 /// <param name="Verb">
-/// status, report, drill, standby, online, ipvs-list, move, cleanup, confirm-fenced, restart, incarnation, take-over.
+/// status, report, drill, standby, online, ipvs-list, move, cleanup, confirm-fenced, restart, incarnation, take-over, cut-over.
 /// </param>
 /// <param name="Group">For move and cleanup.</param>
 /// <param name="Target">The node, for move, cleanup and confirm-fenced.</param>
@@ -21,6 +21,12 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
 
     /// <value>For take-over: the asking process knows this VIP filter and replaces it. Versions with a netdev table do not.</value>
     public bool ReplacesFilter { get; init; }
+
+    /// <value>For cut-over.</value>
+    public string? Step { get; init; }
+
+    /// <value>For online: also beside a predecessor.</value>
+    public bool Force { get; init; }
 }
 
 /// <summary>One line of JSON back.</summary>

@@ -16,6 +16,8 @@ internal static class StatusText
         Line(text, "node", $"{report.Node} of cluster {cluster}{(membership.Standby ? ", standby" : "")}");
         Line(text, "agent", $"{report.AgentVersion}, up {TimeSpan.FromMilliseconds(report.UptimeMs):d\\.hh\\:mm\\:ss}, revision {report.RevisionNumber}");
         Line(text, "portal", portal);
+        if (report.CutOver is { Observing: true } observed)
+            return Observing(text, observed, report.Warnings);
         Line(text, "partition", $"{string.Join(' ', membership.Partition)} ({membership.Votes} of {membership.VotesTotal} votes, {membership.VotesNeeded} needed: partition {(membership.Quorate ? "with" : "WITHOUT")} quorum)");
         Line(text, "coordinator", membership.Coordinator ?? "none");
         Line(text, "lease", membership.MayRun ? string.Create(CultureInfo.InvariantCulture, $"{membership.LeaseRemainingMs:0} ms left") : "none: nothing runs here");
@@ -37,6 +39,23 @@ internal static class StatusText
             Line(text, "kernel", finding.Detail);
         foreach (var warning in report.Warnings)
             Line(text, "warning", warning);
+        return text.ToString();
+    }
+
+    private static string Observing(StringBuilder text, CutOverReport report, IReadOnlyList<string> warnings)
+    {
+        Line(text, "mode", "observing: the agent changes nothing until take-over or online");
+        (string Name, IReadOnlyList<string> Values)[] rows =
+        [
+            ("predecessor", report.Predecessors), ("retired", report.Retired), ("found", report.Groups),
+            ("obstacle", report.Obstacles), ("differs", report.Differences), ("warning", warnings),
+        ];
+        foreach (var (name, values) in rows)
+        {
+            foreach (var value in values)
+                Line(text, name, value);
+        }
+
         return text.ToString();
     }
 

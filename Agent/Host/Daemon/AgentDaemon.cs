@@ -48,6 +48,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly NotifyRunner _hooks;
     private readonly LoopLifecycle _loop;
     private readonly RevisionFollower _revisions;
+    private readonly Inheritance _inheritance;
+    private readonly Observer _observer;
 
     public AgentDaemon(DaemonParts parts)
     {
@@ -56,7 +58,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
         Memory = new AgentMemory(state, parts.Identity, Events);
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
-        _gate = new AddressGate(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), _lease, Events);
+        _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
+        _gate = new AddressGate(_inheritance, _lease, Events);
         _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>());
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers);
@@ -89,10 +92,11 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events);
 
         _loop = new LoopLifecycle(parts, ComposeLoop(parts, log), Memory, _conditions, _duplicates);
-        _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, TopologyApplied, log);
+        _observer = new Observer(parts, Memory, _inheritance, _director, _programs, Events);
+        _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
         var status = new StatusReporter(parts.IncarnationText, Memory, _loop, _board, _counters,
-            new StatusSources(_director, _pings, _programs, _conditions, _fenceWatch, _machine),
+            new StatusSources(_director, _pings, _programs, _conditions, _fenceWatch, _machine, _observer),
             new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems),
             time);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, log);
@@ -100,8 +104,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _relayClient = new RelayClient(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
         var cluster = new ClusterCommands(status, commands, _relayClient);
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, cluster.Answer);
-        Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director);
-        Duties = new PortalDuties(status, _revisions, commands);
+        var cutOver = ComposeCutOver(parts, commands);
+        Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director, cutOver);
+        Duties = new PortalDuties(status, _revisions, cutOver);
 
         Startup.Announce(state, parts.IncarnationText, Events, log);
         Startup.WarmUp(Memory.Topology, node, kernel);
@@ -133,12 +138,14 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _loop.End();
         _programs.Started?.Tidy();
-        _hooks.Shutdown(LongestHooks);
+        if (!_observer.Observing)
+            _hooks.Shutdown(LongestHooks);
         Events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", reason));
     }
 
     public async ValueTask DisposeAsync()
     {
+        _observer.Dispose();
         _loop.Dispose();
         _pings.Dispose();
         _conditions.Dispose();
@@ -159,6 +166,19 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _board.Dispose();
     }
 
+    private CutOverCommands ComposeCutOver(DaemonParts parts, NodeCommands commands)
+    {
+        var release = new Release(parts.Kernel, _observer, _loop, _keeper, _gate, _programs, Replacement);
+        var cutOver = new CutOverCommands(_observer, Memory, _loop, _board, release, commands);
+        _observer.Joining = () =>
+        {
+            _revisions.Resume();
+            if (parts.Watchdog is not null && _observer.Adoption is { DefersWatchdog: true })
+                cutOver.ArmWatchdogLater(() => Replacement.Restart());
+        };
+        return cutOver;
+    }
+
     private LoopParts ComposeLoop(DaemonParts parts, ILogger log) => new()
     {
         Kernel = parts.Kernel,
@@ -168,6 +188,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Board = _board,
         Gate = _gate,
         Keeper = _keeper,
+        Inheritance = _inheritance,
         Programs = _programs,
         Fencing = _fencing,
         Lease = _lease,

@@ -12,7 +12,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Answers the requests that arrive at the control socket.</summary>
 internal sealed class ControlRequests(
     AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
-    Replacement replacement, Director director)
+    Replacement replacement, Director director, CutOverCommands cutOver)
 {
     /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
     public ControlResponse Answer(ControlRequest request, string portal)
@@ -29,6 +29,12 @@ internal sealed class ControlRequests(
                 return new ControlResponse(true, StatusText.Of(status.Report(), peers, identity.Cluster, portal));
             case "report":
                 return new ControlResponse(true, JsonSerializer.Serialize(status.Report(), ContractJson.Default.NodeReport) + "\n");
+            case CutOverStep.Verb:
+                var step = cutOver.ExecuteAsync(command with { Step = request.Step }).GetAwaiter().GetResult();
+                return new ControlResponse(true, JsonSerializer.Serialize(step, ContractJson.Default.CommandResult));
+            case "online" when cutOver.Observing:
+                var joined = cutOver.OnlineAsync(request.Force, "command line").GetAwaiter().GetResult();
+                return new ControlResponse(joined.Ok, $"{identity.Node} joins the cluster and adopts what runs.\n", joined.Error);
             case "standby" or "online":
                 var answer = commands.SetStandby(request.Verb == "standby", "command line");
                 var now = request.Verb == "standby" ? "standby: it hands over what it runs" : "online";

@@ -21,6 +21,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>Whether a host name has an address; null: names are not looked at.</value>
     public Func<string, bool>? Resolves { get; init; }
 
+    /// <value>The host's processes and units belong to this agent's kernel, so a predecessor among them counts.</value>
+    public bool SeesPredecessors { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <value>While the portal is there, revisions come from it alone.</value>

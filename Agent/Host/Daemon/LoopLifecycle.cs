@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Conditions;
+using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Resources;
@@ -34,12 +35,13 @@ internal sealed class LoopLifecycle(
 
     /// <param name="handover">From the process that this one replaces.</param>
     /// <param name="leftRunning">Groups that an earlier run of the agent left running.</param>
+    /// <param name="adoption">Of a node that has observed until now.</param>
     public void Begin(ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, IReadOnlyList<string> leftRunning,
-        IReadOnlyList<UnstoppedGroup> unstopped)
+        IReadOnlyList<UnstoppedGroup> unstopped, Adoption? adoption)
     {
         if (memory.Keys is { } keys)
             parts.Packets.Use(keys);
-        if (daemon.Watchdog is var (device, timeout))
+        if (daemon.Watchdog is var (device, timeout) && adoption is not { DefersWatchdog: true })
             _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal);
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
@@ -51,9 +53,9 @@ internal sealed class LoopLifecycle(
             Revision = revision.Number,
             RevisionHash = AgentMemory.ShortHash(revision.Hash),
             Persisted = memory.Core,
-            Standby = memory.Standby,
+            Standby = memory.Standby || adoption is { Owners.Count: > 0 },
             Handover = handover,
-            LeftRunning = leftRunning,
+            LeftRunning = [.. leftRunning.Union(adoption?.Groups ?? [], StringComparer.Ordinal)],
             Unstopped = unstopped,
             Watchdog = _watchdog?.ResetsWithin ?? TimeSpan.Zero,
             AddressesLinger = parts.Gate.Supported ? TimeSpan.Zero : AddressKeeper.Linger,
@@ -61,7 +63,7 @@ internal sealed class LoopLifecycle(
         });
         // A successor has a lease to renew first, and knows the conditions from its predecessor meanwhile.
         if (handover is null)
-            conditions.Follow(topology, []);
+            conditions.Follow(topology, adoption?.Groups ?? []);
         _loop.Start();
         if (handover is not null)
             conditions.Follow(topology, [.. handover.Groups.Where(g => g.State is GroupState.Started).Select(g => g.Group)]);

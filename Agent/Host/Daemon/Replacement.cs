@@ -45,6 +45,27 @@ internal sealed partial class Replacement(
         }
     }
 
+    /// <summary>Runs the last action of this process and has it start again, without a handover. False if it is ending already.</summary>
+    public bool Renew(Action last)
+    {
+        lock (_place)
+        {
+            if (_stopping || _given)
+                return false;
+            (_stopping, _given) = (true, true);
+        }
+
+        try
+        {
+            last();
+            return true;
+        }
+        finally
+        {
+            _replaced.TrySetResult();
+        }
+    }
+
     public ControlResponse Restart()
     {
         if (_stopping)

@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Stores revisions and keys from the portal or from other nodes, and applies them, one revision at a time.</summary>
 /// <param name="applied">Passes each topology on to the parts outside the loop, after the loop and the director have it.</param>
 internal sealed partial class RevisionFollower(
-    AgentMemory memory, LoopLifecycle loop, LeftOverPrograms leftOvers, Director director, Worker disk,
+    AgentMemory memory, LoopLifecycle loop, LeftOverPrograms leftOvers, Director director, Worker disk, Observer observer,
     Action<ClusterTopology> applied, ILogger log) : IRevisionReceiver
 {
     private readonly Lock _lock = new();
@@ -96,7 +96,7 @@ internal sealed partial class RevisionFollower(
         }
     }
 
-    private void Resume()
+    public void Resume()
     {
         lock (_lock)
             Follow();
@@ -107,6 +107,12 @@ internal sealed partial class RevisionFollower(
     {
         if (_ending || memory is not { Topology: { } topology, Revision: { } revision })
             return;
+        if (observer.Holds(topology, succeeds: _handover is not null))
+        {
+            applied(topology);
+            return;
+        }
+
         if (!loop.Follow(topology, revision))
             Join(topology, revision);
         director.Follow(topology);
@@ -117,11 +123,11 @@ internal sealed partial class RevisionFollower(
     private void Join(ClusterTopology topology, RevisionEnvelope revision)
     {
         // A predecessor that gave up its place left everything running on purpose.
-        var settled = _handover is not null || leftOvers.Settled(topology, again: Resume);
+        var settled = _handover is not null || leftOvers.Settled(observer.Adoption?.Partial(topology) ?? topology, again: Resume);
         if (topology.Nodes.All(n => n.Name != memory.Identity.Node))
             LogNotNamed(memory.Identity.Node, revision.Number);
         else if (settled)
-            loop.Begin(topology, revision, _handover, leftOvers.Running, leftOvers.Unstopped);
+            loop.Begin(topology, revision, _handover, leftOvers.Running, leftOvers.Unstopped, observer.Adoption);
     }
 
     // Packed here: it takes milliseconds that the loop does not have.

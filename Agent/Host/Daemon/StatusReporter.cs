@@ -15,7 +15,8 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>The parts outside the loop that each contribute a section to the status report.</summary>
 internal sealed record StatusSources(
-    Director Director, PingWatch Pings, ProgramRunner Programs, ConditionWatch Conditions, FenceWatch FenceDevices, MachineWatch Machine);
+    Director Director, PingWatch Pings, ProgramRunner Programs, ConditionWatch Conditions, FenceWatch FenceDevices, MachineWatch Machine,
+    Observer Observer);
 
 /// <summary>Completes the loop's latest report to this node's status. Safe from any thread.</summary>
 internal sealed class StatusReporter(
@@ -58,7 +59,8 @@ internal sealed class StatusReporter(
             Warnings = warnings.Collect(),
             Preflight = (memory.Topology, latest, loop.Current) is ({ } topology, { Peers: var peers }, { } current)
                 ? [.. sources.Machine.Findings, Preflight.OfPorts(topology, peers, current.PathWarnings)]
-                : sources.Machine.Findings,
+                : [.. sources.Machine.Findings.Where(f => f.Check != PreflightCheck.Daemons || !sources.Observer.Observing)],
+            CutOver = sources.Observer.Report,
         };
     }
 

@@ -26,7 +26,11 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
-    void IEffectHandler.Handle(NotifyGroup effect) => _parts.Notify?.Invoke(effect);
+    void IEffectHandler.Handle(NotifyGroup effect)
+    {
+        if (_parts.Inheritance.IsNews(effect))
+            _parts.Notify?.Invoke(effect);
+    }
 
     void IEffectHandler.Handle(PersistState effect) => _parts.Persist(effect.State, () => Post(effect.State));
 

@@ -62,7 +62,8 @@ public sealed partial class AgentLoop : IDisposable
             Relayed = parts.Relayed,
         };
         _groups = new GroupRunner(
-            parts.Lease, parts.Gate, parts.Keeper, parts.Programs, new RunnerPorts(_inbox.Post, _inputs.Enqueue, parts.Directing));
+            parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
+            new RunnerPorts(_inbox.Post, answer => _inputs.Enqueue(parts.Inheritance.Settle(answer)), parts.Directing));
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
         _thread = new Thread(Run) { Name = "loop", IsBackground = true };
@@ -181,8 +182,9 @@ public sealed partial class AgentLoop : IDisposable
     {
         _parts.Gate.Install(_topology, _start.Name);
         _parts.Gate.Rehearse();
-        LeftOvers.Clear(_topology, _start.Name, _parts.Kernel, _parts.Events, _log);
-        _parts.Keeper.Rehearse(AddressGate.VipsOf(_topology, _start.Name));
+        var others = _parts.Inheritance.Others(_topology);
+        LeftOvers.Clear(others, _start.Name, _parts.Kernel, _parts.Events, _log);
+        _parts.Keeper.Rehearse(AddressGate.VipsOf(others, _start.Name));
         foreach (var group in _topology.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
             _groups.Find(group);
         foreach (var group in _topology.Groups.Where(g => _start.Unstopped.Any(left => left.Group == g.Name)))

@@ -28,6 +28,8 @@ public sealed record LoopParts
 
     public required AddressKeeper Keeper { get; init; }
 
+    public required Inheritance Inheritance { get; init; }
+
     public required ProgramRunner Programs { get; init; }
 
     public required FenceRunner Fencing { get; init; }

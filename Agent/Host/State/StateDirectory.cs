@@ -93,6 +93,9 @@ public sealed class StateDirectory
     /// <summary>An agent has run here, but not yet one that records which resources it starts.</summary>
     public bool PredatesStartRecords() => File.Exists(CoreFile) && !File.Exists(RecordsFile);
 
+    /// <summary>An agent of any version has taken part in the cluster from here.</summary>
+    public bool HasBeenOnline() => File.Exists(CoreFile);
+
     public void NoteStartRecords()
     {
         try

@@ -11,6 +11,9 @@ public enum Signal
 
     /// <summary>SIGKILL: cannot be ignored.</summary>
     Kill = 9,
+
+    /// <summary>SIGSTOP: freezes the process, and cannot be ignored.</summary>
+    Stop = 19,
 }
 
 public static partial class ProcessSignal

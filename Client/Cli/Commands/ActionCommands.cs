@@ -32,6 +32,9 @@ internal static class ActionCommands
             new Field("node", "--node", "Check from this node. Default: from every director.")),
         Action(OperationKind.SelfTest, "Let the active director test a service from end to end.", Service),
         Action(OperationKind.RotateKeys, "Replace the heartbeat key, node by node."),
+        Action(OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing."),
+        Action(OperationKind.TakeOver, "Retire keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
+        Action(OperationKind.HandBack, "Return the cluster to the software that a take-over retired."),
         Demonstration(),
     ];
 

@@ -38,7 +38,8 @@ internal static class CommandLine
         Command[] commands =
         [
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
-            ImportCommand.Build(), ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), TopologyCommands.Rollback(),
+            ImportCommand.Build(), CollectCommand.Build(),
+            ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), TopologyCommands.Rollback(),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),
             AccessCommands.Create(), AccessCommands.Delete(),
         ];

@@ -15,6 +15,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(ImportRequest))]
 [JsonSerializable(typeof(ImportReport))]
+[JsonSerializable(typeof(CollectRequest))]
 [JsonSerializable(typeof(DrillPlan))]
 [JsonSerializable(typeof(WhatIfQuestion))]
 [JsonSerializable(typeof(WhatIfAnswer))]

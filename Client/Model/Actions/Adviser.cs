@@ -30,7 +30,8 @@ public static class Adviser
         OperationKind.Fence or OperationKind.ConfirmFenced => OfNode(status, request with { Node = request.Target }, now, Grade.Typed, Grade.Typed),
         OperationKind.Move or OperationKind.Restart => OfGroup(status, request, now),
         OperationKind.Drain => OfServer(status, request, now),
-        OperationKind.RotateKeys => new Advice(Grade.Told, request.Kind, status.Cluster.Name, Data()),
+        OperationKind.RotateKeys or OperationKind.TakeOver or OperationKind.HandBack =>
+            new Advice(Grade.Told, request.Kind, status.Cluster.Name, Data()),
         _ => new Advice(Grade.AtOnce, request.Kind, request.Node ?? request.Group ?? request.RealServer ?? request.Service ?? status.Cluster.Name, Data()),
     };
 

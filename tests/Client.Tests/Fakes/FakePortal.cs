@@ -127,6 +127,14 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<bool>> Delete(string cluster, string etag, CancellationToken cancellationToken = default) => Give($"delete {cluster} {etag}", true);
 
+    public List<(CollectRequest Request, bool DryRun)> Collections { get; } = [];
+
+    public Task<Answer<ImportReport>> Collect(string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default)
+    {
+        Collections.Add((request, dryRun));
+        return Task.FromResult(Answers.Ok(new ImportReport { Lines = [], Differences = [new("The advert interval differs.", [])] }));
+    }
+
     public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default)
     {
         Imports.Add(request);

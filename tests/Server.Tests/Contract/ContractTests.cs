@@ -33,6 +33,10 @@ public sealed class ContractTests(PortalFixture portal)
         ["POST /api/v1/clusters/{cluster}/actions/self-test"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/actions/drill"] = HttpStatusCode.Conflict, // the one before has not ended
         ["POST /api/v1/clusters/{cluster}/actions/rotate-keys"] = HttpStatusCode.Conflict, // so may be that of a spoiled one
+        ["POST /api/v1/clusters/{cluster}/actions/check-take-over"] = HttpStatusCode.Conflict,
+        ["POST /api/v1/clusters/{cluster}/actions/take-over"] = HttpStatusCode.Conflict,
+        ["POST /api/v1/clusters/{cluster}/actions/hand-back"] = HttpStatusCode.Conflict,
+        ["POST /api/v1/clusters/{cluster}/collect"] = HttpStatusCode.Conflict,
         ["DELETE /api/v1/clusters/{cluster}/agents/{node}"] = HttpStatusCode.NotFound,
         ["DELETE /api/v1/clusters/{cluster}/paths/{name}"] = HttpStatusCode.BadRequest, // nodes have addresses there
     };

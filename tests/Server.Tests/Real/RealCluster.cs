@@ -68,7 +68,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     public PortalAddress Address => PortalAddress.Parse("unix:" + Path.Combine(_folder.FullName, "s"));
 
-    public async Task StartAsync()
+    public async Task EnrolAllAsync()
     {
         _postgres = await PrivatePostgres.StartAsync(_database.FullName, durable: false);
         await StartPortalAsync();
@@ -76,6 +76,11 @@ public sealed class RealCluster : IAsyncDisposable
             Assert.True(created.IsSuccessStatusCode, await created.Content.ReadAsStringAsync());
         foreach (var host in _lab.Hosts)
             await EnrolAsync(host);
+    }
+
+    public async Task StartAsync()
+    {
+        await EnrolAllAsync();
         await WholeAsync();
         foreach (var group in Topology.Groups.Select(g => g.Name))
         {

@@ -1,0 +1,170 @@
+using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Host.CutOver;
+using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Daemon;
+
+/// <summary>
+/// Observe mode. A node that has never been online, and has a predecessor or is on standby, changes nothing: it starts neither the loop
+/// nor the director. <see cref="Look"/> and <see cref="Join"/> run on <see cref="Worker"/>.
+/// </summary>
+internal sealed class Observer(
+    DaemonParts parts, AgentMemory memory, Inheritance inheritance, Director director, ProgramRunner programs, EventLog events) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+
+    private readonly CancellationTokenSource _end = new();
+    private volatile CutOverReport _report = new() { Observing = true };
+    private Observation? _latest;
+    private bool _watching;
+    private bool _decided;
+
+    public CutOverFile File { get; } = new CutOverFile(parts.State).Load();
+
+    public Worker Worker { get; } = new("cut-over");
+
+    /// <value>Applies the revision that is held, once the node no longer observes.</value>
+    public Action? Joining { get; set; }
+
+    /// <value>This process has left the cluster and is about to start again. It must begin nothing.</value>
+    public bool Released { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public bool Observing => File.Record is { Observing: true };
+
+    /// <value>Set when this process has ended observing.</value>
+    public Adoption? Adoption { get; private set; }
+
+    /// <value>Null for a node that neither observes nor has anything to hand back.</value>
+    public CutOverReport? Report => File.Record switch
+    {
+        { Observing: true } record => _report with { Retired = Predecessor.Names(record.Retired) },
+        { Retired.Count: > 0 } record => new CutOverReport { Retired = Predecessor.Names(record.Retired) },
+        _ => null,
+    };
+
+    public bool DeclaredStandby => memory.Topology?.Nodes.Any(n => n.Name == parts.Identity.Node && n.Standby) == true;
+
+    private bool Standby => memory.Standby || DeclaredStandby;
+
+    public List<Predecessor> Predecessors() => parts.SeesPredecessors ? Predecessor.Find() : [];
+
+    /// <summary>True: the topology must not be applied. Called with each revision, one at a time.</summary>
+    /// <param name="succeeds">This process continues the loop of another.</param>
+    public bool Holds(ClusterTopology topology, bool succeeds)
+    {
+        if (Released)
+            return true;
+        if (!_decided && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline())
+            Decide(topology);
+        _decided = true;
+        if (!Observing)
+            return false;
+        Worker.Post(_watching ? Reconsider : Watch);
+        return _watching = true;
+    }
+
+    /// <exception cref="KernelException">The host cannot be read.</exception>
+    public Observation Look()
+    {
+        var topology = memory.Topology!;
+        var around = new KindSurroundings(parts.Kernel, parts.Identity.Node, topology.Nodes.Count) { Copies = programs.Copies };
+        _latest = new Observation(around.Node, new HostFindings(topology, around, _end.Token), Predecessors());
+        _report = _latest.Report(Standby, director.Unusable is null);
+        return _latest;
+    }
+
+    /// <summary>Ends observing and keeps what runs.</summary>
+    /// <param name="owners">See <see cref="CutOver.Adoption.Owners"/>.</param>
+    /// <param name="fresh">False: the last look will do. Nodes that join together must not be held up by slow monitors.</param>
+    /// <exception cref="IOException">The disk refuses, and nothing has changed.</exception>
+    public void Join(IReadOnlyList<string> owners, bool fresh)
+    {
+        var host = (fresh || !ReferenceEquals(_latest?.Host.Topology, memory.Topology) ? Look() : _latest!).Host;
+        // The director then keeps servers out that the predecessor had found dead, until their first check.
+        if (parts.Kernel.Ipvs.Available)
+            new TableMemory(parts.State.TableFile).Write(HostFindings.Declared(parts.Kernel.Ipvs.Read().Table, host.Topology));
+        foreach (var group in File.Record!.Retired.Count > 0 ? host.Topology.Groups : [])
+            inheritance.Notified(group.Name, NotifyEvent.Stop);
+        foreach (var (group, addresses, _) in host.Groups.Where(g => g.IsComplete))
+        {
+            inheritance.Add(group.Name, addresses);
+            inheritance.Notified(group.Name, NotifyEvent.Start);
+            director.Directing(group.Name, running: group.Resources.Any(r => r is DirectorResource));
+        }
+
+        Adoption = new Adoption(host.Groups, host.Groups.Count == 0 ? owners : [])
+        {
+            Groups = FoundGroups.ToAdopt(host.Topology, host.Groups.Where(g => g.IsComplete).Select(g => g.Group)),
+        };
+        File.Change(record => record with { Observing = false, Standby = false, AllStandby = false });
+        events.Emit(EventKind.ObservingEnded, EventSeverity.Info, ("groups", string.Join(", ", Adoption.Groups)));
+        Joining?.Invoke();
+    }
+
+    public void Dispose()
+    {
+        _end.Cancel();
+        Worker.Dispose();
+    }
+
+    private void Decide(ClusterTopology topology)
+    {
+        var found = Predecessor.Names(Predecessors());
+        if (found.Count == 0 && !Standby)
+            return;
+        File.Insist(_ => new CutOverRecord
+        {
+            Observing = true,
+            HadPredecessor = found.Count > 0,
+            Standby = Standby,
+            AllStandby = Observation.AllStandby(topology),
+        });
+        _report = _report with { Predecessors = found };
+        events.Emit(EventKind.ObservingStarted, EventSeverity.Info, ("predecessors", string.Join(", ", found)));
+    }
+
+    private void Watch()
+    {
+        // During a take-over no step may have to wait behind a slow monitor.
+        if (File.Record!.Retired.Count == 0 || _latest is null)
+            Reconsider();
+        if (Observing)
+            Worker.PostAt(LeaseClock.Now + Interval, Watch);
+    }
+
+    private void Reconsider()
+    {
+        if (!Observing)
+            return;
+        try
+        {
+            var seen = Look();
+            if (!ReferenceEquals(seen.Host.Topology, memory.Topology))
+                return; // the newer revision has queued a look of its own
+            if (seen.EndsObserving(File.Record!, Standby) && !_end.IsCancellationRequested)
+            {
+                Join([], fresh: false);
+                return;
+            }
+
+            File.Insist(record => record with
+            {
+                HadPredecessor = record.HadPredecessor || seen.Predecessors.Count > 0,
+                Standby = Standby,
+                AllStandby = Observation.AllStandby(seen.Host.Topology),
+            });
+        }
+        catch (Exception e) when (e is KernelException or IOException or UnauthorizedAccessException)
+        {
+            _report = _report with { Obstacles = [KeyedText.OrVerbatim(e.Message)] };
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.CutOver;
+
+/// <summary>
+/// Replaces a running predecessor and leaves its addresses, table and services in place. It can be run again after an interruption.
+/// </summary>
+public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNodes nodes)
+{
+    private readonly List<string> _all = [.. topology.Nodes.Select(n => n.Name)];
+
+    /// <summary>Changes nothing.</summary>
+    /// <exception cref="CutOverException">A take-over would be refused.</exception>
+    public Task<Dictionary<string, CutOverAnswer>> CheckAsync() => nodes.PhaseAsync($"Preflight", async () =>
+    {
+        var found = await nodes.RunAsync(CutOverStep.Inspect, _all);
+        nodes.Found?.Invoke(Findings(found));
+        Require(Obstacles(found));
+        return found;
+    });
+
+    /// <exception cref="CutOverException">It was refused, or failed and was handed back as far as possible.</exception>
+    public async Task RunAsync()
+    {
+        var before = await CheckAsync();
+        var owners = GroupOwners.Nodes(before);
+        var standbys = _all.Except(owners, StringComparer.Ordinal).ToList();
+        var joining = before.Values.Any(a => !a.Report!.Observing && a.Report.Groups.Count + a.Report.PartialGroups.Count > 0);
+        try
+        {
+            await nodes.PhaseAsync($"Prepare", () => nodes.RunAsync(CutOverStep.Prepare, _all));
+            await nodes.PhaseAsync($"Check again", () => ConfirmAsync(before, retired: false));
+            // Back to back: a predecessor that outlives its peer by a deadtime takes the peer's addresses, or fences it.
+            await nodes.PhaseAsync($"Retire on the standby nodes", () => nodes.RunAsync(CutOverStep.Retire, standbys));
+            await nodes.PhaseAsync($"Retire on the owners", async () =>
+            {
+                await nodes.RunAsync(CutOverStep.Retire, owners);
+                return await ConfirmAsync(before, retired: true);
+            });
+            joining = true;
+            await nodes.PhaseAsync($"Adopt", async () =>
+            {
+                await nodes.RunAsync(CutOverStep.Adopt, owners);
+                return await nodes.RunAsync(CutOverStep.Adopt, standbys, owners);
+            });
+            var after = await nodes.PhaseAsync($"Verify", () => VerifyAsync(before));
+            nodes.Found?.Invoke(Moves(before, after));
+        }
+        catch (CutOverException failure)
+        {
+            throw await UndoAsync(failure, before, joining);
+        }
+    }
+
+    private static void Require(IEnumerable<Sentence> problems)
+    {
+        if (problems.ToList() is [_, ..] found)
+            throw new CutOverException(Sentence.Join(found));
+    }
+
+    private async Task<CutOverException> UndoAsync(CutOverException failure, Dictionary<string, CutOverAnswer> before, bool joined)
+    {
+        try
+        {
+            await new HandBack(topology, nodes).UndoAsync(before, joined);
+            return new CutOverException($"{failure.Reason} The previous software is in charge again.") { HandedBack = true };
+        }
+        catch (CutOverException second)
+        {
+            return new CutOverException($"{failure.Reason} The hand-back failed too: {second.Reason} "
+                + $"Failover may be off. Correct the cause, then run take-over or hand-back again.");
+        }
+    }
+
+    private IEnumerable<Sentence> Obstacles(Dictionary<string, CutOverAnswer> found)
+    {
+        if (found.Values.All(a => !a.Report!.Observing))
+            yield return $"No node is observing, so there is nothing to take over.";
+        foreach (var (node, answer) in found)
+        {
+            if (answer.Revision != revision)
+                yield return $"{node} does not hold revision {revision} yet. Try again when it does.";
+            foreach (var obstacle in answer.Report!.Obstacles)
+                yield return $"{node}: {obstacle}";
+        }
+
+        foreach (var problem in GroupOwners.Problems(topology, found, found))
+            yield return problem;
+    }
+
+    private IEnumerable<Sentence> Findings(Dictionary<string, CutOverAnswer> found)
+    {
+        foreach (var group in topology.Groups.Where(g => !g.OnEveryMember && !g.Disabled))
+        {
+            yield return GroupOwners.Of(group.Name, found) is [var owner, ..]
+                ? (Sentence)$"The group {group.Name} runs on {owner}."
+                : $"The group {group.Name} was not found running, so the cluster will start it.";
+        }
+
+        foreach (var (node, answer) in found)
+        {
+            foreach (var difference in answer.Report!.Differences)
+                yield return $"{node}: {difference}";
+        }
+    }
+
+    private async Task<bool> ConfirmAsync(Dictionary<string, CutOverAnswer> before, bool retired)
+    {
+        var now = await nodes.RunAsync(CutOverStep.Inspect, _all);
+        Require(Obstacles(now));
+        Require(Moves(before, now));
+        Require(now.Where(a => retired && a.Value.Report!.Predecessors.Count > 0).Select(a => (Sentence)
+            $"{string.Join(", ", a.Value.Report!.Predecessors)} runs again on {a.Key}. Stop the supervisor that restarts it."));
+        return true;
+    }
+
+    private IEnumerable<Sentence> Moves(Dictionary<string, CutOverAnswer> before, Dictionary<string, CutOverAnswer> after) =>
+        from name in topology.Groups.Select(g => g.Name)
+        let owner = GroupOwners.Of(name, before).FirstOrDefault()
+        where owner is not null && !GroupOwners.Of(name, after).Contains(owner, StringComparer.Ordinal)
+        select (Sentence)$"The group {name} has left {owner} during the take-over.";
+
+    private async Task<Dictionary<string, CutOverAnswer>> VerifyAsync(Dictionary<string, CutOverAnswer> before)
+    {
+        // An owner that finds no quorum stops its groups some time after initdead. The hand-back has to come first.
+        var meeting = TimeSpan.FromMilliseconds(Math.Clamp(topology.Timing.InitdeadMs * 0.75, 3_000, 60_000));
+        await nodes.WaitAsync(_all, meeting, now =>
+            from answer in now
+            from peer in _all.Except([answer.Key, .. answer.Value.Peers], StringComparer.Ordinal)
+            select (Sentence)$"{answer.Key} exchanges no heartbeats with {peer}. Check the paths and the firewalls.");
+        return await nodes.WaitAsync(_all, GroupOwners.LongestMove(topology), now => GroupOwners.Problems(topology, before, now));
+    }
+}

@@ -1,0 +1,171 @@
+using System.Diagnostics;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Tests.Namespaces;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.CutOver;
+
+/// <summary>Hosts a and b with Debian's keepalived and a service on a, agents beside them, and a client on a third host.</summary>
+internal sealed class KeepalivedPair : IDisposable
+{
+    public const int Client = 3;
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly Samples _samples = new();
+    private readonly KeyRing _keys = Samples.Keys();
+    private readonly Dictionary<int, Process> _agents = [];
+    private RevisionEnvelope? _revision;
+
+    public KeepalivedPair(int initdeadMs = 60_000)
+    {
+        // The hosts share their files, so each one's service is a file named after its MAC address.
+        var running = _folder["running-"] + "$(cat /sys/class/net/eth0/address)";
+        string[] Script(string line) => ["sh", "-c", line];
+        Topology = new ClusterTopology
+        {
+            Name = "lab",
+            Timing = new Timing { KeepaliveMs = 200, WarntimeMs = 2_000, DeadtimeMs = 8_000, InitdeadMs = initdeadMs },
+            Quorum = new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true },
+            Nodes = [.. Lab.Hosts.Select(NodeOf)],
+            Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
+            Groups =
+            [
+                new Group
+                {
+                    Name = "web",
+                    Notify = [.. Enum.GetValues<NotifyEvent>()
+                        .Select(on => new NotifyHook { On = on, Command = Script($"echo hook >>{JournalFile}") })],
+                    Resources =
+                    [
+                        new IpResource { Name = "ip", Address = LabCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" },
+                        new CommandResource
+                        {
+                            Name = "service",
+                            Start = Script($"echo start >>{JournalFile}; touch {running}"),
+                            Stop = Script($"echo stop >>{JournalFile}; rm -f {running}"),
+                            Monitor = Script($"test -e {running}"),
+                        },
+                    ],
+                },
+            ],
+        };
+        File.WriteAllText(JournalFile, "");
+        Run(1, $"touch {running}");
+    }
+
+    public Lab Lab { get; } = new(hosts: 2);
+
+    public ClusterTopology Topology { get; private set; }
+
+    /// <value>What was started, stopped or notified since the beginning, by an agent or by keepalived as it stops.</value>
+    public string Journal => File.ReadAllText(JournalFile);
+
+    public CutOverNodes Nodes => new(
+        (node, command) => Task.Run(() => ControlClient.CutOver(StateOf(node[0] - 'a' + 1), command)), TimeProvider.System, CancellationToken.None);
+
+    public TakeOver TakeOver => new(Topology, _revision!.Number, Nodes);
+
+    private string JournalFile => _folder["journal"];
+
+    /// <summary>Priority 255 makes a the master without waiting, so the adverts can be slow enough for a busy machine.</summary>
+    public void StartKeepalived()
+    {
+        foreach (var host in Lab.Hosts)
+        {
+            var file = _folder[$"keepalived{host}.conf"];
+            File.WriteAllText(file, $$"""
+                vrrp_instance web {
+                    state {{(host == 1 ? "MASTER" : "BACKUP")}}
+                    priority {{(host == 1 ? 255 : 100)}}
+                    interface eth0
+                    virtual_router_id 7
+                    advert_int 10
+                    virtual_ipaddress {
+                        {{LabCluster.Vip}}/24
+                    }
+                    notify_stop "/bin/sh -c 'echo released >>{{JournalFile}}'" root
+                }
+                """);
+            Run(host, $"keepalived --vrrp -f {file} -p {file}.pid -r {file}.vrrp.pid </dev/null >/dev/null 2>&1");
+        }
+
+        LabCluster.Wait(() => HasVip(1) && Keepaliveds(2).Length == 2, () => "keepalived has not started");
+    }
+
+    /// <summary>Agents that run are stopped first.</summary>
+    public async Task StartAgentsAsync(Func<ClusterTopology, ClusterTopology>? change = null)
+    {
+        StopAgents();
+        if (_revision is null || change is not null)
+        {
+            Topology = change?.Invoke(Topology) ?? Topology;
+            _revision = _revision is null ? _samples.Revision(topology: Topology) : _samples.Revision(_revision.Number + 1, _revision.Hash, Topology);
+        }
+
+        foreach (var host in Lab.Hosts)
+        {
+            var state = StateDirectory.Open(StateOf(host));
+            if (state.ReadIdentity() is null)
+                state.WriteIdentity(_samples.Identity(LabCluster.NameOf(host)));
+            state.WriteKeyRing(_keys);
+            state.WriteRevision(_revision);
+            _agents[host] = Lab.StartAgent(host, StateOf(host), _folder[$"{host}.log"], "env", "DOTNET_TieredCompilation=1");
+        }
+
+        foreach (var host in Lab.Hosts)
+            LabCluster.Wait(() => Answers(host), () => "no agent answers");
+        await InspectAsync();
+    }
+
+    public void StopAgents()
+    {
+        foreach (var agent in _agents.Values)
+            Lab.Signal(agent, "TERM");
+        Assert.All(_agents.Values, agent => Assert.True(agent.WaitForExit(TimeSpan.FromMinutes(2))));
+        _agents.Clear();
+    }
+
+    public async Task<(CutOverReport A, CutOverReport B)> InspectAsync()
+    {
+        var answers = await Nodes.RunAsync(CutOverStep.Inspect, ["a", "b"]);
+        return (answers["a"].Report!, answers["b"].Report!);
+    }
+
+    public string Ask(int host, string verb) => ControlClient.Ask(StateOf(host), new ControlRequest(verb)).Text ?? "";
+
+    public string Run(int host, string line) => VipCluster.RunIn(Lab.Host(host), line);
+
+    public bool HasVip(int host) => Run(host, "ip -o address").Contains($" {LabCluster.Vip}/", StringComparison.Ordinal);
+
+    public string[] Keepaliveds(int host) => Run(Client, $"for p in $(ip netns pids {Lab.Host(host)}); do "
+        + "if grep -qsx keepalived /proc/$p/comm; then echo $p; fi; done").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>All that an agent might change, on both hosts.</summary>
+    public string Kernels() => string.Concat(Lab.Hosts.Select(host => Run(host,
+        "ip -4 address; ip -4 route; nft list ruleset; tc qdisc; grep -r . /proc/sys/net/ipv4/conf; ss -Hlun")));
+
+    public string Logs() => string.Join('\n', Directory.GetFiles(_folder[""], "*.log").Select(log => $"== {log}\n{File.ReadAllText(log)}"));
+
+    public void Dispose()
+    {
+        Lab.Dispose();
+        _folder.Dispose();
+        _samples.Dispose();
+    }
+
+    private static Node NodeOf(int host) => new()
+    {
+        Name = LabCluster.NameOf(host),
+        Priority = 100 - (5 * host),
+        Roles = [NodeRole.Director],
+        Addresses = [new NodeAddress("direct", $"10.88.1.{host}")],
+    };
+
+    private bool Answers(int host) =>
+        ControlClient.CutOver(StateOf(host), new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = CutOverStep.Inspect }) is { Ok: true };
+
+    private string StateOf(int host) => _folder[$"{host}"];
+}

@@ -1,0 +1,30 @@
+using Bunit;
+using ClusterPortal.Client.Pages;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Tests;
+
+public sealed class CutOverPanelTests : Circuit
+{
+    [Fact]
+    public void Observing_nodes_show_their_findings_and_offer_the_import_and_the_take_over()
+    {
+        var found = new CutOverReport { Observing = true, Predecessors = ["keepalived"], Differences = ["a weight differs"] };
+        var healthy = Samples.Healthy();
+        Portal.Status = healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Groups = [], CutOver = found } })] };
+        var page = Render<Nodes>(p => p.Add(n => n.Cluster, "web-pair"));
+        Assert.Contains("ClusterPortal does not fail over", page.Markup);
+        Assert.Contains("Running or enabled: keepalived", page.Markup);
+        Assert.Contains("a weight differs", page.Markup);
+
+        page.FindAll("button").Single(b => b.TextContent == "Read the configuration").Click();
+        Assert.True(Assert.Single(Portal.Collections).DryRun);
+        Assert.Contains("The advert interval differs.", page.Markup);
+
+        page.FindAll("button").Single(b => b.TextContent == "Take over…").Click();
+        Assert.Empty(Portal.Calls);
+        page.FindAll("dialog button.primary").Single(b => b.TextContent == "Take over").Click();
+        Assert.StartsWith("start take-over web-pair", Assert.Single(Portal.Calls));
+    }
+}

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using ClusterPortal.Agent.Host.Tests.Namespaces;
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Server.Tests.Real;
+using ClusterPortal.Shared.Status;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Server.Tests.Cli;
+
+/// <summary>From running keepalived to ClusterPortal and back, through the command line, a portal process and real agents.</summary>
+[Trait("Suite", "extended")]
+public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
+{
+    private const string Password = "hunter2x";
+
+    private readonly CliUser _user = new();
+
+    [RootFact]
+    public async Task The_configuration_is_collected_and_the_cluster_taken_over_and_handed_back()
+    {
+        await using var cluster = new RealCluster();
+        try
+        {
+            StartKeepalived(cluster.Lab, 1, "MASTER", 255);
+            StartKeepalived(cluster.Lab, 2, "BACKUP", 100);
+            await cluster.EnrolAllAsync();
+            var observed = await cluster.UntilAsync(
+                s => s.Nodes.All(n => n.Connected) && s.Nodes.Count(n => n.Report?.CutOver?.Observing == true) == 2, "a and b observe");
+            Assert.Equal("observing", ClusterJudge.Verdict(observed, observed.At).Word);
+            await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
+
+            await _user.FailsAsync(4, "cannot be imported", "collect");
+            var report = await _user.OkAsync("collect", "--voter", "c=10.88.0.3", "-o", "json");
+            Assert.Contains("keepalived1.conf", report, StringComparison.Ordinal);
+            Assert.DoesNotContain(Password, report, StringComparison.Ordinal);
+            await cluster.UntilAsync(s => s.Nodes.All(n => n.Report?.RevisionNumber == 2), "the agents hold the import");
+
+            Assert.Contains("runs on a.", await _user.OkAsync("take-over"), StringComparison.Ordinal);
+            await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
+            await _user.OkAsync("hand-back");
+            await cluster.UntilAsync(s => s.Nodes.Count(n => n.Report?.CutOver?.Predecessors is ["keepalived"]) == 2, "keepalived is back");
+            cluster.AssertUnharmed();
+        }
+        finally
+        {
+            output.WriteLine(cluster.Logs());
+        }
+    }
+
+    public void Dispose() => _user.Dispose();
+
+    private void StartKeepalived(Lab lab, int host, string state, int priority)
+    {
+        var file = _user.Write($"keepalived{host}.conf", $$"""
+            global_defs {
+                router_id {{"ab"[host - 1]}}
+            }
+            vrrp_instance vip {
+                state {{state}}
+                priority {{priority}}
+                interface eth0
+                virtual_router_id 7
+                advert_int 3
+                authentication {
+                    auth_type PASS
+                    auth_pass {{Password}}
+                }
+                virtual_ipaddress {
+                    10.88.0.50/24
+                }
+            }
+            """);
+        using var daemon = Process.Start(
+            "ip", ["netns", "exec", lab.Host(host), "keepalived", "--vrrp", "-f", file, "-p", file + ".pid", "-r", file + ".vrrp.pid"]);
+        daemon.WaitForExit();
+        Assert.Equal(0, daemon.ExitCode);
+    }
+}
