@@ -35,17 +35,24 @@ internal static class KeepalivedChecks
         if (check is null)
         {
             if (Checkers.Contains(statement.Name, StringComparer.Ordinal))
-                KeepalivedLosses.Warn(statement,
+                statement.Lose(
                     $"{statement.Name} is not supported: the server counts as up unless it has another check. "
                     + $"A command check can replace it.");
             else
-                KeepalivedLosses.Report(statement, [.. Checkers, "weight", "lvs_method", "uthreshold",
-                    "lthreshold", "inhibit_on_failure", "connect_timeout", "retry", "delay_loop"]);
+                KeepalivedDirectives.Other(statement, [.. Checkers, "weight", "lvs_method", "uthreshold", "lthreshold", "retry"]);
+            return null;
+        }
+
+        if (check.Service is "http" or "https" ? statement.Find("url") is null
+            : check.Type is CheckType.Command && statement.Find("misc_path") is not { Value.Length: > 0 })
+        {
+            statement.Lose($"This block is incomplete. Like keepalived, the import skips it.");
             return null;
         }
 
         if (statement.Name == "UDP_CHECK")
-            statement.Line.Warning(statement.Words[0].Column, $"The server is pinged: a payload of one's own is not sent. Use a command for it.");
+            statement.Line.Warning(statement.Words[0].Column,
+                $"The server is only pinged, and its UDP port is not checked. A command check can do that.");
         else
             statement.Line.Applied($"Check: {check.Service ?? check.Type.ToString().ToLowerInvariant()}.");
         // What a url says overrides what its checker says, and the modifiers of a regex may stand before it.
@@ -53,7 +60,7 @@ internal static class KeepalivedChecks
             .Concat(First(statement, "url"));
         foreach (var line in lines.OrderBy(s => s.Name.StartsWith("regex_", StringComparison.Ordinal)).ToList())
             check = (check.Service is "http" or "https" ? KeepalivedUrls.Take(check, line) : null) ?? Take(check, line, times);
-        return check;
+        return check is { Type: CheckType.Command, Command.Count: 0 } ? null : KeepalivedUrls.WithValidPattern(check, statement);
     }
 
     /// <summary>The contents of the first block of this name.</summary>
@@ -61,7 +68,7 @@ internal static class KeepalivedChecks
     {
         var blocks = checker.Block.FindAll(s => s.Name == name);
         foreach (var second in blocks.Skip(1))
-            KeepalivedLosses.Warn(second, $"Only the first {name} of a check is asked. A command can ask several.");
+            second.Lose($"Only the first {name} of a check is asked. A command can ask several.");
         blocks.FirstOrDefault()?.Line.Applied($"The check's request.");
         return blocks.FirstOrDefault()?.Block ?? [];
     }
@@ -80,53 +87,36 @@ internal static class KeepalivedChecks
             case "connect_port" when ServiceNames.Port(value) is { } port and > 0:
                 statement.Line.Applied($"The check goes to port {port}.");
                 return check with { Port = port };
-            case "connect_ip" when Addresses.Parse(value) is { } address:
+            case "connect_ip" when KeepalivedValues.Address(value) is { } address:
                 statement.Line.Applied($"The check goes to {address}.");
                 return check with { Address = address.ToString() };
-            case "connect_ip":
-                statement.Line.Error(statement.Column, $"{value} is not an IP address.");
+            case "connect_ip" or "connect_port":
+                statement.Invalid();
                 return check;
-            case "misc_path":
-                statement.Line.Applied($"Runs {value}; exit code 0 means up.");
-                return check with { Command = Command(string.Join(' ', statement.Words.Skip(1).Select(w => w.Text))) };
+            case "misc_path" when check.Type is CheckType.Command:
+                statement.Line.Applied($"Exit code 0 means up.");
+                var command = KeepalivedCommands.Read(statement) ?? [];
+                return check with { Command = command is [not ['/', ..], ..] ? ["/usr/bin/env", .. command] : command };
             case "misc_dynamic" when check.Type is CheckType.Command:
                 statement.Line.Applied($"Exit codes 2 to 255 mean up, with the weight set to the code minus 2.");
                 return check with { DynamicWeight = true };
-            case "connect_timeout" or "misc_timeout" or "retry" or "nb_get_retry" or "delay_loop" or "delay_before_retry":
-                times.Take(statement);
+            case "nb_get_retry" when check.Service is not ("http" or "https"):
+                KeepalivedDirectives.Unknown(statement, []);
                 return check;
-            case "http_protocol" or "enable_sni" or "tls_compliant" or "regex_stack":
-                statement.Ignore($"Health checks do not support this option.");
+            case "connect_timeout" or "misc_timeout" or "retry" or "nb_get_retry" or "delay_loop" or "delay_before_retry":
+                times.Take(statement, inChecker: true);
                 return check;
             case "user":
-                KeepalivedLosses.Warn(statement,
-                    $"The command runs as the agent's user, not as {value}. Put runuser before it to change that.");
+                statement.Lose($"The command runs as the agent's user, not as {value}. Put runuser before it to change that.");
                 return check;
             case "helo_name" or "sni_name" or "ssl_context" or "regex_min_offset" or "regex_max_offset" or "payload" or "require_reply"
                 or "min_reply_length" or "max_reply_length":
             case var name when Inside.Contains(name, StringComparer.Ordinal):
-                KeepalivedLosses.Warn(statement,
-                    $"This {statement.Name} is not supported: the check runs without it, so its result may differ.");
+                statement.Lose($"This {statement.Name} is not supported: the check runs without it, so its result may differ.");
                 return check;
             default:
-                KeepalivedLosses.Report(statement, Inside);
+                KeepalivedDirectives.Other(statement, Inside);
                 return check;
         }
-    }
-
-    /// <summary>keepalived splits at spaces outside quotes, and finds a bare name on PATH.</summary>
-    private static List<string> Command(string text)
-    {
-        var words = new List<string>();
-        for (var rest = text.AsSpan().Trim(); rest.Length > 0; rest = rest.TrimStart())
-        {
-            var quoted = rest[0] is '\'' or '"';
-            var body = quoted ? rest[1..] : rest;
-            var end = quoted ? body.IndexOf(rest[0]) : body.IndexOfAny(' ', '\t');
-            words.Add((end < 0 ? body : body[..end]).ToString());
-            rest = end < 0 ? [] : body[(end + 1)..];
-        }
-
-        return words is [var program, ..] && !program.Contains('/', StringComparison.Ordinal) ? ["/usr/bin/env", .. words] : words;
     }
 }

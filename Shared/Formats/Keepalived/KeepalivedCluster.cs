@@ -1,128 +1,108 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
-using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>Makes one cluster of the keepalived.conf of one or more nodes: instances of one name are one group, with each node's priority as its score.</summary>
+/// <summary>Makes one cluster of the keepalived.conf of one or more nodes.</summary>
 internal static class KeepalivedCluster
 {
-    public static ImportedCluster Build(IReadOnlyList<SourceFile> sources, Func<string, string?> addressOf, Func<string, string?> nameOf)
+    public static ImportedCluster Build(ImportContext context)
     {
-        var files = sources.Select(s => KeepalivedFile.Read(s, addressOf)).ToList();
-        var cluster = new ImportedCluster { Members = new ImportedMembership { Failback = null } };
-        var names = Nodes(cluster, files, nameOf);
-        Timing(cluster.Members, files.SelectMany(f => f.Instances).ToList());
-        cluster.Groups = Groups(files, names);
-        cluster.Owners = [.. names.OrderByDescending(n => n.Key.Instances.Select(i => i.Priority).DefaultIfEmpty(0).Max()).Select(n => n.Value)];
-        cluster.Daemon = files.Select(f => f.Daemon).FirstOrDefault(d => d is not null);
-        cluster.Mail = files.SelectMany(f => f.Mail);
-        var known = new Dictionary<IpvsServiceKey, ImportedService>();
-        foreach (var service in files.SelectMany(f => f.Services))
+        var files = KeepalivedNodes.Read(context);
+        var (routers, interfaces) = (VirtualRouter.Join(files), new InterfaceNames());
+        foreach (var router in routers)
+            router.Interface = interfaces.Of(router.Instances.Select(instance => (instance.File, instance.Interface)));
+        var members = new KeepalivedMembers(context, files, routers).Build();
+        var builder = new KeepalivedGroups(context, interfaces, files.Count, members.Nodes[files.Count..]);
+        var groups = builder.Build(routers);
+        var cluster = new ImportedCluster { Members = members, Mail = files.SelectMany(file => file.Globals.Mail) };
+        cluster.Services.AddRange(new KeepalivedServiceMerge(context, files).Join());
+        var (daemon, synced) = Daemon(files, interfaces);
+        Direct(context, cluster.Services, groups, synced is null ? null : builder.GroupOf[synced]);
+        // The first group's setting becomes the cluster's, unless it has a delay, which only a group's own can carry here.
+        var common =
+            new Failback { Mode = groups.FirstOrDefault()?.Failback?.Mode is FailbackMode.Off ? FailbackMode.Off : FailbackMode.On };
+        (members.Failback, cluster.Daemon) = (common.Mode, daemon);
+        cluster.Groups = groups.ConvertAll(group => group.Failback == common ? group with { Failback = null } : group);
+        cluster.Owners = [.. groups.SelectMany(g => g.Preferences).OrderByDescending(p => p.Score)
+            .Select(p => p.Node).Distinct(StringComparer.Ordinal)];
+        cluster.Adjust = topology => WithNodes(topology, files, interfaces);
+        if (members.Nodes.Count == 1)
         {
-            if (known.TryAdd(service.Key, service))
-                cluster.Services.Add(service);
-            else
-                service.Line.Translated($"The same service as {known[service.Key].Line}; the two are merged.");
+            cluster.Notes.Add(ImportNote.Of("one-file",
+                $"This keepalived.conf describes only one node. "
+                + $"Import the other nodes' files too, each under its own name (keepalived-node2.conf)."));
         }
 
         return cluster;
     }
 
-    private static Dictionary<KeepalivedFile, string> Nodes(ImportedCluster cluster, List<KeepalivedFile> files, Func<string, string?> nameOf)
+    /// <summary>A node's priority would break a tie of scores and so cause a failback. keepalived never preempts between equals.</summary>
+    private static ClusterTopology WithNodes(ClusterTopology topology, List<KeepalivedFile> files, InterfaceNames interfaces)
     {
-        var names = new Dictionary<KeepalivedFile, string>();
-        foreach (var file in files)
+        var ties = topology.Groups.Any(group => group.Conditions?.Any(condition => condition.Weight != 0) == true
+            || group.Preferences.DistinctBy(preference => preference.Score).Count() < group.Preferences.Count);
+        return topology with
         {
-            var source = file.Instances.Select(i => i.Source).FirstOrDefault(s => s is not null);
-            var name = file.Node ?? (source is null ? null : nameOf(source)) ?? $"node{names.Count + 1}";
-            while (names.ContainsValue(name))
-                name += "-2";
-            names.Add(file, name);
-            cluster.Members.Nodes.Add(new ImportedNode(name, file.Source.Lines[0], source));
-        }
-
-        var own = cluster.Members.Nodes.Select(n => n.Address).ToHashSet(StringComparer.Ordinal);
-        foreach (var (address, line, column) in files.SelectMany(f => f.Instances).SelectMany(i => i.Peers).DistinctBy(p => p.Address, StringComparer.Ordinal).Where(p => !own.Contains(p.Address)))
-        {
-            var name = nameOf(address) ?? $"node{cluster.Members.Nodes.Count + 1}";
-            cluster.Members.Nodes.Add(new ImportedNode(name, line, address));
-            if (nameOf(address) is null)
-                line.Warning(column, $"{address} becomes the node {name}. Import hosts or that node's keepalived.conf too, so that it has its own name (uname -n).");
-        }
-
-        foreach (var line in files.SelectMany(f => f.Instances).SelectMany(i => i.Peers).Select(p => p.Line).Where(l => !l.Said))
-            line.Applied($"A node of the cluster.");
-        if (cluster.Members.Nodes.Count == 1)
-            cluster.Notes.Add(ImportNote.Of("one-file",
-                $"This keepalived.conf describes only one node. "
-                + $"Import the other nodes' files too, each under its own name (keepalived-node2.conf)."));
-        Media(cluster.Members, files);
-        return names;
-    }
-
-    /// <summary>One path for each interface on which instances speak; by unicast where the files name the peers.</summary>
-    private static void Media(ImportedMembership members, List<KeepalivedFile> files)
-    {
-        var instances = files.SelectMany(f => f.Instances).Where(i => i.Interface is not null).ToList();
-        foreach (var instance in instances.Where(i => i.Peers.Count == 0).DistinctBy(i => i.Interface, StringComparer.Ordinal))
-            members.Media.Add(new Medium(PathKind.Broadcast, instance.Line, 1) { Interface = instance.Interface, Port = members.Port });
-        foreach (var instance in instances.Where(i => i.Peers.Count > 0).DistinctBy(i => i.Interface, StringComparer.Ordinal))
-            members.Media.Add(new Medium(PathKind.Unicast, instance.Line, 1) { Interface = instance.Interface, Address = instance.Peers[0].Address, Port = members.Port });
-    }
-
-    private static void Timing(ImportedMembership members, List<VrrpInstance> instances)
-    {
-        if (instances.Count == 0)
-            return;
-        var fastest = instances.MinBy(i => i.AdvertMs)!;
-        members.KeepaliveMs = fastest.AdvertMs;
-        members.DeadtimeMs = fastest.AdvertMs * Math.Max(2, fastest.DownAdverts);
-        members.WarntimeMs = fastest.AdvertMs * 3 / 2;
-        members.InitdeadMs = Math.Max(10_000, 2 * members.DeadtimeMs.Value);
-        members.Failback = instances[0].Failback.Mode;
-    }
-
-    private static List<Group> Groups(List<KeepalivedFile> files, Dictionary<KeepalivedFile, string> names)
-    {
-        var groups = new List<Group>();
-        var taken = new HashSet<string>(StringComparer.Ordinal);
-        var together = files.SelectMany(f => f.SyncGroups).DistinctBy(s => s.Name, StringComparer.Ordinal).ToList();
-        foreach (var name in files.SelectMany(f => f.Instances).Select(i => i.Name).Distinct(StringComparer.Ordinal))
-        {
-            var sync = together.Find(s => s.Members.Contains(name));
-            var members = sync?.Members ?? [name];
-            if (members.Exists(taken.Contains))
-                continue;
-            taken.UnionWith(members);
-            groups.Add(Group(ImportedNames.Plain(sync?.Name ?? name), members, files, names));
-        }
-
-        return groups;
-    }
-
-    private static Group Group(string name, List<string> members, List<KeepalivedFile> files, Dictionary<KeepalivedFile, string> names)
-    {
-        var instances = files.SelectMany(f => f.Instances.Where(i => members.Contains(i.Name)).Select(i => (File: f, Instance: i))).ToList();
-        var tracking =
-            instances.SelectMany(i => Tracking(i.File, i.Instance).Select(t => (Node: names[i.File], i.File, t.Lines, t.Unweighted)))
-            .Distinct().ToList();
-        var merge = new KeepalivedMerge(instances.DistinctBy(i => i.File).Count());
-        var resources = instances.SelectMany(i => i.Instance.Resources).DistinctBy(r => r.Identity, StringComparer.Ordinal);
-        return new Group
-        {
-            Name = name,
-            Resources = [.. resources],
-            Conditions = merge.Conditions(tracking.SelectMany(t => t.Lines.Conditions(t.File, t.Unweighted).Select(c => (t.Node, c)))),
-            Notify = merge.Hooks(tracking.SelectMany(t => t.Lines.Hooks(t.File).Select(hook => (t.Node, hook)))),
-            Preferences = [.. instances.GroupBy(i => names[i.File], StringComparer.Ordinal).Select(g => new NodePreference(g.Key, g.Max(i => i.Instance.Priority)))],
-            Failback = instances[0].Instance.Failback.Mode is FailbackMode.After ? instances[0].Instance.Failback : null,
+            Nodes =
+            [
+                .. topology.Nodes.Select(node => !node.Roles.Contains(NodeRole.Director) ? node : node with
+                {
+                    Interfaces = interfaces.On(files.Find(file => file.Node == node.Name)),
+                    Priority = ties ? 100 : node.Priority,
+                }),
+            ],
         };
     }
 
-    private static (KeepalivedTracking Lines, bool Unweighted)[] Tracking(KeepalivedFile file, VrrpInstance instance) =>
-        file.SyncGroups.Find(group => group.Members.Contains(instance.Name)) is { } sync
-            ? [(instance.Tracking, !sync.KeepsWeights && sync.Members.Count > 1), (sync.Tracking, false)]
-            : [(instance.Tracking, false)];
+    private static (SyncDaemon? Daemon, VrrpInstance? Instance) Daemon(List<KeepalivedFile> files, InterfaceNames interfaces)
+    {
+        var all = files.Where(file => file.Globals.Daemon is not null)
+            .Select(file => (File: file, file.Globals.Daemon!.Value.Statement.Line, Said: file.Globals.SyncDaemon(file.Instances)!.Value))
+            .ToList();
+        if (all is not [var first, ..])
+            return default;
+        var daemon =
+            first.Said.Daemon with { Interface = interfaces.Of(all.Select(one => (one.File, (string?)one.Said.Daemon.Interface)))! };
+        if (all.Count < files.Count)
+            first.Line.Warning(1, $"Not all files have this line. It now applies on every node.");
+        foreach (var other in all.Where(other => other.Said.Daemon with { Interface = daemon.Interface } != daemon))
+            other.Line.Warning(1, $"This differs from {first.Line}, which now applies on every node.");
+        return (daemon, first.Said.Instance);
+    }
+
+    /// <summary>
+    /// Ties each service to a group. keepalived sets no address for a virtual server, so one whose address is no VIP gets none here.
+    /// </summary>
+    private static void Direct(ImportContext context, List<ImportedService> services, List<Group> groups, string? synced)
+    {
+        var holders = groups.SelectMany(group => group.Resources.OfType<IpResource>().Select(vip => (vip.Address, group.Name)))
+            .ToDictionary(StringComparer.Ordinal);
+        if (groups.Count == 0 && services.Count > 0)
+            groups.Add(new Group { Name = "lvs" });
+        foreach (var service in services)
+        {
+            if (service.Key.Address is { } address)
+            {
+                service.Group = holders.GetValueOrDefault(address.ToString());
+                if (service.Group is null)
+                    service.Line.Warning(1,
+                        $"No vrrp_instance has the address {address}. "
+                        + $"As with keepalived, the service is in the table, but nothing sets its address.");
+            }
+            else if (groups.Count > 1)
+            {
+                var key = "group." + ImportedNames.Plain(service.Shown);
+                service.Group = context.Ask(key, ImportQuestionKind.Choice, $"Which group holds the addresses that get {service.Shown}?",
+                    required: false, synced ?? groups[0].Name, groups.ConvertAll(group => group.Name));
+                if (service.Group is null)
+                    service.Line.Warning(1,
+                        $"The files do not say which addresses get this mark. "
+                        + $"It follows {synced ?? groups[0].Name} unless you answer {key}.");
+            }
+
+            service.Group ??= synced ?? groups[0].Name;
+        }
+    }
 }

@@ -3,17 +3,35 @@ using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>The commands of vrrp_script and notify: one string, which keepalived splits at blanks outside quotes.</summary>
+/// <summary>The commands of vrrp_script, MISC_CHECK and notify: one string, which keepalived splits at blanks outside quotes.</summary>
 internal static class KeepalivedCommands
 {
-    /// <summary>Null when there is no command; the line then has an error.</summary>
+    /// <summary>The command of script or misc_path, whose line has nothing else.</summary>
+    public static IReadOnlyList<string>? Read(Statement statement)
+    {
+        if (statement.Words.Count > 2)
+        {
+            statement.Line.Warning(statement.Words[2].Column,
+                $"keepalived 2 drops arguments outside the quotes. The import passes them to the program.");
+        }
+
+        return Read(statement, string.Join(' ', statement.Words.Skip(1).Select(word => word.Text)));
+    }
+
+    /// <summary>Null when there is no command; the line then has a warning.</summary>
     public static IReadOnlyList<string>? Read(Statement statement, string text)
     {
         var (words, needsShell) = Split(text);
-        if (words.Count == 0)
+        if (words is not [{ Length: > 0 } program, ..] || words.Exists(word => word.Contains('\0', StringComparison.Ordinal)))
         {
-            statement.Line.Error(statement.Column, $"{statement.Name} needs a command: {statement.Name} \"program arguments\".");
+            statement.Invalid();
             return null;
+        }
+
+        if (!needsShell && program[0] != '/' && program.AsSpan().ContainsAny('/', ' '))
+        {
+            statement.Line.Warning(statement.Column, $"This path is relative. The import assumes that it starts in /etc/keepalived.");
+            words[0] = "/etc/keepalived/" + (program.StartsWith("./", StringComparison.Ordinal) ? program[2..] : program);
         }
 
         if (!needsShell)
@@ -25,9 +43,20 @@ internal static class KeepalivedCommands
         return [shell, "-c", text];
     }
 
-    /// <summary><c>user [group]</c> as <c>user:group</c>; null for none, and for root, which the agent is already.</summary>
-    public static string? User(IEnumerable<Token> words) =>
-        string.Join(':', words.Take(2).Select(word => word.Text)) is { Length: > 0 } user and not ("root" or "root:root") ? user : null;
+    /// <summary><c>user [group]</c> as <c>user:group</c>; empty for root, which the agent is already; null for none.</summary>
+    public static string? User(Statement statement, int skip)
+    {
+        var names = statement.Words.Skip(skip).Take(2).Select(word => word.Text).ToList();
+        if (names.TrueForAll(name => name is { Length: > 0 and <= 64 } and not ['-', ..]
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.' or '@' or '$')))
+        {
+            return string.Join(':', names) switch { "" => null, "root" or "root:root" => "", var user => user };
+        }
+
+        statement.Line.Warning(statement.Words[skip].Column,
+            $"This is not an account, so keepalived does not run the script. The import runs it without these words.");
+        return null;
+    }
 
     private static (List<string> Words, bool NeedsShell) Split(string text)
     {
@@ -48,7 +77,7 @@ internal static class KeepalivedCommands
             else if (quote == '\0' && text[i] is '\'' or '"')
                 quote = text[i];
             else if (text[i] == '\\' && i + 1 < text.Length)
-                word.Append(text[++i]);
+                word.Append(KeepalivedWords.Unescape(text, ref i));
             else
                 needsShell |= word.Append(text[i]) is { Length: var length } && quote == '\0'
                     && IsShellSyntax(text.AsSpan(i), length == 1);

@@ -1,75 +1,116 @@
 using System.Collections.Frozen;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>Keywords of keepalived.conf (keepalived 2.2.7 and the additions up to 2.4) that have no place here, with the reason, by the block they stand in.</summary>
+/// <summary>
+/// Keywords of keepalived 1.2 to 2.4 that the topology has no field for. Each is either harmless to drop, or a warning that says what
+/// will differ. The tables do not tell blocks apart: keepalived skips a keyword in the wrong block, which has the same result.
+/// </summary>
 internal static class KeepalivedDirectives
 {
-    private static readonly Sentence Protocol = $"VRRP's own protocol; here the nodes agree by signed heartbeats and a majority.";
-    private static readonly Sentence Announcing = $"Every address announces itself with a burst of gratuitous ARP; arpBurst of the address says how many.";
-    private static readonly Sentence Mail = $"How mail is sent is set in the portal, once for all clusters.";
-    private static readonly Sentence Snmp = $"There is no SNMP here: the portal has REST, events and Prometheus metrics.";
-    private static readonly Sentence Process = $"For keepalived's own processes; the agent sets its scheduling and locks its memory itself.";
-    private static readonly Sentence Scripts =
-        $"The agent runs the programs that the topology names, and only an administrator can change the topology.";
-    private static readonly Sentence Notify = $"Not called: every change is an event, with mail and webhooks. What the script starts belongs into the group, as a resource of kind systemd or command.";
-    private static readonly Sentence Pool = $"The pool counts as lost when no real server answers; then the fallback takes over.";
-    private static readonly Sentence Alive = $"A new server is used once its first check succeeds.";
+    private static readonly FrozenDictionary<string, Sentence> Harmless = Table(
+        ($"How mail is sent is set in the portal, once for all clusters.",
+            "notification_email_from smtp_server smtp_helo_name smtp_connect_timeout smtp_alert smtp_alert_vrrp smtp_alert_checker "
+            + "no_email_faults email_faults no_checker_emails"),
+        ($"Concerns only keepalived's own processes, files and logs.",
+            "vrrp_priority checker_priority bfd_priority vrrp_no_swap checker_no_swap bfd_no_swap vrrp_rt_priority checker_rt_priority "
+            + "bfd_rt_priority vrrp_rlimit_rttime checker_rlimit_rttime bfd_rlimit_rttime vrrp_rlimit_rtime checker_rlimit_rtime "
+            + "bfd_rlimit_rtime vrrp_cpu_affinity checker_cpu_affinity bfd_cpu_affinity max_auto_priority min_auto_priority_delay "
+            + "process_names process_name vrrp_process_name checker_process_name lvs_process_name bfd_process_name main_process_name "
+            + "use_pid_dir umask child_wait_time instance random_seed debug include_check use_symlink_paths "
+            + "reload_check_config reload_time_file reload_repeat reload_file reload_date_specified config_save_dir data_use_instance "
+            + "tmp_config_directory keep_script_fds state_file_location json_version namespace_with_ipsets checker_log_all_failures "
+            + "log_all_failures log_unknown_vrids vrrp_netlink_cmd_rcv_bufs vrrp_netlink_cmd_rcv_bufs_force vrrp_netlink_monitor_rcv_bufs "
+            + "vrrp_netlink_monitor_rcv_bufs_force lvs_netlink_cmd_rcv_bufs lvs_netlink_cmd_rcv_bufs_force lvs_netlink_monitor_rcv_bufs "
+            + "lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs process_monitor_rcv_bufs_force vrrp_rx_bufs_policy "
+            + "vrrp_rx_bufs_multiplier kernel_rx_buf_size regex_stack snmp_socket snmp_name snmp_vs_stats_update_interval "
+            + "snmp_rs_stats_update_interval dbus_service_name dbus_no_interface_name startup_script_timeout shutdown_script_timeout "
+            + "vrrp_notify_priority_changes notify_priority_changes fifo_write_vrrp_states_on_reload rs_init_notifies omega hashed "
+            + "timer_expired_backup thread_timer_expired"),
+        ($"The agent runs the programs that the topology names, and only an administrator can change the topology.",
+            "enable_script_security"),
+        ($"A detail of VRRP. The agents use their own signed heartbeats.",
+            "vrrp_mcast_group4 vrrp_mcast_group6 mcast_dst_ip vrrp_skip_check_adv_addr skip_check_adv_addr vrrp_check_unicast_src "
+            + "check_unicast_src vrrp_lower_prio_no_advert lower_prio_no_advert vrrp_higher_prio_send_advert higher_prio_send_advert "
+            + "vrrp_owner_ignore_adverts owner_ignore_adverts vrrp_iptables vrrp_ipsets vrrp_nftables nftables iptables nftables_priority "
+            + "nftables_counters nftables_ifindex disable_local_igmp vmac_xmit_base vmac_addr_prefix old_unicast_checksum "
+            + "v3_checksum_as_v2 checksum_compatibility native_ipv6 unicast_ttl unicast_fault_no_peer no_virtual_ipaddress accept "
+            + "promote_secondaries"),
+        ($"The agent follows interfaces by itself, also those that appear later.",
+            "linkbeat_use_polling linkbeat_interfaces dynamic_interfaces"),
+        ($"Every address announces itself with a burst of gratuitous ARP; arpBurst of the address says how many.",
+            "vrrp_garp_master_delay vrrp_garp_master_repeat vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat "
+            + "vrrp_garp_master_refresh_repeat vrrp_garp_interval vrrp_gna_interval vrrp_min_garp garp_master_delay garp_master_repeat "
+            + "garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh_repeat garp_interval gna_interval garp_group"),
+        ($"Foreign and old entries of the table are left alone and shown; it is never flushed.",
+            "lvs_flush lvs_flush_on_stop lvs_flush_onstop nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark"),
+        ($"The agent schedules and sends its health checks in its own way, with the same result.",
+            "warmup ha_suspend fast_recovery http_protocol enable_sni tls_compliant"));
 
-    /// <value>Keywords of any block whose loss changes what the cluster does: warnings.</value>
-    public static readonly FrozenDictionary<string, Sentence> Lost = Table(
+    private static readonly FrozenDictionary<string, Sentence> Lost = Table(
         ($"BFD is not supported, so a BFD session no longer moves the group. Track a script instead.", "bfd bfd_instance track_bfd"),
         ($"This script is not run. Use a notify hook of the group, or a webhook.", "notify_deleted notify_master_rx_lower_pri"),
         ($"This script is not run. Add it to the agent's systemd unit.", "startup_script shutdown_script"),
         ($"Nothing is written to the FIFO. Use a notify hook of the group, or a webhook.",
-            "notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script lvs_notify_fifo lvs_notify_fifo_script"));
-
-    public static readonly FrozenDictionary<string, Sentence> Global = Table(
-        (Mail, "notification_email_from smtp_server smtp_helo_name smtp_connect_timeout smtp_alert smtp_alert_vrrp smtp_alert_checker no_email_faults email_faults"),
-        (Snmp, "enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_snmp_keepalived snmp_socket enable_dbus dbus_service_name dbus_no_interface_name"),
-        (Process, "vrrp_priority checker_priority bfd_priority vrrp_no_swap checker_no_swap bfd_no_swap vrrp_rt_priority checker_rt_priority bfd_rt_priority vrrp_rlimit_rttime checker_rlimit_rttime bfd_rlimit_rttime max_auto_priority min_auto_priority_delay process_names vrrp_process_name checker_process_name bfd_process_name main_process_name use_pid_dir disable_local_igmp umask child_wait_time"),
-        (Scripts, "enable_script_security startup_script_timeout shutdown_script_timeout"),
-        (Protocol, "vrrp_version vrrp_strict vrrp_mcast_group4 vrrp_mcast_group6 vrrp_skip_check_adv_addr vrrp_check_unicast_src vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert vrrp_startup_delay vrrp_iptables vrrp_ipsets vrrp_nftables nftables iptables nftables_priority nftables_counters nftables_ifindex vrrp_netlink_cmd_rcv_bufs vrrp_netlink_monitor_rcv_bufs lvs_netlink_cmd_rcv_bufs lvs_netlink_monitor_rcv_bufs vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier random_seed instance linkbeat_use_polling linkbeat_interfaces interface_up_down_delays dynamic_interfaces"),
-        (Announcing, "vrrp_garp_master_delay vrrp_garp_master_repeat vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if vrrp_min_garp"),
-        (Notify, "vrrp_notify_priority_changes fifo_write_vrrp_states_on_reload rs_init_notifies"),
-        ($"Foreign and old entries of the table are left alone and shown; it is never flushed.", "lvs_flush lvs_flush_on_stop lvs_flush_onstop nftables_ipvs nftables_ipvs_start_fwmark"),
-        ($"Timeouts of the connection table are the kernel's own (ipvsadm --set); the topology does not hold them.", "lvs_timeouts"),
-        ($"Changes reach the agents as revisions, the moment they are saved.", "reload_check_config reload_time_file reload_repeat reload_date_specified config_save_dir data_use_instance tmp_config_directory keep_script_fds"),
-        ($"Network namespaces are chosen for the agent as a whole, by the unit that runs it.", "net_namespace net_namespace_ipvs namespace_with_ipsets"),
-        ($"Every check result is in the portal's history.", "checker_log_all_failures default_interface smtp_alert_vrrp log_unknown_vrids version"));
-
-    public static readonly FrozenDictionary<string, Sentence> Instance = Table(
-        (Protocol,
-            "state virtual_router_id version mcast_src_ip mcast_dst_ip use_vmac use_vmac_addr vmac_xmit_base vmac_addr use_ipvlan "
-            + "strict_mode promote_secondaries old_unicast_checksum skip_check_adv_addr check_unicast_src lower_prio_no_advert "
-            + "higher_prio_send_advert accept no_accept native_ipv6 unicast_ttl unicast_fault_no_peer track_src_ip linkbeat_use_polling "
-            + "kernel_rx_buf_size checksum_compatibility vrf no_virtual_ipaddress"),
-        (Announcing, "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh garp_master_refresh_repeat garp_interval gna_interval garp_extra_if"),
-        (Notify, "notify_priority_changes"),
-        (Mail, "smtp_alert"),
-        ($"Every address's carrier is watched: a lost one moves the group at once.", "dont_track_primary track_group"),
-        ($"Rules of the routing policy are not kept here: add them at boot, or as a command resource.", "virtual_rules"),
-        ($"Debug output of keepalived.", "debug"));
-
-    public static readonly FrozenDictionary<string, Sentence> Server = Table(
-        (Pool, "quorum hysteresis"),
-        (Alive, "alpha omega warmup ha_suspend fast_recovery"),
-        (Mail, "smtp_alert"),
-        (Snmp, "snmp_name"),
-        ($"The family is told by the addresses.", "ip_family"),
-        ($"Every check result is in the portal's history.", "log_all_failures"));
-
-    /// <value>Top-level blocks.</value>
-    public static readonly FrozenDictionary<string, Sentence> Top = Table(
-        ($"Addresses and routes that never move belong into the system's own network configuration.",
+            "notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script lvs_notify_fifo lvs_notify_fifo_script"),
+        ($"The agent has no SNMP or D-Bus interface. Monitor the cluster by REST, events or Prometheus metrics.",
+            "enable_snmp enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps "
+            + "enable_snmp_keepalived enable_dbus"),
+        ($"The agent does not set static addresses, routes or rules. Add them to the host's network configuration.",
             "static_ipaddress static_routes static_rules track_group"),
-        (Announcing, "garp_group"),
-        (Protocol, "linkbeat_interfaces interface_up_down_delays"),
-        ($"Network namespaces are chosen for the agent as a whole, by the unit that runs it.", "net_namespace net_namespace_ipvs"),
-        (Snmp, "enable_snmp"),
-        ($"The certificate is the real server's; checks of https do not present one.", "SSL ssl"));
+        ($"The agent runs in the network namespace and VRF that it is started in. Set that in its systemd unit.",
+            "net_namespace net_namespace_ipvs vrf"),
+        ($"The agent does not set IPVS timeouts. Run ipvsadm --set at boot.", "lvs_timeouts"),
+        ($"The agent sends gratuitous ARP after a move or a link change, not periodically.",
+            "vrrp_garp_master_refresh garp_master_refresh vrrp_garp_extra_if garp_extra_if"),
+        ($"There is no virtual MAC address. A VIP uses its owner's MAC address, and clients learn of a move by gratuitous ARP.",
+            "use_vmac use_vmac_addr vmac_addr use_ipvlan"),
+        ($"keepalived may drop packets to the VIPs in this mode. The agent accepts them; use a firewall rule to drop them.",
+            "no_accept vrrp_strict strict_mode"),
+        ($"A group leaves a node as soon as the interface of one of its VIPs loses its carrier.",
+            "dont_track_primary interface_up_down_delays"),
+        ($"The agent does not watch the source address. Its loss shows as lost heartbeats.", "track_src_ip"),
+        ($"The agent starts without this delay. At its first start it waits for the other nodes for up to initdeadMs.",
+            "vrrp_startup_delay"),
+        ($"Not carried out: the fallback takes over only when no real server is left. minimumServers raises an alert earlier.",
+            "quorum hysteresis"),
+        ($"This script is not run. Use alerts for changes of real servers, or fallbackCommand for an empty pool.",
+            "quorum_up quorum_down notify_up notify_down"),
+        ($"Not carried out: checks use the source address and route that the kernel chooses. The real servers must accept that.",
+            "bindto bind_if bind_port fwmark"),
+        ($"Not carried out: the fallback is removed from the table when a real server returns, and its connections end.",
+            "sorry_server_inhibit"),
+        ($"Not carried out: a new service starts with all its real servers, until their first checks have failed.", "alpha"),
+        ($"HTTPS checks present no client certificate and do not use this CA.", "SSL"));
 
-    private static FrozenDictionary<string, Sentence> Table(params (Sentence Reason, string Names)[] entries) =>
-        entries.SelectMany(e => e.Names.Split(' ').Select(n => (n, e.Reason))).DistinctBy(e => e.n, StringComparer.Ordinal).ToFrozenDictionary(e => e.n, e => e.Reason, StringComparer.Ordinal);
+    /// <summary>Accounts for a statement that its block's reader did not take.</summary>
+    /// <param name="taken">The reader's keywords, for a hint at a misspelt one.</param>
+    public static void Other(Statement statement, IEnumerable<string> taken)
+    {
+        if (Harmless.TryGetValue(statement.Name, out var reason))
+            statement.Ignore(reason);
+        else if (!Lost.TryGetValue(statement.Name, out var loss))
+            Unknown(statement, taken);
+        else if (IsDefault(statement))
+            statement.Ignore($"This value changes nothing.");
+        else
+            statement.Lose(loss);
+    }
+
+    public static void Unknown(Statement statement, IEnumerable<string> taken) => statement.Lose(
+        $"keepalived 2 does not know {statement.Name} in this block and skips it. So does the import."
+        + $"{Spelling.Meant(taken.Where(keyword => keyword != statement.Name), statement.Name)}");
+
+    private static bool IsDefault(Statement statement) => statement.Name switch
+    {
+        "quorum" => statement.Value is "1",
+        "alpha" or "strict_mode" => !statement.IsOn(),
+        _ => statement.Value is "0",
+    };
+
+    private static FrozenDictionary<string, Sentence> Table(params (Sentence Reason, string Names)[] entries) => entries
+        .SelectMany(entry => entry.Names.Split(' ').Select(name => KeyValuePair.Create(name, entry.Reason)))
+        .ToFrozenDictionary(StringComparer.Ordinal);
 }

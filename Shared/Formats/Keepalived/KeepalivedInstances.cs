@@ -1,165 +1,154 @@
-using System.Globalization;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>Reads vrrp_instance blocks.</summary>
+/// <summary>Reads vrrp_instance blocks. The order of their lines does not matter.</summary>
 internal static class KeepalivedInstances
 {
-    private static readonly string[] Taken =
+    private static readonly string[] Settings =
     [
-        "interface", "priority", "advert_int", "down_timer_adverts", "nopreempt", "preempt", "preempt_delay", "unicast_src_ip", "unicast_peer",
-        "virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "authentication", "auth_hmac", .. KeepalivedTracking.Keywords,
+        "state", "interface", "virtual_router_id", "priority", "advert_int", "version", "down_timer_adverts", "nopreempt", "preempt",
+        "preempt_delay", "unicast_src_ip", "mcast_src_ip",
     ];
 
-    public static VrrpInstance Read(Statement block)
+    private static readonly string[] Taken =
+    [
+        .. Settings, "unicast_peer", "virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes",
+        "virtual_rules", "authentication",
+        .. KeepalivedTracking.Keywords,
+    ];
+
+    public static VrrpInstance Read(Statement block, KeepalivedFile file)
     {
-        var instance = new VrrpInstance(block.Value, block.Line);
         block.Line.Translated($"Group of {block.Value}'s addresses.");
         if (block.Value.Length == 0)
             block.Line.Error(block.Column, $"vrrp_instance needs a name: vrrp_instance VI_1 {{.");
+        var instance = new VrrpInstance(file, block)
+        {
+            RouterId = block.Last("virtual_router_id")?.Number(1, 255),
+            Interface = block.Last("interface") is { } named ? KeepalivedAddresses.Interface(named, named.Value) : null,
+            TracksInterface = block.Find("dont_track_primary") is null,
+            StartsAsMaster = block.Last("state")?.Value == "MASTER",
+            DownAdverts = block.Last("down_timer_adverts")?.Number(1, 100) ?? file.Globals.DownAdverts,
+        };
+        instance.Priority = block.Last("priority")?.Number(1, 255) ?? (instance.StartsAsMaster ? VrrpInstance.Owner : 100);
         foreach (var statement in block.Block)
-            instance = Take(instance, statement);
-        if (instance.Resources.Count == 0)
+            Take(instance, statement);
+        Preemption(instance, block);
+        Adverts(instance, block);
+        var entries = block.Block.Where(s => s.Name == "virtual_ipaddress").SelectMany(s => s.Block).ToList();
+        if (!instance.Vips.Any() && entries is [var entry, ..])
+            entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not a valid address with a prefix length.");
+        else if (!instance.Vips.Any())
             block.Line.Warning(block.Column, $"{block.Value} has no virtual_ipaddress.");
         return instance;
     }
 
-    private static VrrpInstance Take(VrrpInstance instance, Statement statement)
+    private static void Take(VrrpInstance instance, Statement statement)
     {
         switch (statement.Name)
         {
-            case "interface":
-                statement.Line.Applied($"Heartbeats and addresses on {statement.Value}.");
-                return instance with { Interface = statement.Value };
-            case "priority":
-                return Number(statement, 1, 255,
-                    $"Nodes with a higher priority are preferred.") is { } priority ? instance with { Priority = priority } : instance;
-            case "advert_int" when KeepalivedWords.Seconds(statement.Value) is { } interval:
-                statement.Line.Applied($"A heartbeat every {interval} ms.");
-                return instance with { AdvertMs = interval };
-            case "advert_int":
-                statement.Line.Error(statement.Column, $"{statement.Value} is not a valid number of seconds.");
-                return instance;
-            case "down_timer_adverts":
-                return Number(statement, 1, 100,
-                    $"A node is declared dead after this many missed heartbeats.")
-                    is { } adverts ? instance with { DownAdverts = adverts } : instance;
-            case "nopreempt":
-                statement.Line.Applied($"Failback off: the group stays where it is.");
-                return instance with { Failback = new Failback() };
-            case "preempt":
-                statement.Line.Applied($"Failback on.");
-                return instance;
-            case "preempt_delay" when KeepalivedWords.Seconds(statement.Value) is { } delay:
-                statement.Line.Applied($"The group returns once its best node has been a member for {delay / 1000} s.");
-                return instance.Failback.Mode is FailbackMode.Off ? instance : instance with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = delay } };
-            case "unicast_src_ip" when Addresses.Parse(statement.Value) is not null:
+            case "state" when statement.Value is not ("MASTER" or "BACKUP"):
+                statement.Invalid();
+                break;
+            case "unicast_src_ip" or "mcast_src_ip":
+                instance.Source = KeepalivedValues.Address(statement.Value)?.ToString();
+                if (instance.Source is null)
+                    statement.Invalid();
                 statement.Line.Applied($"This node's own address.");
-                return instance with { Source = statement.Value };
+                break;
             case "unicast_peer":
-                Peers(instance, statement);
-                return instance;
-            case "virtual_ipaddress" or "virtual_ipaddress_excluded":
-                Each(statement, $"Addresses of the group.", words => Address(instance, words));
-                return instance;
-            case "virtual_routes":
-                Each(statement, $"Routes of the group.", words => Route(instance, words));
-                return instance;
+                statement.Line.Applied($"The other nodes.");
+                statement.Entries().ForEach(peer => Peer(instance, peer));
+                break;
+            case "virtual_ipaddress" or "virtual_ipaddress_excluded" or "virtual_routes" or "virtual_rules":
+                statement.Line.Applied($"Resources of the group.");
+                statement.Entries().ForEach(entry => Resource(instance, statement.Name, entry));
+                break;
             case "authentication" or "auth_hmac":
-                statement.Block.ForEach(s => s.Hide());
+                statement.Block.Where(s => s.Name is not ("auth_type" or "auth_pass")).ToList().ForEach(s => s.Hide());
                 statement.Ignore($"The secret is not imported: a new 256-bit HMAC-SHA-256 key is generated.");
-                return instance;
+                break;
+            case "lvs_sync_daemon_interface" when KeepalivedValues.IsInterface(statement.Value):
+                instance.File.Globals.Daemon ??= (statement, instance.Name);
+                statement.Line.Applied($"A setting of the group.");
+                break;
+            case var name when Settings.Contains(name, StringComparer.Ordinal):
+                statement.Line.Applied($"A setting of the group.");
+                break;
             default:
+                VirtualInterface(instance, statement);
                 if (!instance.Tracking.Take(statement))
-                    KeepalivedFile.Unknown(statement, KeepalivedDirectives.Instance, Taken);
-                return instance;
+                    KeepalivedDirectives.Other(statement, Taken);
+                break;
         }
     }
 
-    private static int? Number(Statement statement, int least, int most, Sentence meaning)
+    private static void Resource(VrrpInstance instance, string list, Statement entry)
     {
-        if (int.TryParse(statement.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most)
+        Resource? resource = list switch
         {
-            statement.Line.Applied(meaning);
-            return number;
-        }
-
-        statement.Line.Error(statement.Column, $"{statement.Name} is a number from {least} to {most}, not {statement.Value}.");
-        return null;
+            "virtual_routes" => KeepalivedRoutes.Route(entry),
+            "virtual_rules" => KeepalivedRoutes.Rule(entry, instance.File),
+            _ => KeepalivedAddresses.Vip(entry, instance, advertised: list == "virtual_ipaddress"),
+        };
+        if (resource is not null)
+            instance.Resources.Add((resource, entry));
     }
 
-    /// <summary>The entries of a block, on lines of their own or behind the brace.</summary>
-    private static void Each(Statement statement, Sentence meaning, Action<Statement> take)
+    private static void Peer(VrrpInstance instance, Statement entry)
     {
-        statement.Line.Applied(meaning);
-        statement.Block.ForEach(take);
-    }
-
-    private static void Peers(VrrpInstance instance, Statement statement) => Each(statement, $"The other nodes.", peer =>
-    {
-        if (Addresses.Parse(peer.Name) is null)
-            peer.Line.Error(peer.Words[0].Column, $"{peer.Name} is not an IP address.");
+        entry.Line.Applied($"A node of the cluster.");
+        if (KeepalivedValues.Address(entry.Name) is { } address)
+            instance.Peers.Add((address.ToString(), entry));
         else
-            instance.Peers.Add((peer.Name, peer.Line, peer.Words[0].Column));
-    });
+            entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not an IP address.");
+        if (entry.Words.Count > 1 && entry.Value is not ("min_ttl" or "max_ttl"))
+            entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
+    }
 
-    /// <summary><c>address[/prefix] [brd B] [dev D] [label L] …</c>, as ip-address(8) has it.</summary>
-    private static void Address(VrrpInstance instance, Statement entry)
+    private static void VirtualInterface(VrrpInstance instance, Statement statement)
     {
-        var parts = entry.Name.Split('/', 2);
-        if (Addresses.Parse(parts[0]) is not { } address || (parts.Length == 2 && Addresses.PrefixLength(parts[1], address.AddressFamily) is null))
-        {
-            entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not a valid address with a prefix length.");
+        if (statement.Name is not ("use_vmac" or "use_ipvlan") || instance.Interface is not { } below)
             return;
-        }
-
-        var options = Options(entry, ["brd", "broadcast", "dev", "label", "scope", "peer", "preferred_lft", "metric"]);
-        var broadcast = options.GetValueOrDefault("brd") ?? options.GetValueOrDefault("broadcast");
-        instance.Resources.Add(new IpResource
-        {
-            Name = "ip-" + ImportedNames.Plain(address.ToString()),
-            Address = address.ToString(),
-            PrefixLength = parts.Length == 2 ? Addresses.PrefixLength(parts[1], address.AddressFamily) : null,
-            Interface = options.GetValueOrDefault("dev") ?? instance.Interface,
-            Label = options.GetValueOrDefault("label"),
-            Broadcast = broadcast is "+" or "-" ? null : broadcast,
-        });
-        entry.Line.Applied($"Address {entry.Name}.");
+        var name = statement.Value == "name" ? statement.Word(2) : statement.Word(1);
+        instance.File.VirtualInterfaces.TryAdd(
+            KeepalivedValues.IsInterface(name) ? name!
+                : FormattableString.Invariant($"{instance.File.Globals.VmacPrefix}.{instance.RouterId}"),
+            below);
     }
 
-    /// <summary><c>[src S] [to] destination [via G] [dev D] …</c>, as ip-route(8) has it.</summary>
-    private static void Route(VrrpInstance instance, Statement entry)
+    /// <summary>keepalived clears nopreempt and preempt_delay where they contradict other settings.</summary>
+    private static void Preemption(VrrpInstance instance, Statement block)
     {
-        var options = Options(entry, ["src", "to", "via", "gw", "dev", "scope", "metric", "table", "proto"]);
-        var destination = options.GetValueOrDefault("to") ?? options.GetValueOrDefault("") ?? "default";
-        instance.Resources.Add(new RouteResource
-        {
-            Name = "route-" + ImportedNames.Plain(destination),
-            Destination = destination == "0.0.0.0/0" ? "default" : destination,
-            Via = options.GetValueOrDefault("via") ?? options.GetValueOrDefault("gw"),
-            Interface = options.GetValueOrDefault("dev") ?? instance.Interface,
-        });
-        if (options.Keys.FirstOrDefault(k => k is "src" or "metric" or "table" or "scope" or "proto") is { } lost)
-            entry.Line.Warning(entry.Column, $"Route to {destination}; {lost} is left out.");
-        else
-            entry.Line.Applied($"Route to {destination}.");
+        var strict = block.Last("strict_mode")?.IsOn() ?? instance.File.Globals.Strict;
+        // Strict mode turns the state into BACKUP unless the node owns the addresses.
+        var cleared = instance.Priority == VrrpInstance.Owner || (instance.StartsAsMaster && !strict);
+        var never = block.Block.FindLast(s => s.Name is "nopreempt" or "preempt") is { Name: "nopreempt" } line ? line : null;
+        var delay = block.Last("preempt_delay");
+        var delayMs = delay?.Milliseconds(zero: true, mostSeconds: 1_000) ?? 0;
+        if (never is not null && cleared)
+            never.Lose(
+                $"keepalived ignores this with state MASTER or priority 255, and so does the import: this node takes the group back.");
+        else if (never is not null)
+            instance.Failback = new Failback { Mode = FailbackMode.Off };
+        else if (delayMs > 0 && (cleared || strict))
+            delay!.Lose($"keepalived ignores this with state MASTER, priority 255 or strict mode, and so does the import.");
+        else if (delayMs > 0)
+            instance.Failback = new Failback { Mode = FailbackMode.After, AfterMs = delayMs };
     }
 
-    /// <summary>Pairs of a known word and its value; the first other word stands under the empty name.</summary>
-    private static Dictionary<string, string> Options(Statement entry, string[] known)
+    private static void Adverts(VrrpInstance instance, Statement block)
     {
-        var options = new Dictionary<string, string>(StringComparer.Ordinal);
-        for (var i = 0; i < entry.Words.Count; i++)
+        var version = block.Last("version")?.Number(2, 3) ?? instance.File.Globals.Version;
+        if (block.Last("advert_int") is not { } advert || advert.Milliseconds(mostSeconds: 255) is not { } interval)
+            return;
+        instance.AdvertMs = Math.Max(10, interval);
+        if (version == 2 && !instance.IsIpv6 && interval % 1_000 != 0)
         {
-            if (known.Contains(entry.Words[i].Text, StringComparer.Ordinal) && i + 1 < entry.Words.Count)
-                options[entry.Words[i].Text] = entry.Words[++i].Text;
-            else
-                options.TryAdd("", entry.Words[i].Text);
+            instance.AdvertMs = Math.Max(1, (interval + 500) / 1_000) * 1_000;
+            advert.Line.Warning(advert.Column, $"VRRP version 2 has only whole seconds. Like keepalived, the import rounds this value.");
         }
-
-        return options;
     }
 }

@@ -1,203 +1,213 @@
+using System.Net;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>Times of checks: those of a checker override the real server's, these the virtual server's (keepalived.conf(5)).</summary>
-internal sealed class CheckTimes
+/// <summary>What a virtual_server block says of the service and its real servers.</summary>
+internal sealed class KeepalivedPool
 {
-    public int? IntervalMs { get; private set; }
+    /// <summary>keepalived's timeout where something needs persistence and the file gives none.</summary>
+    private const int DefaultPersistence = 360;
 
-    public int? TimeoutMs { get; private set; }
+    private static readonly string[] Taken =
+    [
+        "real_server", "delay_loop", "lvs_sched", "lb_algo", "lvs_method", "lb_kind", "persistence_timeout", "persistence_granularity",
+        "persistence_engine", "protocol", "ops", "sorry_server", "sorry_server_lvs_method", "virtualhost", "inhibit_on_failure",
+        "connect_timeout", "retry", "ip_family",
+    ];
 
-    public int? Retries { get; private set; }
+    private readonly Statement _block;
+    private readonly List<KeepalivedRealServer> _servers = [];
+    private readonly List<string> _flags = [];
+    private readonly (IPAddress Address, int Port)? _sorry;
+    private readonly Dictionary<string, Statement> _last = new(StringComparer.Ordinal);
+    private KeepalivedForwarding? _sorryForwarding;
+    private string _scheduler = "wlc";
+    private int? _persistence;
 
-    public int? RetryPauseMs { get; private set; }
-
-    public void Take(Statement statement)
+    public KeepalivedPool(Statement block, Func<string, string?> resolve)
     {
-        switch (statement.Name)
+        _block = block;
+        foreach (var statement in block.Block.Where(s => s.Name != "real_server"))
+            Take(statement);
+        _sorry = block.Find("sorry_server") is { } sorry ? Endpoint(sorry, resolve) : null;
+        foreach (var server in block.Block.Where(s => s.Name == "real_server"))
         {
-            case "delay_loop" when KeepalivedWords.Seconds(statement.Value) is { } interval:
-                IntervalMs = interval;
-                statement.Line.Applied($"Each server is checked every {interval} ms.");
-                break;
-            case "connect_timeout" or "misc_timeout" when KeepalivedWords.Seconds(statement.Value) is { } timeout:
-                TimeoutMs = timeout;
-                statement.Line.Applied($"A check waits {timeout} ms for its answer.");
-                break;
-            case "delay_before_retry" when (statement.Value is "0" ? 0 : KeepalivedWords.Seconds(statement.Value)) is { } pause:
-                RetryPauseMs = Math.Max(100, pause);
-                statement.Line.Applied($"A failed check is retried after {RetryPauseMs} ms.");
-                break;
-            case "retry" or "nb_get_retry":
-                Retries = KeepalivedServers.Whole(statement, 1);
-                statement.Line.Applied($"{Retries + 1} failures in a row take a server out.");
-                break;
-            default:
-                statement.Line.Error(statement.Column, $"{statement.Value} is not a valid number of seconds.");
-                break;
+            if (Endpoint(server, resolve) is var (address, port))
+                _servers.Add(new KeepalivedRealServer(server, address, port, this));
+        }
+
+        Quiescent = _servers.Exists(server => server.Inhibit);
+        foreach (var server in _servers.Where(server => Quiescent && server is { Inhibit: false, IsChecked: true }))
+        {
+            server.Block.Line.Warning(server.Block.Column,
+                $"inhibit_on_failure applies to a whole service, so this server too stays in the table with weight 0 when it fails.");
         }
     }
 
-    /// <summary>
-    /// The defaults are those of keepalived.conf(5), and differ by checker. A script without misc_timeout has one delay_loop.
-    /// </summary>
-    public static HealthCheck Apply(HealthCheck check, params IReadOnlyList<CheckTimes> innermostFirst)
-    {
-        int? Given(Func<CheckTimes, int?> time) => innermostFirst.Select(time).FirstOrDefault(t => t is not null);
-        var interval = Given(t => t.IntervalMs) ?? 60_000;
-        var script = check.Type is CheckType.Command;
-        var retries = Given(t => t.Retries) ?? (script ? 0 : check.Service is "dns" ? 3 : 1);
-        var pause = Given(t => t.RetryPauseMs) ?? check.Service switch { "dns" => interval, "http" or "https" => 3_000, _ => 1_000 };
-        return check with
-        {
-            IntervalMs = interval,
-            TimeoutMs = script ? innermostFirst[0].TimeoutMs ?? Math.Min(interval, 3_600_000) : Given(t => t.TimeoutMs) ?? 5_000,
-            FailureCount = 1 + retries,
-            RetryIntervalMs = retries > 0 && pause != interval ? pause : null,
-        };
-    }
-}
+    public int Count => _servers.Count;
 
-/// <summary>What a virtual_server block says of the service and its real servers.</summary>
-internal sealed class KeepalivedPool(Func<string, string?> resolve)
-{
-    private readonly List<(RealServer Server, SourceLine Line, int Column)> _servers = [];
+    /// <value>Null: the block does not say.</value>
+    public IpvsProtocol? Protocol { get; private set; }
 
-    public string Scheduler { get; set; } = "wlc";
+    /// <value>A mark has no protocol, and counts as TCP in the topology.</value>
+    public IpvsProtocol EffectiveProtocol => _block.Value == "fwmark" ? IpvsProtocol.Tcp : Protocol ?? IpvsProtocol.Udp;
 
-    public string[] Flags { get; set; } = [];
+    public KeepalivedForwarding Forwarding { get; private set; } = new(ForwardingMethod.Masq);
 
-    public ForwardingMethod Forwarding { get; set; } = ForwardingMethod.Masq;
+    public int Weight { get; private set; } = 1;
 
-    public Tunnel? Tunnel { get; set; }
+    public bool Inhibit => _last.ContainsKey("inhibit_on_failure");
 
-    public IpvsProtocol Protocol { get; set; } = IpvsProtocol.Tcp;
-
-    public Persistence? Persistence { get; set; }
-
-    public bool OnePacket { get; set; }
-
-    public bool Quiescent { get; set; }
-
-    public string? VirtualHost { get; set; }
+    public string? VirtualHost => _last.GetValueOrDefault("virtualhost")?.Value;
 
     public CheckTimes Times { get; } = new();
 
-    /// <value>Null: as the real servers.</value>
-    public ForwardingMethod? FallbackForwarding { get; set; }
+    private bool Quiescent { get; }
 
-    private FallbackServer? Fallback { get; set; }
-
-    public void Sorry(Statement statement)
+    /// <summary>Null if no real server fits that address.</summary>
+    /// <param name="persistent">It is persistent even if the block does not say so.</param>
+    public ImportedService? Build(IpvsServiceKey key, bool persistent)
     {
-        if (Endpoint(statement) is not var (address, port))
-            return;
-        Fallback = new FallbackServer(address, port);
-        statement.Line.Applied($"When all real servers are down, {address} takes the traffic.");
-    }
-
-    public void Add(Statement block)
-    {
-        if (Endpoint(block) is not var (address, port))
-        {
-            block.Block.ForEach(s => s.Ignore($"Belongs to a real server that was not understood."));
-            return;
-        }
-
-        var server = new RealServer { Address = address, Port = port, Forwarding = Forwarding, Tunnel = Tunnel };
-        var times = new CheckTimes();
-        var checks = new List<(HealthCheck Check, CheckTimes Times, Statement At)>();
-        foreach (var statement in block.Block)
-            server = Take(server, statement, times, checks, block.Find("virtualhost")?.Value ?? VirtualHost);
-        block.Line.Applied($"Real server {address}, {Words.Of(server.Forwarding)}, weight {server.Weight}.");
-        foreach (var (_, _, second) in checks.Skip(1))
-            second.Line.Warning(second.Words[0].Column,
-                $"A real server has only one check, so the first applies. A command check can combine several.");
-        var check = checks.Count == 0 ? new HealthCheck { Type = CheckType.On } : CheckTimes.Apply(checks[0].Check, checks[0].Times, times, Times);
-        _servers.Add((server with { Check = check }, block.Line, block.Column));
-    }
-
-    public ImportedService Build(IpvsServiceKey key, SourceLine line)
-    {
+        key = key.Fwmark == 0 ? key : key with { Ipv6 = MarkIsIpv6(key) };
+        var servers = _servers.Select(s => (Server: s.In(key)!, s.Block)).Where(s => s.Server is not null).ToList();
+        if (servers.Count == 0)
+            return null;
         // The check that most servers have is the service's; only others are told apart.
-        var common = _servers.GroupBy(s => s.Server.Check!, SameCheck.Instance).MaxBy(g => g.Count())?.First().Server.Check ?? new HealthCheck { Type = CheckType.On };
-        var service = new ImportedService(key, line, new VirtualService
+        var common = servers.GroupBy(s => s.Server.Check!, SameCheck.Instance).MaxBy(g => g.Count())!.Key;
+        var datagrams = key.Fwmark != 0 || key.Protocol is IpvsProtocol.Udp;
+        var service = new ImportedService(key, _block.Line, new VirtualService
         {
             Name = "",
             Protocol = key.Protocol,
             Address = key.Address?.ToString(),
             Port = key.Port,
             Fwmark = key.Fwmark == 0 ? null : key.Fwmark,
-            Scheduler = Scheduler,
-            SchedulerFlags = Flags,
-            Persistence = Persistence,
-            OnePacket = OnePacket,
+            Scheduler = _scheduler,
+            SchedulerFlags = [.. _flags.Distinct(StringComparer.Ordinal).Where(flag => IpvsSchedulers.FlagFits(flag, _scheduler))],
+            Persistence = Persistence(key.Ipv6, persistent, datagrams),
+            OnePacket = Setting("ops", valid: _ => datagrams) is not null,
             Quiescent = Quiescent,
-            Fallback = Fallback is null ? null : Fallback with { Forwarding = FallbackForwarding ?? Forwarding },
+            Fallback = Fallback(key),
             Check = common,
         });
-        foreach (var (server, at, column) in _servers)
-            service.Add(SameCheck.Instance.Equals(server.Check, common) ? server with { Check = null } : server, at, column);
+        foreach (var (server, at) in servers)
+            service.Add(SameCheck.Instance.Equals(server.Check, common) ? server with { Check = null } : server, at.Line, at.Column);
         return service;
     }
 
-    private RealServer Take(
-        RealServer server, Statement statement, CheckTimes times, List<(HealthCheck Check, CheckTimes Times, Statement At)> checks,
-            string? virtualHost)
+    private static (IPAddress Address, int Port)? Endpoint(Statement statement, Func<string, string?> resolve)
     {
-        switch (statement.Name)
-        {
-            case "weight":
-                statement.Line.Applied($"Weight {statement.Value}.");
-                return server with { Weight = KeepalivedServers.Whole(statement, 1) };
-            case "uthreshold":
-                statement.Line.Applied($"At most {statement.Value} connections.");
-                return server with { UpperThreshold = KeepalivedServers.Whole(statement, 0) };
-            case "lthreshold":
-                statement.Line.Applied($"Below {statement.Value} connections it takes new ones again.");
-                return server with { LowerThreshold = KeepalivedServers.Whole(statement, 0) };
-            case "lvs_method" when KeepalivedServers.Method(statement) is var (method, tunnel):
-                return server with { Forwarding = method, Tunnel = tunnel };
-            case "inhibit_on_failure":
-                Quiescent = true;
-                statement.Line.Translated($"Applies to all real servers of the service: a failed one stays in the table with weight 0.");
-                return server;
-            case "virtualhost":
-                statement.Line.Applied($"Checks of http name the host {statement.Value}.");
-                return server;
-            case "delay_loop" or "connect_timeout" or "retry" or "delay_before_retry":
-                times.Take(statement);
-                return server;
-            default:
-                var own = new CheckTimes();
-                if (KeepalivedChecks.Read(statement, own, virtualHost, Protocol) is { } check)
-                    checks.Add((check, own, statement));
-                return server;
-        }
-    }
-
-    /// <summary><c>address port</c>.</summary>
-    private (string Address, int Port)? Endpoint(Statement statement)
-    {
-        var address = Addresses.Parse(statement.Value) ?? (resolve(statement.Value) is { } known ? Addresses.Parse(known) : null);
-        var port = statement.Words.Count > 2 ? ServiceNames.Port(statement.Words[2].Text) : 0;
-        if (address is not null && port is { } number)
-            return (address.ToString(), number);
+        if (KeepalivedServers.Host(statement.Value, resolve) is { } address && KeepalivedServers.Port(statement.Word(2)) is { } port)
+            return (address, port);
+        statement.Block.ForEach(s => s.Ignore($"Belongs to a real server that was not understood."));
         statement.Line.Error(statement.Column, $"{statement.Name} is an address and a port: {statement.Name} 192.0.2.10 80.");
         return null;
     }
-}
 
-/// <summary>Records compare lists by reference, and each server has a command of its own.</summary>
-internal sealed class SameCheck : IEqualityComparer<HealthCheck>
-{
-    public static readonly SameCheck Instance = new();
+    /// <summary>The compiler takes the family of a mark from its servers, so a tunnel into the other family cannot be declared.</summary>
+    private bool MarkIsIpv6(IpvsServiceKey key)
+    {
+        var ipv6 = _servers[0].IsIpv6;
+        if ((key.Ipv6 || _last.GetValueOrDefault("ip_family")?.Value == "inet6") != ipv6 && (key.Ipv6 || _last.ContainsKey("ip_family")))
+            _block.Line.Error(_block.Column, $"A firewall mark whose real servers are all of the other address family is not supported.");
+        return ipv6;
+    }
 
-    public bool Equals(HealthCheck? x, HealthCheck? y) =>
-        x is null || y is null ? x == y : x with { Command = y.Command } == y && x.Command.SequenceEqual(y.Command, StringComparer.Ordinal);
+    private FallbackServer? Fallback(IpvsServiceKey key)
+    {
+        if (_sorry is not var (address, port))
+            return null;
+        var (at, (method, tunnel)) = (_last["sorry_server"], _sorryForwarding ?? Forwarding);
+        if (method is not ForwardingMethod.Ipip && address.IsIpv6() != key.Ipv6)
+        {
+            at.Line.Warning(at.Column, $"Only TUN can mix IPv4 and IPv6. Like keepalived, the import skips this server.");
+            return null;
+        }
 
-    public int GetHashCode(HealthCheck obj) => HashCode.Combine(obj.Type, obj.Service, obj.Request, obj.TimeoutMs, obj.Command.Count);
+        if (tunnel is not null)
+            at.Line.Warning(at.Column, $"These options are not supported and are left out: {"type"}.");
+        return new FallbackServer(address.ToString(), KeepalivedRealServer.Port(at, port, method, key), method);
+    }
+
+    private Persistence? Persistence(bool ipv6, bool persistent, bool datagrams)
+    {
+        var mask = Setting("persistence_granularity", text => text.Contains('.', StringComparison.Ordinal) != ipv6
+            && Addresses.PrefixLength(text, (ipv6 ? IPAddress.IPv6Any : IPAddress.Any).AddressFamily) > 0);
+        if (ipv6 && mask is not null && _block.Value == "group" && _last["persistence_granularity"] is var at)
+            at.Line.Warning(at.Column, $"keepalived 2.2 may ignore this in a group of IPv6 addresses. The import applies it.");
+        var timeout = _persistence ?? (persistent || mask is not null ? DefaultPersistence : null);
+        var engine = Setting("persistence_engine", text => text == "sip" && datagrams && timeout is not null);
+        return timeout is { } seconds ? new Persistence(seconds, mask, engine) : null;
+    }
+
+    /// <summary>The value of a setting that fits only some services; null if it is missing or does not fit.</summary>
+    private string? Setting(string name, Func<string, bool> valid)
+    {
+        if (!_last.TryGetValue(name, out var statement) || valid(statement.Value))
+            return statement?.Value;
+        statement.Lose($"{name} does not fit this service, so it is left out.");
+        return null;
+    }
+
+    private void Take(Statement statement)
+    {
+        _last[statement.Name] = statement;
+        switch (statement.Name)
+        {
+            case "lvs_sched" or "lb_algo":
+                Scheduler(statement);
+                break;
+            case var flag when IpvsSchedulers.FlagNames.Contains(flag, StringComparer.Ordinal):
+                Flag(statement);
+                break;
+            case "lvs_method" or "lb_kind":
+                Forwarding = KeepalivedForwarding.Read(statement) ?? Forwarding;
+                return;
+            case "sorry_server_lvs_method":
+                _sorryForwarding = KeepalivedForwarding.Read(statement) ?? _sorryForwarding;
+                return;
+            case "protocol" when statement.Value.ToUpperInvariant() is "TCP" or "UDP" or "SCTP":
+                Protocol = Enum.Parse<IpvsProtocol>(statement.Value, ignoreCase: true);
+                break;
+            case "protocol":
+                statement.Invalid();
+                return;
+            case "persistence_timeout":
+                _persistence =
+                    statement.Value switch { "" => DefaultPersistence, "0" => _persistence, _ => statement.Number(1, 31 * 86_400) };
+                break;
+            case "weight":
+                Weight = statement.Limited(statement.Number(1), 1, 65_535) ?? Weight;
+                break;
+            case "delay_loop" or "connect_timeout" or "retry" or "delay_before_retry":
+                Times.Take(statement);
+                return;
+            case var other when !Taken.Contains(other, StringComparer.Ordinal):
+                KeepalivedDirectives.Other(statement, Taken);
+                return;
+        }
+
+        statement.Line.Applied($"A setting of the virtual service.");
+    }
+
+    private void Scheduler(Statement statement)
+    {
+        if (IpvsSchedulers.Names.Contains(statement.Value, StringComparer.Ordinal))
+            _scheduler = statement.Value;
+        else
+            statement.Line.Warning(statement.Column, $"The scheduler {statement.Value} is not supported, so {_scheduler} applies.");
+        if (statement.Words.Skip(2).Any(word => IpvsSchedulers.FlagNames.Contains(word.Text, StringComparer.Ordinal)))
+            statement.Line.Warning(statement.Words[2].Column, $"Like keepalived, the import reads only the first entry of this line.");
+    }
+
+    private void Flag(Statement statement)
+    {
+        if (IpvsSchedulers.FlagFits(statement.Name, _scheduler))
+            _flags.Add(statement.Name);
+        else
+            statement.Lose($"keepalived takes this flag only after the line that names its scheduler. So does the import.");
+    }
 }

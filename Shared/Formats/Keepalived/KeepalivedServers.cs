@@ -1,173 +1,91 @@
-using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
+using System.Numerics;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Ipvs;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
-/// <summary>Reads virtual_server blocks.</summary>
-internal static class KeepalivedServers
+/// <summary>Reads virtual_server blocks: where each listens. <see cref="KeepalivedPool"/> reads what stands inside.</summary>
+internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget budget, Func<string, string?> resolve)
 {
-    /// <summary>The most addresses that one range may stand for.</summary>
-    private const int MaxRange = 256;
+    private const int MostInRange = 4_096;
 
-    private static readonly string[] Taken =
-    [
-        "real_server", "delay_loop", "lvs_sched", "lb_algo", "lvs_method", "lb_kind", "persistence_timeout", "persistence_granularity", "persistence_engine", "protocol",
-        "ops", "sorry_server", "virtualhost", "inhibit_on_failure", "connect_timeout", "retry",
-    ];
+    private readonly ILookup<string, Statement> _groups =
+        file.Where(s => s.Name == "virtual_server_group").ToLookup(s => s.Value, StringComparer.Ordinal);
 
-    /// <summary>One service; for a group, one for each of its addresses.</summary>
-    public static IReadOnlyList<ImportedService> Read(Statement block, List<Statement> all, Func<string, string?> resolve)
+    /// <summary>One service; for a group, one for each of its addresses and marks.</summary>
+    public IReadOnlyList<ImportedService> Read(Statement block)
     {
-        var settings = new KeepalivedPool(resolve);
-        foreach (var statement in block.Block.Where(s => s.Name is not "real_server"))
-            Setting(settings, statement);
-        foreach (var statement in block.Block.Where(s => s.Name is "real_server"))
-            settings.Add(statement);
-        var keys = Keys(block, all, settings.Protocol, resolve);
-        if (keys.Count > 0)
-            block.Line.Applied($"Virtual service {string.Join(", ", keys.Select(ImportedService.Name))}.");
-        return [.. keys.Select(k => settings.Build(k, block.Line))];
+        var pool = new KeepalivedPool(block, resolve);
+        var keys = Keys(block, pool.EffectiveProtocol).TakeWhile(_ => budget.Entries(block.Line, 1 + pool.Count)).ToList();
+        block.Line.Applied($"A virtual service.");
+        if (pool.Count == 0)
+            block.Line.Warning(block.Column, $"This block is incomplete. Like keepalived, the import skips it.");
+        else if (pool.Protocol is null && keys.Exists(key => key.Fwmark == 0))
+            block.Line.Warning(block.Column, $"No protocol is set. As in keepalived, this is a UDP service.");
+        if (pool.Count == 0 || budget.IsExhausted)
+            return [];
+        // keepalived makes a whole group persistent if one of its entries has no port.
+        var allPorts = keys.Exists(key => key is { Fwmark: 0, Port: 0 });
+        return [.. keys.Select(key => pool.Build(key, allPorts)).OfType<ImportedService>()];
     }
 
-    private static void Scheduler(KeepalivedPool pool, Statement statement)
-    {
-        var (line, value) = (statement.Line, statement.Value);
-        pool.Scheduler = value;
-        pool.Flags = [.. statement.Words.Skip(2).Select(w => w.Text)];
-        if (IpvsSchedulers.Names.Contains(value, StringComparer.Ordinal))
-            line.Applied($"Scheduler {value}.");
-        else
-            line.Error(statement.Column, $"There is no scheduler {value}: {string.Join(' ', IpvsSchedulers.Names)}.");
-    }
+    /// <summary>An address, or a name from hosts, which keepalived 1.2 looked up.</summary>
+    public static IPAddress? Host(string? text, Func<string, string?> resolve) =>
+        KeepalivedValues.Address(text) ?? (text is null ? null : KeepalivedValues.Address(resolve(text)));
 
-    private static void Setting(KeepalivedPool pool, Statement statement)
-    {
-        var (line, value) = (statement.Line, statement.Value);
-        switch (statement.Name)
-        {
-            case "lvs_sched" or "lb_algo":
-                Scheduler(pool, statement);
-                break;
-            case "lvs_method" or "lb_kind":
-                if (Method(statement) is { } method)
-                    (pool.Forwarding, pool.Tunnel) = method;
-                break;
-            case "protocol":
-                if (Enum.TryParse<IpvsProtocol>(value, ignoreCase: true, out var protocol) && Enum.IsDefined(protocol))
-                    pool.Protocol = protocol;
-                else
-                    line.Error(statement.Column, $"The protocol is TCP, UDP or SCTP, not {value}.");
-                line.Applied($"Protocol {value}.");
-                break;
-            case "persistence_timeout":
-                // keepalived.conf(5): 360 s when no number is given.
-                pool.Persistence = (pool.Persistence ?? new Persistence()) with { TimeoutSeconds = Whole(statement, 360) };
-                line.Applied($"A client keeps its real server for {pool.Persistence.TimeoutSeconds} s.");
-                break;
-            case "persistence_granularity":
-                pool.Persistence = (pool.Persistence ?? new Persistence(360)) with { Netmask = value };
-                line.Applied($"Clients of one network (mask {value}) count as one.");
-                break;
-            case "persistence_engine":
-                pool.Persistence = (pool.Persistence ?? new Persistence(360)) with { Engine = value };
-                line.Applied($"Persistence by {value}.");
-                break;
-            case "ops":
-                pool.OnePacket = true;
-                line.Applied($"One-packet scheduling.");
-                break;
-            case "inhibit_on_failure":
-                pool.Quiescent = true;
-                line.Applied($"A failed server stays in the table with weight 0.");
-                break;
-            case "sorry_server":
-                pool.Sorry(statement);
-                break;
-            case "virtualhost":
-                pool.VirtualHost = value;
-                line.Applied($"Checks of http name the host {value}.");
-                break;
-            case "sorry_server_lvs_method":
-                pool.FallbackForwarding = Method(statement)?.Method;
-                break;
-            case "delay_loop" or "connect_timeout" or "retry" or "delay_before_retry":
-                pool.Times.Take(statement);
-                break;
-            default:
-                KeepalivedLosses.Report(statement, Taken);
-                break;
-        }
-    }
+    /// <summary>Without a port: 0.</summary>
+    public static int? Port(string? text) =>
+        text is null ? 0 : KeepalivedValues.Integer(text) is >= 0 and <= 65_535 and var port ? (int)port : null;
 
-    /// <summary><c>NAT|DR|TUN [type ipip|gue port N|gre] [nocsum|csum|remcsum]</c>.</summary>
-    public static (ForwardingMethod Method, Tunnel? Tunnel)? Method(Statement statement)
-    {
-        ForwardingMethod? method = statement.Value.ToUpperInvariant() switch { "NAT" => ForwardingMethod.Masq, "DR" => ForwardingMethod.Gate, "TUN" => ForwardingMethod.Ipip, _ => null };
-        if (method is not { } known)
-        {
-            statement.Line.Error(statement.Column, $"The method is NAT, DR or TUN, not {statement.Value}.");
-            return null;
-        }
-
-        var words = statement.Words.Select(w => w.Text.ToLowerInvariant()).ToList();
-        var type = words.Contains("gue") ? IpvsTunnelType.Gue : words.Contains("gre") ? IpvsTunnelType.Gre : IpvsTunnelType.Ipip;
-        var port = words.IndexOf("port") is > 0 and var at && at + 1 < words.Count ? ServiceNames.Port(words[at + 1]) ?? 0 : 0;
-        var checksum = words.Contains("remcsum") ? IpvsTunnelChecksum.Remote : words.Contains("csum") ? IpvsTunnelChecksum.Checksum : IpvsTunnelChecksum.None;
-        statement.Line.Applied($"Forwarding {Words.Of(known)}.");
-        return (known, type is IpvsTunnelType.Ipip ? null : new Tunnel(type, port, checksum));
-    }
-
-    public static int Whole(Statement statement, int otherwise)
-    {
-        if (statement.Words.Count < 2)
-            return otherwise;
-        if (int.TryParse(statement.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            return number;
-        statement.Line.Error(statement.Column, $"{statement.Name} is a whole number, not {statement.Value}.");
-        return otherwise;
-    }
-
-    private static List<IpvsServiceKey> Keys(Statement block, List<Statement> all, IpvsProtocol protocol, Func<string, string?> resolve)
+    private IEnumerable<IpvsServiceKey> Keys(Statement block, IpvsProtocol protocol)
     {
         if (block.Value != "group")
-            return Key(block, [.. block.Words.Skip(1)], protocol, resolve);
-        var name = block.Words.Count > 2 ? block.Words[2].Text : "";
-        if (all.Find(s => s.Name == "virtual_server_group" && s.Value == name) is { } group)
-            return [.. group.Block.SelectMany(s => Key(s, s.Words, protocol, resolve))];
-        block.Line.Error(block.Words[^1].Column, $"There is no virtual_server_group {name}.");
+            return Keys(block, skip: 1, protocol);
+        if (_groups[block.Word(2) ?? ""].FirstOrDefault() is { } group)
+            return group.Block.TakeWhile(_ => budget.Entries(block.Line, 1)).SelectMany(entry => Keys(entry, skip: 0, protocol));
+        block.Line.Warning(block.Words[^1].Column, $"{block.Word(2)} is not defined in this file. Like keepalived, the import skips it.");
         return [];
     }
 
-    /// <summary><c>address port</c>, <c>address-last port</c> or <c>fwmark N</c>.</summary>
-    private static List<IpvsServiceKey> Key(Statement at, IReadOnlyList<Token> words, IpvsProtocol protocol, Func<string, string?> resolve)
+    /// <summary><c>address port</c>, <c>range port</c> or <c>fwmark N [inet|inet6]</c>.</summary>
+    private IEnumerable<IpvsServiceKey> Keys(Statement at, int skip, IpvsProtocol protocol)
     {
-        if (words is [{ Text: "fwmark" }, var mark, ..] && uint.TryParse(mark.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number > 0)
-            return [new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, number, Ipv6: false)];
-        var range = words.Count > 0 ? words[0].Text.Split('-', 2) : [""];
-        var first = Addresses.Parse(range[0]) ?? (resolve(words.Count > 0 ? words[0].Text : "") is { } known ? Addresses.Parse(known) : null);
-        if (first is null || (words.Count > 1 && ServiceNames.Port(words[1].Text) is null))
+        var (first, second) = (at.Word(skip) ?? "", at.Word(skip + 1));
+        if (first == "fwmark" && KeepalivedValues.Integer(second) is > 0 and var mark)
+            return [new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, (uint)mark, Ipv6: at.Word(skip + 2) == "inet6")];
+        if (Range(first) is not var (start, count) || Port(second) is not { } port)
         {
-            at.Line.Error(words.Count > 0 ? words[0].Column : 1, $"A virtual server is an address and a port, fwmark and a number, or group and a name.");
+            at.Line.Error(at.Column, $"A virtual server is an address and a port, fwmark and a number, or group and a name.");
             return [];
         }
 
-        var port = words.Count > 1 ? ServiceNames.Port(words[1].Text)!.Value : 0;
-        return [.. Range(at, words[0], first, range).Select(a => new IpvsServiceKey(protocol, a, (ushort)port, 0, a.AddressFamily is AddressFamily.InterNetworkV6))];
+        if (count > MostInRange)
+            at.Line.Error(at.Words[skip].Column, $"A range may have at most {MostInRange} addresses. Use a firewall mark for more.");
+        return Enumerable.Range(0, count > MostInRange ? 0 : (int)count)
+            .Select(i => new IpvsServiceKey(protocol, Plus(start, i), (ushort)port, 0, start.IsIpv6()));
     }
 
-    /// <summary>The last part alone is counted up: <c>192.0.2.10-20</c>.</summary>
-    private static IEnumerable<IPAddress> Range(Statement at, Token word, IPAddress first, string[] range)
+    /// <summary>
+    /// <c>192.0.2.10</c>, <c>192.0.2.10-20</c>, <c>192.0.2.250-192.0.3.5</c> or <c>192.0.2.8/29</c>, and the same in IPv6.
+    /// </summary>
+    private (IPAddress Start, BigInteger Count)? Range(string text)
     {
-        if (range.Length < 2 || first.ToString() == word.Text)
-            return [first];
-        var bytes = first.GetAddressBytes();
-        if (bytes.Length == 4 && int.TryParse(range[1], NumberStyles.None, CultureInfo.InvariantCulture, out var last) && last >= bytes[3] && last < MaxRange)
-            return Enumerable.Range(bytes[3], last - bytes[3] + 1).Select(l => new IPAddress([.. bytes[..3], (byte)l]));
-        at.Line.Error(word.Column, $"{word.Text} is not a valid range: write 192.0.2.10-20, up to 255.");
-        return [];
+        if (Host(text, resolve) is { } single)
+            return (single, 1);
+        if (text.Contains('/', StringComparison.Ordinal) && IPNetwork.TryParse(text, out var network))
+            return (network.BaseAddress, BigInteger.One << ((network.BaseAddress.IsIpv6() ? 128 : 32) - network.PrefixLength));
+        if (text.Split('-') is not [var from, var to] || KeepalivedValues.Address(from) is not { } start)
+            return null;
+        var end = KeepalivedValues.Address(to) ?? KeepalivedValues.Address(from[..(from.LastIndexOfAny(['.', ':']) + 1)] + to);
+        return end?.AddressFamily == start.AddressFamily && Number(end) >= Number(start) ? (start, Number(end) - Number(start) + 1) : null;
+    }
+
+    private static BigInteger Number(IPAddress address) => new(address.GetAddressBytes(), isUnsigned: true, isBigEndian: true);
+
+    private static IPAddress Plus(IPAddress address, int offset)
+    {
+        var sum = (Number(address) + offset).ToByteArray(isUnsigned: true, isBigEndian: true);
+        return new IPAddress([.. new byte[(address.IsIpv6() ? 16 : 4) - sum.Length], .. sum]);
     }
 }

@@ -10,9 +10,7 @@ internal static class KeepalivedTrackers
     /// <summary>keepalived is told of these changes by the kernel; the agent looks this often.</summary>
     public const int PollMs = 250;
 
-    private static readonly Dictionary<string, Contracts.Sentence> Nothing = new(StringComparer.Ordinal);
-
-    /// <summary>Null when the block lacks what it needs; its line then has an error.</summary>
+    /// <summary>Null when the block lacks what it needs; its line then has a warning.</summary>
     public static NodeCondition? Read(Statement block)
     {
         block.Line.Translated($"A condition of the groups that track it, checked on every node.");
@@ -24,6 +22,9 @@ internal static class KeepalivedTrackers
             _ => File(block, name),
         };
     }
+
+    public static InterfaceCondition Link(string name) =>
+        new() { Name = ImportedNames.Plain(name), Interface = name, IntervalMs = PollMs };
 
     /// <summary><c>weight N [reverse|noreverse]</c>, wherever it stands in the line.</summary>
     public static NodeCondition Weighted(NodeCondition condition, Statement statement)
@@ -46,74 +47,57 @@ internal static class KeepalivedTrackers
     private static NodeCondition? Script(Statement block, string name)
     {
         Known(block, ["script", "interval", "timeout", "weight", "rise", "fall", "user", "init_fail"]);
-        if (block.Find("script") is not { } script)
-        {
-            block.Line.Error(block.Column, $"vrrp_script needs script \"program arguments\".");
-            return null;
-        }
-
-        if (script.Words.Count > 2)
-            script.Line.Warning(script.Words[2].Column,
-                $"keepalived 2 drops arguments outside the quotes. The import passes them to the program.");
-        if (KeepalivedCommands.Read(script, string.Join(' ', script.Words.Skip(1).Select(word => word.Text))) is not { } command)
-            return null;
+        if (block.Last("script") is not { } script || KeepalivedCommands.Read(script) is not { } command)
+            return Incomplete(block);
         return Weighted(new ScriptCondition
         {
             Name = name,
             Command = command,
-            IntervalMs = Duration(block.Find("interval")) ?? 1_000,
-            TimeoutMs = Duration(block.Find("timeout")),
-            Rise = Count(block.Find("rise"), least: 1) ?? 1,
-            Fall = Count(block.Find("fall"), least: 1) ?? 1,
-            InitFail = block.Find("init_fail") is not null,
-            User = block.Find("user") is { } user ? KeepalivedCommands.User(user.Words.Skip(1)) ?? "" : null,
-        }, block.Find("weight") ?? block);
+            IntervalMs = Duration(block.Last("interval")) ?? 1_000,
+            TimeoutMs = Duration(block.Last("timeout")),
+            Rise = Count(block.Last("rise"), least: 1) ?? 1,
+            Fall = Count(block.Last("fall"), least: 1) ?? 1,
+            InitFail = block.Last("init_fail") is not null,
+            User = block.Last("user") is { } user ? KeepalivedCommands.User(user, skip: 1) : null,
+        }, block.Last("weight") ?? block);
     }
 
     private static NodeCondition? Process(Statement block, string name)
     {
         Known(block,
             ["process", "param_match", "weight", "quorum", "quorum_max", "fork_delay", "terminate_delay", "delay", "full_command"]);
-        if (block.Find("process") is not { Value.Length: > 0 } process)
-        {
-            block.Line.Error(block.Column, $"vrrp_track_process needs process NAME.");
-            return null;
-        }
-
-        var maximum = Count(block.Find("quorum_max"), least: 0);
+        if (block.Last("process") is not { Value.Length: > 0 } process)
+            return Incomplete(block);
+        var maximum = Count(block.Last("quorum_max"), least: 0);
         return Weighted(new ProcessCondition
         {
             Name = name,
             Process = process.Value,
             Arguments = [.. process.Words.Skip(2).Select(word => word.Text)],
-            FullCommand = block.Find("full_command") is not null,
-            Match = block.Find("param_match")?.Value switch
+            FullCommand = block.Last("full_command") is not null,
+            Match = block.Last("param_match")?.Value switch
             {
                 null => null,
                 "initial" => ArgumentMatch.Initial,
                 "partial" => ArgumentMatch.Partial,
                 _ => ArgumentMatch.Exact,
             },
-            Minimum = Math.Min(Count(block.Find("quorum"), least: 1) ?? 1, maximum ?? int.MaxValue),
+            Minimum = Math.Min(Count(block.Last("quorum"), least: 1) ?? 1, maximum ?? int.MaxValue),
             Maximum = maximum,
             IntervalMs = PollMs,
-            Rise = Polls(block.Find("fork_delay") ?? block.Find("delay")),
-            Fall = Polls(block.Find("terminate_delay") ?? block.Find("delay")),
-        }, block.Find("weight") ?? block);
+            Rise = Polls(block.Last("fork_delay") ?? block.Last("delay")),
+            Fall = Polls(block.Last("terminate_delay") ?? block.Last("delay")),
+        }, block.Last("weight") ?? block);
     }
 
     private static NodeCondition? File(Statement block, string name)
     {
         Known(block, ["file", "weight", "init_file"]);
-        if (block.Find("file") is not { Value.Length: > 0 } file)
-        {
-            block.Line.Error(block.Column, $"track_file needs file PATH.");
-            return null;
-        }
-
-        if (block.Find("init_file") is { } init)
+        if (block.Last("file") is not { Value: ['/', ..] } file)
+            return Incomplete(block);
+        if (block.Last("init_file") is { } init)
             init.Line.Warning(init.Words[0].Column, $"The agent does not write the file. Until you do, a missing file counts as 0.");
-        return Weighted(new FileCondition { Name = name, Path = file.Value, Weight = 1, IntervalMs = PollMs }, block.Find("weight")
+        return Weighted(new FileCondition { Name = name, Path = file.Value, Weight = 1, IntervalMs = PollMs }, block.Last("weight")
             ?? block);
     }
 
@@ -124,29 +108,20 @@ internal static class KeepalivedTrackers
             if (keywords.Contains(statement.Name, StringComparer.Ordinal))
                 statement.Line.Applied($"A setting of the condition.");
             else
-                KeepalivedFile.Unknown(statement, Nothing, keywords);
+                KeepalivedDirectives.Unknown(statement, keywords);
         }
     }
 
-    private static int Polls(Statement? delay) =>
-        Math.Min(1_000, 1 + ((KeepalivedWords.Seconds(delay?.Value) ?? 0) + PollMs - 1) / PollMs);
-
-    private static int? Duration(Statement? statement)
+    private static NodeCondition? Incomplete(Statement block)
     {
-        if (KeepalivedWords.Seconds(statement?.Value) is { } ms)
-            return Math.Clamp(ms, 100, 86_400_000);
-        return statement?.Value == "0" ? null : Skipped(statement);
-    }
-
-    private static int? Count(Statement? statement, int least) =>
-        int.TryParse(statement?.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count >= least && count <= 1_000
-            ? count
-            : Skipped(statement);
-
-    private static int? Skipped(Statement? statement)
-    {
-        statement?.Line.Warning(statement.Column,
-            $"\"{statement.Value}\" is not a valid value for {statement.Name}. The default applies.");
+        block.Line.Warning(block.Column, $"This block is incomplete. Like keepalived, the import skips it.");
         return null;
     }
+
+    private static int Polls(Statement? delay) => Math.Min(1_000, 1 + (((delay?.Milliseconds(zero: true) ?? 0) + PollMs - 1) / PollMs));
+
+    private static int? Duration(Statement? statement) =>
+        statement?.Value is null or "0" ? null : statement.Limited(statement.Milliseconds(), 100, 86_400_000);
+
+    private static int? Count(Statement? statement, int least) => statement?.Limited(statement.Number(least), least, 1_000);
 }

@@ -22,6 +22,10 @@ internal sealed class KeepalivedTracking(string type, string name)
     private readonly List<(string Keyword, Statement Entry)> _tracked = [];
     private readonly List<NotifyHook> _specific = [];
     private readonly List<NotifyHook> _generic = [];
+    private readonly HashSet<string> _notified = new(StringComparer.Ordinal);
+
+    /// <value>Known once <see cref="Conditions"/> has been read.</value>
+    public bool HasWeights { get; private set; }
 
     /// <summary>False: the line is about something else.</summary>
     public bool Take(Statement statement)
@@ -31,7 +35,11 @@ internal sealed class KeepalivedTracking(string type, string name)
         if (statement.Name.StartsWith("track_", StringComparison.Ordinal))
         {
             statement.Line.Applied($"Conditions of the group.");
-            _tracked.AddRange(statement.Block.Select(entry => (statement.Name, entry)));
+            _tracked.AddRange(statement.Entries().Select(entry => (statement.Name, entry)));
+        }
+        else if (!_notified.Add(statement.Name))
+        {
+            statement.Lose($"{statement.Name} is declared twice. The first one applies.");
         }
         else if (KeepalivedCommands.Read(statement, statement.Value) is { } command)
         {
@@ -45,43 +53,53 @@ internal sealed class KeepalivedTracking(string type, string name)
     public IEnumerable<NotifyHook> Hooks(KeepalivedFile file) =>
         _specific.Concat(_generic).Select(hook => hook with { User = User(hook.User, file) });
 
-    /// <param name="unweighted">The instance is in a sync group, where keepalived sets its weights to zero.</param>
-    public IEnumerable<NodeCondition> Conditions(KeepalivedFile file, bool unweighted)
+    /// <param name="unweighted">The instance is in a sync group or owns the addresses, so keepalived skips what has a weight.</param>
+    /// <param name="position">How many instances stand before this one; null for a sync group.</param>
+    public IEnumerable<NodeCondition> Conditions(KeepalivedFile file, bool unweighted, int? position)
     {
         foreach (var (keyword, entry) in _tracked)
         {
-            var defined = keyword == "track_interface"
-                ? new InterfaceCondition
-                {
-                    Name = ImportedNames.Plain(entry.Name),
-                    Interface = entry.Name,
-                    IntervalMs = KeepalivedTrackers.PollMs,
-                }
-                : file.Trackers.GetValueOrDefault((keyword, entry.Name));
-            if (defined is null)
-            {
-                entry.Line.Warning(entry.Words[0].Column,
-                    $"{entry.Name} is not defined in this file. Like keepalived, the import skips it.");
+            if (Defined(file, keyword, entry, position) is not { } defined)
                 continue;
-            }
-
             entry.Line.Applied($"Tracked.");
+            if (entry.Words.Count > 1 && entry.Value != "weight")
+                entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
             var condition = KeepalivedTrackers.Weighted(defined, entry);
+            HasWeights |= !unweighted && condition.Weight != 0;
             if (unweighted && condition.Weight != 0)
-                entry.Line.Warning(entry.Words[0].Column,
-                    $"keepalived ignores weighted tracking in an instance of a sync group, and so does the import. "
-                    + $"Track it in the sync group instead.");
+                entry.Lose(
+                    $"keepalived ignores weighted tracking in an instance that has priority 255 or is in a sync group. "
+                    + $"So does the import.");
             else
                 yield return condition is ScriptCondition script ? script with { User = User(script.User, file) } : condition;
         }
     }
 
+    private static NodeCondition? Defined(KeepalivedFile file, string keyword, Statement entry, int? position)
+    {
+        if (keyword == "track_interface" && KeepalivedValues.IsInterface(entry.Name))
+            return KeepalivedTrackers.Link(entry.Name);
+        if (!file.Trackers.TryGetValue((keyword, entry.Name), out var tracker))
+            entry.Lose($"{entry.Name} is not defined in this file. Like keepalived, the import skips it.");
+        else if (tracker.Position > position)
+            entry.Lose($"{entry.Name} is defined after this instance, so keepalived does not track it. Neither does the import.");
+        else
+            return tracker.Condition;
+        return null;
+    }
+
     /// <summary>An empty name stands for root, named explicitly.</summary>
-    private static string? User(string? own, KeepalivedFile file) => own is "" ? null : own ?? file.ScriptUser;
+    private static string? User(string? own, KeepalivedFile file) => own is "" ? null : own ?? file.Globals.ScriptUser;
 
     private void Notify(Statement statement, IReadOnlyList<string> command)
     {
-        var user = statement.Words.Count > 2 ? KeepalivedCommands.User(statement.Words.Skip(2)) ?? "" : null;
+        var user = KeepalivedCommands.User(statement, skip: 2);
+        if (user is { Length: > 0 } && statement.Line.Clean.AsSpan(0, statement.Column - 1) is not [.., '"' or '\''])
+        {
+            statement.Line.Warning(statement.Words[2].Column,
+                $"As in keepalived, {user} is the account that runs the script. To pass arguments, quote the whole command.");
+        }
+
         var hook = new NotifyHook { On = NotifyEvent.Start, Command = command, TimeoutMs = HookTimeoutMs, User = user };
         statement.Line.Translated($"A notify hook of the group. Failover does not wait for it.");
         foreach (var (on, state) in States)

@@ -4,7 +4,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats.Keepalived;
 
 /// <summary>Conditions and notify hooks of one group, as one node's keepalived.conf has them.</summary>
-internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Node node)
+/// <param name="device">The instance's own interface, which keepalived tracks anyway and refuses to track again.</param>
+internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Node node, string device)
 {
     private readonly List<NodeCondition> _conditions = [.. GroupConditions.Of(group).Where(condition => Holds(condition.Nodes, node))];
 
@@ -18,7 +19,7 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
                 ScriptCondition script => ("vrrp_script", Script(script, script.Command, script.User)),
                 SystemdCondition unit => ("vrrp_script", Script(unit, ["/bin/systemctl", "is-active", "--quiet", unit.Unit], user: null)),
                 ProcessCondition process => ("vrrp_track_process", Process(process)),
-                _ => ("track_file", [$"file {Quoted(((FileCondition)condition).Path)}"]),
+                _ => ("track_file", [$"file {file.Word(((FileCondition)condition).Path)}"]),
             };
             file.Line($"\n{keyword} {Name(condition)} {{");
             foreach (var line in lines.OfType<string>())
@@ -31,12 +32,12 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
         file.UnsaidWhen(_conditions.Exists(c => Math.Abs(c.Weight) > 253), $"Weights beyond 253 in {group.Name} are cut to 253.");
     }
 
-    public void InInstance(Action<string, IEnumerable<string>> block)
+    public void InInstance(Action<string, IEnumerable<string>> block, int priority)
     {
         block("track_script", Entries(condition => condition is ScriptCondition or SystemdCondition));
         block("track_process", Entries(condition => condition is ProcessCondition));
         block("track_file", Entries(condition => condition is FileCondition));
-        block("track_interface", Entries(condition => condition is InterfaceCondition));
+        block("track_interface", Entries(condition => condition is InterfaceCondition link && link.Interface != device));
         var hooks = (group.Notify ?? []).Where(hook => Holds(hook.Nodes, node)).ToList();
         if (hooks.Find(IsGeneric) is { } generic)
             file.Line($"    notify {Command([.. generic.Command.SkipLast(4)])}{Account(generic.User)}");
@@ -44,7 +45,9 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
         {
             var keyword =
                 same.Key switch { NotifyEvent.Start => "master", NotifyEvent.Stop => "backup", NotifyEvent.Fault => "fault", _ => "stop" };
-            file.Line($"    notify_{keyword} {Command(same.First().Command)}{Account(same.First().User)}");
+            var command = same.First()
+                .Command.Select(word => word == NotifyHook.Score ? FormattableString.Invariant($"{priority}") : word);
+            file.Line($"    notify_{keyword} {Command([.. command])}{Account(same.First().User)}");
             file.UnsaidWhen(same.Skip(1).Any(),
                 $"keepalived runs one notify_{keyword} script; the other hooks of {group.Name} are left out.");
         }
@@ -56,7 +59,7 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
     /// <summary>What the import makes of the keyword notify.</summary>
     private static bool IsGeneric(NotifyHook hook) => hook.Command is [_, .., "INSTANCE", _, _, NotifyHook.Score];
 
-    private static string?[] Script(NodeCondition condition, IReadOnlyList<string> command, string? user) =>
+    private string?[] Script(NodeCondition condition, IReadOnlyList<string> command, string? user) =>
     [
         $"script {Command(command)}",
         FormattableString.Invariant($"interval {(condition.IntervalMs + 999) / 1_000}"),
@@ -67,9 +70,9 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
         condition.InitFail ? "init_fail" : null,
     ];
 
-    private static string?[] Process(ProcessCondition process) =>
+    private string?[] Process(ProcessCondition process) =>
     [
-        $"process {string.Join(' ', process.Arguments.Prepend(process.Process).Select(Quoted))}",
+        $"process {string.Join(' ', process.Arguments.Prepend(process.Process).Select(file.Word))}",
         process.FullCommand ? "full_command" : null,
         process.Match switch
         {
@@ -84,21 +87,12 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
         process.Fall > 1 ? $"terminate_delay {KeepalivedServersExport.Seconds((process.Fall - 1) * process.IntervalMs)}" : null,
     ];
 
-    private static string Account(string? user) => user is null ? "" : " " + user.Replace(':', ' ');
+    private string Account(string? user) => user is null ? "" : " " + string.Join(' ', user.Split(':').Select(file.Word));
 
-    private static string Command(IReadOnlyList<string> command) => Quoted(string.Join(' ', command.Select(word =>
-        word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "/-_.,:=+@%".Contains(c, StringComparison.Ordinal))
-            ? word
-            : $"'{Escaped(word, '\'')}'")));
-
-    private static string Quoted(string text) => $"\"{Escaped(text, '"')}\"";
-
-    /// <summary>A line break would start a statement of its own.</summary>
-    private static string Escaped(string text, char quote) => string.Concat(text.Select(c =>
-        c == quote || c == '\\' ? $"\\{c}" : c < ' ' ? "\\" + Convert.ToString(c, 8).PadLeft(3, '0') : c.ToString()));
+    private static string Command(IReadOnlyList<string> command) => KeepalivedQuoting.Command(command);
 
     private string Name(NodeCondition condition) =>
-        condition is InterfaceCondition link ? link.Interface : $"{group.Name}-{condition.Name}";
+        condition is InterfaceCondition link ? file.Word(link.Interface) : $"{group.Name}-{condition.Name}";
 
     private IEnumerable<string> Entries(Func<NodeCondition, bool> kind) => _conditions.Where(kind).Select(condition =>
         Name(condition) + (condition is { Weight: 0, Reverse: false } and not FileCondition

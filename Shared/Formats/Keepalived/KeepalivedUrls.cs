@@ -20,8 +20,13 @@ internal static class KeepalivedUrls
         var value = statement.Value;
         switch (statement.Name)
         {
+            case "path" when value.Length == 0 || value.Any(c => c == ' ' || char.IsControl(c)):
+                statement.Invalid();
+                return check;
             case "path":
                 statement.Line.Applied($"Asks for {value}.");
+                if (statement.Words.Skip(2).Any(word => word.Text is "status_code" or "digest" or "regex"))
+                    statement.Line.Warning(statement.Column, $"Like keepalived, the import reads only the first entry of this line.");
                 return check with { Request = value };
             case "virtualhost":
                 statement.Line.Applied($"With the host name {value}.");
@@ -48,16 +53,33 @@ internal static class KeepalivedUrls
         }
     }
 
+    /// <summary>PCRE has syntax that .NET lacks.</summary>
+    public static HealthCheck WithValidPattern(HealthCheck check, Statement checker)
+    {
+        try
+        {
+            _ = check.Receive is { } pattern ? CheckPattern.Compile(pattern) : null;
+            return check;
+        }
+        catch (ArgumentException)
+        {
+            checker.Line.Warning(checker.Column, $"This {"regex"} is not supported: the check runs without it, so its result may differ.");
+            return check with { Receive = null, NegateReceive = null };
+        }
+    }
+
     // Several lines add up.
     private static HealthCheck Statuses(HealthCheck check, Statement statement)
     {
-        var list = string.Join(' ', statement.Words.Skip(1).Select(w => w.Text));
+        var list = string.Join(' ', statement.Words.Skip(1).Select(w => w.Text).TakeWhile(w => w is [>= '0' and <= '9', ..]));
         if (HttpStatuses.Parse(list) is null)
         {
-            statement.Line.Error(statement.Column, $"{list} is not a list of HTTP status codes from 100 to 599, such as 200-299 302.");
+            statement.Invalid();
             return check;
         }
 
+        if (statement.Words.Skip(1).Any(w => w.Text is not [>= '0' and <= '9', ..]))
+            statement.Line.Warning(statement.Column, $"Like keepalived, the import reads only the first entry of this line.");
         statement.Line.Applied($"Accepts the status {list}.");
         return check with { Statuses = $"{check.Statuses} {list}".TrimStart() };
     }

@@ -29,6 +29,9 @@ public sealed class RoutingTests
         });
         var names = new Dictionary<string, string>(StringComparer.Ordinal) { ["eth0"] = "ens33" };
         topology = topology with { Nodes = [.. topology.Nodes.Select((node, i) => i == 1 ? node with { Interfaces = names } : node)] };
+        // An instance without addresses, whose script claims one from a cloud provider.
+        var hook = new NotifyHook { On = NotifyEvent.Start, Command = ["/bin/touch", hosts.Here + "/claimed"] };
+        topology = topology with { Groups = [.. topology.Groups, new Group { Name = "cloud", Notify = [hook] }] };
         hosts.StartAgents(topology);
         Routed(1, "eth0");
         hosts.Run(1, "ip rule del priority 1000");
@@ -36,6 +39,7 @@ public sealed class RoutingTests
 
         hosts.Revise(3, topology with { Nodes = [.. topology.Nodes.Select((node, i) => node with { Standby = i == 0 })] });
         Routed(2, "ens33");
+        hosts.Until(() => File.Exists(hosts.Own(1, "claimed")) && File.Exists(hosts.Own(2, "claimed")), "a hook has not run");
         Assert.Contains("ens33:1", hosts.Run(2, "ip address"), StringComparison.Ordinal);
         Assert.Equal("10.78.0.0/24 via 10.88.0.100 dev eth0", hosts.Run(1, "ip route show root 10.78.0.0/15").Trim());
         Assert.DoesNotContain("100", hosts.Run(1, "ip rule"), StringComparison.Ordinal);

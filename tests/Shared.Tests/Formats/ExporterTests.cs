@@ -90,12 +90,13 @@ public class ExporterTests
         };
 
     private static readonly Gen<ImportFile[]> Pairs =
-        from interval in Gen.Elements("1", "0.2", "2")
+        from interval in Gen.Elements("1", "0.2\nversion 3", "2")
         from failback in Gen.Elements("", "nopreempt", "preempt_delay 300")
-        from addresses in Gen.SubListOf("10.0.0.101", "10.0.0.102/24 dev eth1", "2001:db8::9/64", "10.0.0.103/24 brd 10.0.0.255 label eth0:3")
+        from addresses in Gen.SubListOf("10.0.0.101", "10.0.0.102/24 dev eth1",
+            "10.0.0.103/24 brd 10.0.0.255 label eth0:3", "2001:db8::9/64")
         from routes in Gen.SubListOf("10.1.0.0/16 via 10.0.0.1", "0.0.0.0/0 via 10.0.0.1 dev eth0")
         from method in Gen.Elements("DR", "NAT", "TUN", "TUN type gue port 6080 csum", "TUN type gre")
-        from scheduler in Gen.Elements("rr", "wlc", "sh sh-port", "mh mh-fallback mh-port")
+        from scheduler in Gen.Elements("rr", "wlc", "sh\nsh-port", "mh\nmh-fallback\nmh-port")
         from options in Gen.SubListOf("persistence_timeout 60", "persistence_granularity 255.255.255.0", "inhibit_on_failure", "sorry_server 127.0.0.1 80", "delay_loop 3", "connect_timeout 4", "retry 2")
         from check in Gen.Elements("TCP_CHECK {\n}", "PING_CHECK {\n}", "HTTP_GET {\nurl {\npath /alive\nregex \"a b\"\n}\n}", "SSL_GET {\nurl {\npath /\n}\nconnect_port 8443\n}", "SMTP_CHECK {\n}", "DNS_CHECK {\nname a.example\n}", "MISC_CHECK {\nmisc_path \"/bin/c -x y\"\nmisc_timeout 7\n}", "")
         from weights in Gen.ArrayOf(Gen.Choose(0, 9), 3)

@@ -1,0 +1,119 @@
+using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Formats.Keepalived;
+
+/// <summary>The global_defs of one node.</summary>
+internal sealed class KeepalivedGlobals
+{
+    private static readonly string[] Taken = ["router_id", "notification_email", "script_user", "lvs_sync_daemon", "vrrp_version"];
+
+    public Statement? RouterId { get; private set; }
+
+    /// <value>As user or user:group; null: root.</value>
+    public string? ScriptUser { get; private set; }
+
+    public List<string> Mail { get; } = [];
+
+    public int Version { get; private set; } = 2;
+
+    public int DownAdverts { get; private set; } = 3;
+
+    public bool Strict { get; private set; }
+
+    public string DefaultInterface { get; private set; } = "eth0";
+
+    public string VmacPrefix { get; private set; } = "vrrp";
+
+    /// <value>The line that starts the sync daemon, and the instance that it stands in if it has the old form.</value>
+    public (Statement Statement, string? Instance)? Daemon { get; set; }
+
+    public void Read(Statement block)
+    {
+        block.Line.Applied($"Settings of this node.");
+        foreach (var statement in block.Block)
+        {
+            if (Take(statement))
+                statement.Line.Applied($"Settings of this node.");
+            else
+                KeepalivedDirectives.Other(statement, Taken);
+        }
+    }
+
+    /// <summary><c>lvs_sync_daemon IF [[inst] NAME] [[id] N] [maxlen N] [port N] [ttl N] [group ADDRESS]</c>.</summary>
+    public (SyncDaemon Daemon, VrrpInstance? Instance)? SyncDaemon(List<VrrpInstance> instances)
+    {
+        if (Daemon is not var (statement, name))
+            return null;
+        var options = KeepalivedOptions.Read(statement, skip: 2, ["inst", "id", "maxlen", "port", "ttl", "group"]);
+        var named = name ?? options["inst"] ?? options.Bare.FirstOrDefault();
+        var instance = instances.Find(candidate => candidate.Name == named);
+        var daemon = new SyncDaemon
+        {
+            Interface = statement.Value,
+            SyncId = Number(options["id"] ?? options.Bare.ElementAtOrDefault(1), 255) ?? instance?.RouterId ?? 0,
+            MaxLength = Number(options["maxlen"], 65_507) ?? 0,
+            Port = Number(options["port"], 65_535) ?? 0,
+            Ttl = Number(options["ttl"], 255) ?? 0,
+            Group = KeepalivedValues.Address(options["group"])?.ToString(),
+        };
+        statement.Line.Translated(
+            $"Connections are synchronised over {daemon.Interface} with id {daemon.SyncId}: "
+                + $"master where the group runs, backup elsewhere.");
+        return (daemon, instance);
+
+        static int? Number(string? text, int most) => KeepalivedValues.Integer(text) is >= 0 and var n && n <= most ? (int)n : null;
+    }
+
+    private bool Take(Statement statement)
+    {
+        Strict |= statement.Name == "vrrp_strict";
+        switch (statement.Name)
+        {
+            case "router_id" or "lvs_id":
+                RouterId = statement.Value is [not '$', ..] ? statement : RouterId;
+                return true;
+            case "notification_email":
+                statement.Entries().ForEach(Recipients);
+                return true;
+            case "script_user":
+                ScriptUser = KeepalivedCommands.User(statement, skip: 1) is { Length: > 0 } user ? user : null;
+                return true;
+            case "lvs_sync_daemon" when KeepalivedValues.IsInterface(statement.Value):
+                Daemon ??= (statement, null);
+                return true;
+            case "vrrp_version":
+                Version = statement.Number(2, 3) ?? Version;
+                return true;
+            case "vrrp_down_timer_adverts":
+                DownAdverts = statement.Number(1, 100) ?? DownAdverts;
+                return true;
+            case "default_interface" when KeepalivedValues.IsInterface(statement.Value):
+                DefaultInterface = statement.Value;
+                return true;
+            case "vmac_prefix":
+                VmacPrefix = statement.Value;
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void Recipients(Statement entry)
+    {
+        entry.Line.Applied($"Receives alerts about failovers and failures.");
+        foreach (var word in entry.Words)
+        {
+            var address = word.Text.Trim(',', '<', '>');
+            if (address.Split('@') is [{ Length: > 0 }, { Length: > 0 }]
+                && !address.Any(c => c is ',' or '<' or '>' || char.IsWhiteSpace(c) || char.IsControl(c)))
+            {
+                Mail.Add(address);
+            }
+            else
+            {
+                entry.Line.Warning(word.Column, $"{word.Text} gets no alerts, because the portal needs a full email address.");
+            }
+        }
+    }
+}
