@@ -82,6 +82,7 @@ public sealed partial class ClusterNode
             Up = _node.Up.Contains(other),
             LastHeardMs = peer.Last is null ? null : (now - peer.HeardAt).TotalMilliseconds,
             Missed = peer.MissedInAll,
+            Life = peer.Life,
             Paths = paths,
         };
     }

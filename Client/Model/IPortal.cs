@@ -34,6 +34,9 @@ public interface IPortal
     /// <summary>What would change, and which rules are broken. Changes nothing.</summary>
     Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default);
 
+    /// <summary>What the cluster's nodes say about an agent such as <c>ocf:heartbeat:apache</c> or <c>fence_ipmilan</c>.</summary>
+    Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default);
+
     /// <summary>Commits a new revision. The error <c>precondition-failed</c> carries what is there now.</summary>
     Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default);
 

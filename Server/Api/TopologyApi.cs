@@ -45,7 +45,7 @@ public static class TopologyApi
         {
             var plan = live.Find(cluster) is null && http.Request.Headers.IfNoneMatch == "*"
                 ? Answers.Ok(TopologyService.PlanCreation(topology.Value!))
-                : await plans.PlanAsync(cluster, topology.Value!, http.RequestAborted);
+                : await plans.PlanAsync(cluster, topology.Value!, askNodes: true, http.RequestAborted);
             return plan.Error is { } unplanned ? Problems.Of(unplanned) : TypedResults.Ok(plan.Value);
         }
 

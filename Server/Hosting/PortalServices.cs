@@ -72,6 +72,7 @@ public static class PortalServices
         services.AddSingleton<AgentConnections>();
         services.AddSingleton<ForwardedCommands>();
         services.AddSingleton<AgentCommands>();
+        services.AddSingleton<AgentCatalog>();
         services.AddSingleton<AgentNonces>();
         services.AddSingleton<AgentEvents>();
     }
@@ -93,6 +94,7 @@ public static class PortalServices
         services.AddSingleton<WhatIfService>();
         services.AddSingleton<DrillService>();
         services.AddSingleton<PlanService>();
+        services.AddSingleton<AgentReview>();
     }
 
     private static void AddInstallation(IServiceCollection services)

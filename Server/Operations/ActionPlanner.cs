@@ -123,8 +123,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private Answer<ActionPlan> Fence(string target)
     {
-        var devices = status.Topology.FenceDevices.Where(d => d.Nodes.Contains(target, StringComparer.Ordinal)).ToList();
-        if (devices.Count == 0)
+        var levels = FencePlan.Levels(status.Topology, target);
+        if (levels.Count == 0)
             return Answers.Not<ActionPlan>(Codes.Conflict, $"No fence device is declared for {target}.");
         // Who coordinates is cut off by the best of the others, who know by themselves which of them that is.
         var by = Coordinator() is { } coordinator && coordinator != target ? [coordinator] : status.Nodes.Where(n => n.Connected && n.Name != target).Select(n => n.Name).ToList();
@@ -134,7 +134,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             Nodes = by,
             Command = new(default, request.Kind, Target: target),
             WaitsFor = now => FencingWaitsFor(now, target, before),
-            ThroughWithin = FencingBegins + TimeSpan.FromMilliseconds(devices.Sum(d => d.DelayMs + (2.0 * d.Attempts * d.TimeoutMs))), // each attempt is off and status
+            ThroughWithin = FencingBegins + TimeSpan.FromMilliseconds( // each attempt is off and status
+                levels.Sum(level => FencePlan.DelayMs(level, target, chance: 1) + level.Sum(d => 2.0 * d.Attempts * d.TimeoutMs))),
         });
     }
 

@@ -22,7 +22,8 @@ public sealed partial class Portal(
     AuthenticationStateProvider authentication, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
-    UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, NavigationManager navigation) : IPortal
+    UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
+    NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 
@@ -48,9 +49,15 @@ public sealed partial class Portal(
         Task.FromResult(topologies.Document(cluster) ?? new("", "", 0));
 
     public Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Viewer, _ => TopologyText.Parse(document) is { Error.Problems: { } problems }
+        AsAsync(Roles.Viewer, actor => TopologyText.Parse(document) is { Error.Problems: { } problems }
             ? Task.FromResult(Answers.Ok(new TopologyPlan(problems, [])))
-            : plans.PlanAsync(cluster, CanonicalJson.Read(document), cancellationToken));
+            : plans.PlanAsync(cluster, CanonicalJson.Read(document), actor.Has(Roles.Admin), cancellationToken));
+
+    public Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async _ =>
+            live.Find(cluster) is { } there && await catalog.DescribeAsync(there, agent, cancellationToken) is { } description
+                ? Answers.Ok(description)
+                : Answers.Not<AgentDescription>(Codes.Unreachable, $"No connected node has described {agent}."));
 
     public Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => TopologyText.Parse(document) is { Error: { } error }

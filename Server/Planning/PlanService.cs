@@ -9,14 +9,16 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Planning;
 
 /// <summary>Says what a change would do before it is made. Changes nothing.</summary>
-public sealed class PlanService(TopologyService topologies, WhatIfService whatIf, EventStore events, LiveClusters live)
+public sealed class PlanService(TopologyService topologies, WhatIfService whatIf, EventStore events, LiveClusters live, AgentReview agents)
 {
     private const int MostLateness = 20;
 
     /// <summary>How far ahead groups are followed: a failback may wait for some seconds.</summary>
     private const int Seconds = 30;
 
-    public async Task<Answer<TopologyPlan>> PlanAsync(string cluster, ClusterTopology topology, CancellationToken cancellationToken)
+    /// <param name="askNodes">Whether nodes may run OCF and fence agents for their metadata: only for an admin.</param>
+    public async Task<Answer<TopologyPlan>> PlanAsync(
+        string cluster, ClusterTopology topology, bool askNodes, CancellationToken cancellationToken)
     {
         var checkedPlan = topologies.Plan(cluster, topology);
         if (checkedPlan.Value is not { } plan || TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 || live.Find(cluster) is not { } there)
@@ -25,14 +27,15 @@ public sealed class PlanService(TopologyService topologies, WhatIfService whatIf
         var predicted = await whatIf.PredictAsync(there, p => p.Answer(new WhatIfQuestion { Seconds = Seconds }, topology), cancellationToken);
         var planner = new ChangePlanner(status, before, topology, predicted.Groups);
         var timing = before.Timing == topology.Timing ? null : new TimingReview(before.Timing, topology.Timing, await LatenessAsync(there, cancellationToken));
+        var (problems, notes) = askNodes ? await agents.ReviewAsync(there, topology, cancellationToken) : ([], []);
         return Answers.Ok(plan with
         {
-            Problems = [.. plan.Problems, .. timing is null ? [] : TooTight(timing)],
+            Problems = [.. plan.Problems, .. problems, .. timing is null ? [] : TooTight(timing)],
             Nodes = planner.Nodes(),
             Moves = planner.Moves(),
             Hurt = planner.Hurt(),
             Timing = timing,
-            Notes = predicted.Notes,
+            Notes = [.. predicted.Notes, .. notes],
         });
     }
 

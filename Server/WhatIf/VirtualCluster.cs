@@ -102,10 +102,10 @@ internal sealed class VirtualCluster
         }
     }
 
-    /// <summary>The node's first fence device succeeds a second after its delay, unless the node that asked is off by then.</summary>
+    /// <summary>The node's first fence level succeeds a second after its delay, unless the node that asked is off by then.</summary>
     public void Fence(VirtualNode by, string node)
     {
-        var delayMs = _topology.FenceDevices.FirstOrDefault(device => device.Nodes.Contains(node, StringComparer.Ordinal))?.DelayMs;
+        var delayMs = FencePlan.Levels(_topology, node) is [var first, ..] ? FencePlan.DelayMs(first, node, chance: 0.5) : (int?)null;
         Time.After(TimeSpan.FromMilliseconds((delayMs ?? 0) + 1_000), () =>
         {
             if (by.IsOn && delayMs is not null)

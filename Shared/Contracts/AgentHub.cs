@@ -71,11 +71,17 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
 
     /// <value>For cut-over: one of <see cref="CutOverStep"/>.</value>
     public string? Step { get; init; }
+
+    /// <value>For describe-agent: for example <c>ocf:heartbeat:apache</c> or <c>fence_ipmilan</c>.</value>
+    public string? Agent { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>
 public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<string>? Findings = null)
 {
+    /// <value>For describe-agent.</value>
+    public AgentDescription? Description { get; init; }
+
     public KeyedMessage? KeyedError { get => KeyedText.Of(Error); init => Error = KeyedText.Link(Error, value); }
 
     public IReadOnlyList<KeyedMessage?>? KeyedFindings

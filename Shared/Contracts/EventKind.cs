@@ -112,6 +112,12 @@ public static class EventKind
     /// <summary>"STONITH of X failed. Retrying..." (target, reason, againMs).</summary>
     public const string FencingFailed = "fencing-failed";
 
+    /// <summary>device, target, reason: heartbeats contradict the device, which is no longer used for that node.</summary>
+    public const string FenceDeviceDistrusted = "fence-device-distrusted";
+
+    /// <summary>device: the node has restored its own access.</summary>
+    public const string NodeUnfenced = "node-unfenced";
+
     /// <summary>
     /// (address, interface). Here and in the other events of addresses, a batch of more than 16 is one event: address is the first, and
     /// more counts the others.

@@ -174,6 +174,10 @@ public sealed record PeerReport
 
     public long Missed { get; init; }
 
+    /// <value>Its last known incarnation; 0: none. Only for use inside the agent.</value>
+    [JsonIgnore]
+    public ulong Life { get; init; }
+
     public IReadOnlyList<PathReport> Paths { get; init; } = [];
 }
 

@@ -36,6 +36,9 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
 
     public IReadOnlyList<ConditionReport> Reports => _reports;
 
+    /// <value>More built-in conditions: the groups that must wait until this node is unfenced.</value>
+    public Func<ClusterTopology, IReadOnlyList<Group>, IReadOnlyList<ConditionReport>> Access { get; init; } = (_, _) => [];
+
     /// <value>By the name of a promotable clone.</value>
     public Func<string, int?> PromotionScore { get; init; } = _ => null;
 
@@ -71,6 +74,9 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         _worker.PostAt(LeaseClock.Now + HostInterval, LookAgain);
         new Thread(WatchLinks) { Name = "condition links", IsBackground = true }.Start();
     }
+
+    /// <summary>Like <see cref="LookNow"/>, for a thread that must not wait.</summary>
+    public void LookSoon() => LinkChanged();
 
     public void Dispose()
     {
@@ -131,7 +137,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
 
     private void LookAtHost()
     {
-        _host = [.. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, PromotionScore)];
+        _host = [.. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, PromotionScore), .. Access(_topology!, _groups)];
         Publish();
     }
 

@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Portal;
@@ -39,8 +38,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly DuplicateWatch _duplicates;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
-    private readonly FenceRunner _fencing;
-    private readonly FenceWatch _fenceWatch;
+    private readonly NodeFencing _fencing;
     private readonly MachineWatch _machine;
     private readonly Director _director;
     private readonly PingWatch _pings;
@@ -63,7 +61,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>());
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers);
-        _board.Published = report => _director.Hear(report.Peers);
+        _board.Published += report => _director.Hear(report.Peers);
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
         _programs = new ProgramRunner(kernel, node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, time)
@@ -81,13 +79,16 @@ internal sealed class AgentDaemon : IAsyncDisposable
             Unrecorded = state.PredatesStartRecords(),
             RecordsComplete = state.NoteStartRecords,
         };
-        _fencing = new FenceRunner(loggers.CreateLogger<FenceRunner>());
-        _fenceWatch = new FenceWatch(node, time, _board.Changed);
+        _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
         var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
         _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed);
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
         var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable);
-        _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop) { PromotionScore = copies.Score };
+        _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop)
+        {
+            PromotionScore = copies.Score,
+            Access = _fencing.Unfencing.Look,
+        };
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events);
 
@@ -96,7 +97,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
         var status = new StatusReporter(parts.IncarnationText, Memory, _loop, _board, _counters,
-            new StatusSources(_director, _pings, _programs, _conditions, _fenceWatch, _machine, _observer),
+            new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer),
             new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems),
             time);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, log);
@@ -154,7 +155,6 @@ internal sealed class AgentDaemon : IAsyncDisposable
         await _director.DisposeAsync();
         _loop.ReleaseWatchdog();
         _fencing.Dispose();
-        _fenceWatch.Dispose();
         _machine.Dispose();
         _leftOvers.Dispose();
         _programs.Dispose();
@@ -190,7 +190,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Keeper = _keeper,
         Inheritance = _inheritance,
         Programs = _programs,
-        Fencing = _fencing,
+        Fencing = _fencing.Runner,
         Lease = _lease,
         Persist = new CoreStateWriter(parts.State, _disk, log).Persist,
         PortalIsAway = parts.PortalIsAway,
@@ -209,7 +209,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private void TopologyApplied(ClusterTopology topology)
     {
-        _fenceWatch.Follow(topology);
+        _fencing.Watch.Follow(topology);
         _machine.LookNow();
         if (_loop.Current is not null)
             _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);

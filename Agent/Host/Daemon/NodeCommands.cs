@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
@@ -25,6 +26,8 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
     {
         if (command.Verb == "run-check")
             return CheckNow.RunAsync(memory.Topology, command, time);
+        if (command.Verb == AgentDescription.Verb)
+            return InstalledAgents.DescribeAsync(command.Agent);
         if (command.Verb == "self-test")
             return director.SelfTestAsync(command.Service);
         return Task.FromResult(command.Verb switch

@@ -14,38 +14,48 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     private const int StatusOn = 0;
     private const int StatusOff = 2;
 
-    private readonly FenceMetadata? _metadata = FenceMetadata.Of(device.Agent, cancellation);
     private readonly TimeSpan _longest = TimeSpan.FromMilliseconds(device.TimeoutMs);
 
-    /// <value>Null if <c>on</c> restarts a fenced node, or why it must not be sent.</value>
-    public string? CannotReboot => _metadata switch
-    {
-        null => Sentence.Text($"the fence agent's metadata cannot be read, so switching on might undo the fencing"),
-        { Reboots: false } => Sentence.Text($"the fence agent has no reboot action, so switching on would undo the fencing"),
-        _ => null,
-    };
+    public FenceDevice Device => device;
+
+    public FenceAbilities Abilities { get; } = new(device, MetadataCache.OfFence(device.Agent, cancellation).Metadata);
 
     /// <summary>Null, or why the action failed.</summary>
-    /// <param name="action">on, off, monitor.</param>
-    public string? Do(string action, string? node)
+    public string? Do(string action, string node)
     {
         var end = Run(action, node);
         return end.Ok ? null : Sentence.Text($"{action}: {Words(end)}");
     }
 
-    /// <summary>Null when the device itself says that the node is off, or what it says instead.</summary>
-    public string? IsOff(string node)
+    /// <summary>Switches the node on or off, and asks for the status where the agent has one. Null, or why it failed.</summary>
+    public string? Switch(string node, bool on)
     {
-        var end = Run("status", node);
-        return end.ExitCode switch
-        {
-            StatusOff => null,
-            StatusOn => Sentence.Text($"it says done, and its status is still on"),
-            _ => Sentence.Text($"status: {Words(end)}"),
-        };
+        var refusal = Do(on ? "on" : "off", node);
+        if (refusal is not null || !Abilities.Has("status") || IsOn(node, out refusal) is not { } isOn || isOn == on)
+            return refusal;
+        return on
+            ? Sentence.Text($"the fence agent reported success, but the status is still off")
+            : Sentence.Text($"the fence agent reported success, but the status is still on");
     }
 
-    private ProgramEnd Run(string action, string? node)
+    /// <summary>What the device says of the node; null, with the reason, if it does not answer.</summary>
+    public bool? IsOn(string node, out string? refusal)
+    {
+        var end = Run("status", node);
+        refusal = end.ExitCode is StatusOn or StatusOff ? null : Sentence.Text($"status: {Words(end)}");
+        return refusal is null ? end.ExitCode == StatusOn : null;
+    }
+
+    /// <summary>Null if the device answers, or why it does not. Switches nothing.</summary>
+    public string? Check(string node)
+    {
+        if (Abilities.HealthCheck is not "status")
+            return Abilities.HealthCheck is { } action ? Do(action, node) : null;
+        IsOn(node, out var refusal);
+        return refusal;
+    }
+
+    private ProgramEnd Run(string action, string node)
     {
         var input = new StringBuilder();
         foreach (var (name, value) in Parameters(node))
@@ -63,7 +73,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     }
 
     /// <summary>pcmk_* parameters were for Pacemaker; the node goes as plug unless the parameters name one.</summary>
-    private IEnumerable<KeyValuePair<string, string>> Parameters(string? node)
+    private IEnumerable<KeyValuePair<string, string>> Parameters(string node)
     {
         var parameters = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in device.Parameters)
@@ -72,23 +82,35 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
                 parameters[name.Trim().Replace('-', '_')] = value;
         }
 
-        // port is the older name of plug, and would override it.
-        var plugName = !Knows("plug") && Knows("port") ? "port" : "plug";
-        if (node is not null && device.Plugs.TryGetValue(node, out var plug))
+        AddPlug(parameters, node);
+        // As under Pacemaker, it goes to every agent, except that fence_pve takes it for the name of the hypervisor.
+        if (!Abilities.Lists("node_name"))
         {
-            parameters.Remove("port");
-            parameters[plugName] = plug;
-        }
-        else if (node is not null && !parameters.ContainsKey("port"))
-        {
-            parameters.TryAdd(plugName, parameters.GetValueOrDefault("plug", node));
+            var hasPlug = Abilities.Accepts("plug") || Abilities.Accepts("port");
+            parameters.TryAdd("nodename", hasPlug ? node : device.Plugs.GetValueOrDefault(node, node));
         }
 
-        return parameters.Where(p => Knows(p.Key));
+        return parameters.Where(p => p.Key == "nodename" || Abilities.Accepts(p.Key));
     }
 
-    /// <summary>The agents' library writes an unknown parameter to the system log, secret or not.</summary>
-    private bool Knows(string parameter) => _metadata is not { Parameters.Count: > 0 } || _metadata.Parameters.Contains(parameter);
+    private void AddPlug(Dictionary<string, string> parameters, string node)
+    {
+        var name = device.PlugParameter?.Replace('-', '_') ?? (!Abilities.Accepts("plug") && Abilities.Accepts("port") ? "port" : "plug");
+        if (name == "none")
+            return;
+        // port is the older name of plug, and whichever comes last overrides the other.
+        var isPlug = name is "plug" or "port";
+        if (device.Plugs.TryGetValue(node, out var plug))
+        {
+            if (isPlug)
+                parameters.Remove(name == "plug" ? "port" : "plug");
+            parameters[name] = plug;
+        }
+        else if (!isPlug || !parameters.ContainsKey("port"))
+        {
+            parameters.TryAdd(name, isPlug ? parameters.GetValueOrDefault("plug", node) : node);
+        }
+    }
 
     /// <summary>What the agent said, without any of its secrets.</summary>
     private string Words(ProgramEnd end)

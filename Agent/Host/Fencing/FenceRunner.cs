@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Fencing;
 
-/// <summary>Cuts nodes off by their fence devices, one after the other until one says that the node is off. Each node has a thread of its own.</summary>
+/// <summary>Tries a node's fence levels in order, until all devices of one have succeeded. Each node has a thread of its own.</summary>
 public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -15,14 +16,18 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     private readonly ConcurrentDictionary<string, byte> _underWay = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _end = new();
 
+    /// <value>The node that this runs on.</value>
+    public string Self { get; init; } = "";
+
+    public FenceDoubts? Doubts { get; init; }
+
     /// <summary>A node that is being fenced is not fenced twice: the first call answers.</summary>
-    /// <param name="done">On another thread, the moment it is certain: null, or why no device could do it.</param>
+    /// <param name="done">On another thread, the moment it is certain: null, or why no level could do it.</param>
     public void Fence(ClusterTopology topology, string node, Action<string?> done)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        var devices = topology.FenceDevices.Where(d => d.Nodes.Contains(node, StringComparer.Ordinal)).ToList();
         if (_underWay.TryAdd(node, 0))
-            _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(devices, node, done));
+            _workers.GetOrAdd(node, name => new Worker("fence " + name)).Post(() => Fence(FencePlan.Levels(topology, node), node, done));
     }
 
     public void Dispose()
@@ -32,29 +37,36 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
             worker.Dispose();
     }
 
-    private void Fence(List<FenceDevice> devices, string node, Action<string?> done)
+    private void Fence(IReadOnlyList<IReadOnlyList<FenceDevice>> levels, string node, Action<string?> done)
     {
         var refusals = new List<string>();
-        foreach (var device in devices)
+        var off = new List<FenceAgent>();
+        var life = Doubts?.Peer(node)?.Life ?? 0;
+        foreach (var devices in levels)
         {
-            var agent = new FenceAgent(device, _end.Token);
-            _end.Token.WaitHandle.WaitOne(device.DelayMs);
-            if (TurnOff(device, agent, node) is { } refusal)
+            // A reset only works while every other power supply is off.
+            var level = devices.Select(d => new FenceAgent(d, _end.Token)).OrderBy(a => a.Abilities.SingleAction == "reboot").ToList();
+            if ((Unusable(level, node) ?? TurnOff(level, node, off)) is { } refusal)
             {
-                refusals.Add(Sentence.Text($"{device.Name}: {refusal}"));
-                LogFailed(node, device.Name, refusal);
+                refusals.Add(refusal);
+                LogFailed(node, refusal);
                 continue;
             }
 
-            LogFenced(node, device.Name);
+            var names = string.Join(", ", devices.Select(d => d.Name));
+            LogFenced(node, names);
+            var power = level.FindAll(a => a.Abilities.EndsTheNode);
+            foreach (var agent in power)
+                Doubts?.Fenced(agent.Device, node, life);
             Answer(node, done, refusal: null);
-            var reboot = device.Action is FenceAction.Reboot && !FenceParameters.AskToStayOff(device.Parameters);
-            if (reboot && (agent.CannotReboot ?? agent.Do("on", node)) is { } stays)
-                LogStaysOff(node, device.Name, stays);
+            if (power.Count > 0 && power.TrueForAll(a => a.Abilities.WantsReboot))
+                TurnOn(off, node);
             return;
         }
 
-        Answer(node, done, devices.Count == 0
+        refusals.AddRange(off.Where(a => !FenceParameters.OnlyDecides(a.Device.Agent)).Select(a => a.Device.Name)
+            .Distinct(StringComparer.Ordinal).Select(name => Sentence.Text($"{name} has succeeded and stays off")));
+        Answer(node, done, refusals.Count == 0
             ? Sentence.Text($"no fence device can fence {node}")
             : refusals.Aggregate((earlier, next) => Sentence.Text($"{earlier}; {next}")));
     }
@@ -65,28 +77,73 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         done(refusal);
     }
 
-    /// <summary>The agent's yes is not enough: the device's own status has to say off.</summary>
-    private string? TurnOff(FenceDevice device, FenceAgent agent, string node)
+    /// <summary>Why the level's success would prove nothing; null if it would.</summary>
+    private string? Unusable(List<FenceAgent> level, string node)
+    {
+        if (level.TrueForAll(a => FenceParameters.OnlyDecides(a.Device.Agent)))
+            return Sentence.Text(FenceParameters.FencesNothing(level[0].Device.Name));
+        if (level.FindAll(a => a.Abilities.SingleAction == "reboot") is [var first, var second, ..])
+            return Sentence.Text($"{first.Device.Name} and {second.Device.Name} only reboot, so they cannot be off at the same time");
+        foreach (var agent in level)
+        {
+            if ((Doubts?.Of(agent.Device, node) ?? Unregistered(agent)) is { } doubt)
+                return Sentence.Text($"{agent.Device.Name}: {doubt}");
+        }
+
+        return null;
+    }
+
+    private string? Unregistered(FenceAgent agent) =>
+        agent.Abilities.NeedsRegistration && agent.Abilities.Has("status") && agent.Device.Nodes.Contains(Self, StringComparer.Ordinal)
+        && agent.IsOn(Self, out var refusal) != true
+            ? refusal ?? Sentence.Text($"{Self} is not unfenced itself, so it cannot keep another node out")
+            : null;
+
+    /// <param name="off">Gets the devices that have succeeded.</param>
+    private string? TurnOff(List<FenceAgent> level, string node, List<FenceAgent> off)
+    {
+        var chance = RandomNumberGenerator.GetInt32(1_001) / 1_000.0;
+        _end.Token.WaitHandle.WaitOne(FencePlan.DelayMs(level.Select(a => a.Device), node, chance));
+        foreach (var agent in level)
+        {
+            var action = agent.Abilities.SingleAction;
+            if (Attempt(agent, () => action is null ? agent.Switch(node, on: false) : agent.Do(action, node)) is { } refusal)
+                return Sentence.Text($"{agent.Device.Name}: {refusal}");
+            off.Add(agent);
+        }
+
+        return null;
+    }
+
+    /// <summary>Also the outlets that a failed level left off, or the node would come back with one power supply.</summary>
+    private void TurnOn(List<FenceAgent> off, string node)
+    {
+        foreach (var agent in off.DistinctBy(a => a.Device.Name, StringComparer.Ordinal))
+        {
+            if (agent.Abilities is { SwitchesOn: true, WantsReboot: true } && Attempt(agent, () => agent.Do("on", node)) is { } refusal)
+                LogStaysOff(node, agent.Device.Name, refusal);
+        }
+    }
+
+    private string? Attempt(FenceAgent agent, Func<string?> action)
     {
         var refusal = Sentence.Text($"the agent ends");
-        for (var attempt = 0; attempt < device.Attempts && !_end.IsCancellationRequested; attempt++)
+        for (var attempt = 0; refusal is not null && attempt < agent.Device.Attempts; attempt++)
         {
-            if (attempt > 0)
-                _end.Token.WaitHandle.WaitOne(Pause);
-            refusal = agent.Do("off", node) ?? agent.IsOff(node);
-            if (refusal is null)
-                return null;
+            if (_end.Token.WaitHandle.WaitOne(attempt > 0 ? Pause : TimeSpan.Zero))
+                break;
+            refusal = action();
         }
 
         return refusal;
     }
 
-    [LoggerMessage(LogLevel.Warning, "{Node} is off: {Device} says so")]
-    private partial void LogFenced(string node, string device);
+    [LoggerMessage(LogLevel.Warning, "{Node} was fenced by {Devices}")]
+    private partial void LogFenced(string node, string devices);
 
-    [LoggerMessage(LogLevel.Error, "{Node} could not be fenced by {Device}: {Reason}")]
-    private partial void LogFailed(string node, string device, string reason);
+    [LoggerMessage(LogLevel.Error, "a fence level of {Node} failed: {Reason}")]
+    private partial void LogFailed(string node, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "{Node} was fenced and stays off, {Device} did not switch it on: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "{Node} was fenced, and {Device} did not switch it on again: {Reason}")]
     private partial void LogStaysOff(string node, string device, string reason);
 }

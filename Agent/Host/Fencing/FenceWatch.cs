@@ -1,33 +1,50 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Fencing;
 
-/// <summary>Asks each fence device now and then whether it would answer: a wrong password is found before the device is needed.</summary>
+/// <summary>
+/// Asks each fence device now and then whether it answers, and whether it sees the running nodes as on: a wrong password or plug is found
+/// before the device is needed.
+/// </summary>
 public sealed class FenceWatch(string node, TimeProvider time, Action changed) : IDisposable
 {
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AfterTrouble = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
+
+    /// <summary>Every node asks about every other, and many devices allow one login at a time.</summary>
+    private static readonly TimeSpan PlugInterval = TimeSpan.FromHours(1);
 
     private readonly Worker _worker = new("fence watch");
     private readonly CancellationTokenSource _end = new();
+    private readonly Dictionary<string, (FenceReport Report, Instant Due)> _answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Device, string Node), (string? Trouble, Instant Due)> _plugs = [];
     private List<FenceDevice> _devices = [];
     private IReadOnlyList<FenceReport> _reports = [];
     private int _round;
 
+    public FenceDoubts? Doubts { get; init; }
+
     /// <summary>Readable from any thread.</summary>
-    public IReadOnlyList<FenceReport> Reports => Volatile.Read(ref _reports);
+    public IReadOnlyList<FenceReport> Reports =>
+        [.. Volatile.Read(ref _reports).Select(r => Doubts?.Of(r.Device) is { } doubt ? new(r.Device, Ok: false, doubt, r.At) : r)];
 
     public void Follow(ClusterTopology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
+        Doubts?.Follow(topology);
         _worker.Post(() =>
         {
-            // Nobody fences himself.
+            // No node fences itself.
             var devices = topology.FenceDevices.Where(d => d.Nodes.Any(n => n != node)).ToList();
-            if (_devices.Select(Text).SequenceEqual(devices.Select(Text), StringComparer.Ordinal))
+            if (_devices.Select(FenceDoubts.Text).SequenceEqual(devices.Select(FenceDoubts.Text), StringComparer.Ordinal))
                 return;
             _devices = devices;
+            _answers.Clear();
+            _plugs.Clear();
             Ask(++_round);
         });
     }
@@ -38,22 +55,54 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
         _worker.Dispose();
     }
 
-    private static string Text(FenceDevice device) => System.Text.Json.JsonSerializer.Serialize(device, ContractJson.Default.FenceDevice);
-
     private void Ask(int round)
     {
         if (round != _round)
             return;
-        var reports = new List<FenceReport>();
-        foreach (var device in _devices)
+        foreach (var device in _devices.Where(d => !_answers.TryGetValue(d.Name, out var last) || last.Due <= LeaseClock.Now))
         {
-            var refusal = new FenceAgent(device, _end.Token).Do("monitor", device.Nodes.First(n => n != node));
-            reports.Add(new FenceReport(device.Name, refusal is null, refusal ?? "", time.GetUtcNow()));
+            var refusal = new FenceAgent(device, _end.Token).Check(device.Nodes.First(n => n != node));
+            var report = new FenceReport(device.Name, refusal is null, refusal ?? "", time.GetUtcNow());
+            _answers[device.Name] = (report, LeaseClock.Now + (report.Ok ? Interval : AfterTrouble));
         }
 
+        Doubts?.Judge();
+        Publish();
+        AskForOnePlug();
+        if (_devices.Count > 0)
+            _worker.PostAt(LeaseClock.Now + Tick, () => Ask(round));
+    }
+
+    private void AskForOnePlug()
+    {
+        foreach (var (device, other) in _devices.SelectMany(d => d.Nodes.Select(n => (d, n))))
+        {
+            if ((_plugs.TryGetValue((device.Name, other), out var last) && last.Due > LeaseClock.Now)
+                || Doubts?.Peer(other) is not { Up: true, Life: var life })
+                continue;
+            var agent = new FenceAgent(device, _end.Token);
+            string? trouble = null;
+            var on = agent.Abilities is { EndsTheNode: true, SingleAction: null } && agent.Abilities.Has("status")
+                ? agent.IsOn(other, out trouble)
+                : true;
+            if (on is { } known)
+                Doubts.Status(device, other, life, known);
+            var due = LeaseClock.Now + (on == true ? PlugInterval : AfterTrouble);
+            _plugs[(device.Name, other)] = (trouble is null ? null : Sentence.Text($"{other}: {trouble}"), due);
+            return;
+        }
+    }
+
+    private void Publish()
+    {
+        var troubles = _plugs.Where(p => p.Value.Trouble is not null)
+            .ToLookup(p => p.Key.Device, p => p.Value.Trouble!, StringComparer.Ordinal);
+        var reports = _devices.Select(d => _answers[d.Name].Report)
+            .Select(r => r.Ok && troubles[r.Device].FirstOrDefault() is { } trouble ? new(r.Device, Ok: false, trouble, r.At) : r)
+            .ToList();
+        if (reports.SequenceEqual(_reports))
+            return;
         Volatile.Write(ref _reports, reports);
         changed();
-        if (_devices.Count > 0)
-            _worker.PostAt(LeaseClock.Now + Interval, () => Ask(round));
     }
 }

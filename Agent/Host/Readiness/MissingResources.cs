@@ -1,11 +1,12 @@
 using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Readiness;
 
-/// <summary>Finds the scripts, units and agents that this node lacks for the groups it may run, before a failover needs them.</summary>
+/// <summary>Finds the scripts, units and agents that this node lacks for its groups and for fencing, before they are needed.</summary>
 public static class MissingResources
 {
     private const int MostListed = 10;
@@ -17,9 +18,11 @@ public static class MissingResources
         var resources = topology.Groups.Where(g => !g.Disabled && Planner.IsCandidate(topology, g, node))
             .SelectMany(g => g.Resources.Where((r, place) => r is not CommandResource || !g.Resources.Take(place).Any(MayBringPrograms)))
             .Where(r => !r.EndsWithLease && !GroupConditions.IsStoredScript(r)).ToList();
-        if (resources.Count == 0)
+        var devices = topology.FenceDevices.Where(d => d.Nodes.Any(n => n != node)).ToList();
+        if (resources.Count + devices.Count == 0)
             return null;
         var missing = string.Join(", ", resources.Select(r => ResourceKinds.Missing(r) is { } what ? $"{what} ({r.Name})" : null)
+            .Concat(devices.Select(d => ProgramRun.Find(d.Agent) is null ? $"{d.Agent} ({d.Name})" : null))
             .OfType<string>().Take(MostListed));
         return missing.Length == 0
             ? new(PreflightCheck.Resources, "good", Sentence.Text($"all scripts, units and agents are installed"))

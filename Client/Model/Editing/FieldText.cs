@@ -22,7 +22,9 @@ public static class FieldText
         return field.Kind switch
         {
             FieldKind.Words => new JsonArray([.. lines.Select(l => (JsonNode)l)]),
-            FieldKind.Pairs => new JsonObject(lines.Select(l => l.Split('=', 2, StringSplitOptions.TrimEntries)).DistinctBy(p => p[0], StringComparer.Ordinal).Select(p => KeyValuePair.Create(p[0], (JsonNode?)(p.Length > 1 ? p[1] : "")))),
+            FieldKind.Pairs => new JsonObject(lines.Select(l => l.Split('=', 2, StringSplitOptions.TrimEntries))
+                .DistinctBy(p => p[0], StringComparer.Ordinal)
+                .Select(p => KeyValuePair.Create(p[0], PairValue(field, p.Length > 1 ? p[1] : "")))),
             _ when lines.Length == 0 => field.Required ? "" : null,
             FieldKind.Number when long.TryParse(lines[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) => number,
             _ => string.Join(' ', lines),
@@ -31,4 +33,7 @@ public static class FieldText
 
     /// <summary>What an entry of a list is called there: its name, its address, …</summary>
     public static string Name(JsonObject entry) => TopologyDiff.Keys([entry.DeepClone()])[0];
+
+    private static JsonNode? PairValue(FormField field, string text) =>
+        field.HoldsNumbers && long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? (JsonNode)number : text;
 }

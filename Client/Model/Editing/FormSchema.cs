@@ -64,7 +64,12 @@ public static class FormSchema
             : types.Contains("object") ? schema["properties"] is null ? FieldKind.Pairs : FieldKind.Part
             : FieldKind.Text;
         var choices = (schema["enum"] ?? items?["enum"]) as JsonArray ?? [];
-        return new FormField(name, kind, help, required, types.Contains("null"), [.. choices.Select(c => (string)c!)], kind == FieldKind.Parts ? items : kind == FieldKind.Part ? schema : null);
+        var valueTypes = (schema["additionalProperties"] as JsonObject)?["type"]?.ToJsonString();
+        return new FormField(name, kind, help, required, types.Contains("null"), [.. choices.Select(c => (string)c!)],
+            kind == FieldKind.Parts ? items : kind == FieldKind.Part ? schema : null)
+        {
+            HoldsNumbers = valueTypes?.Contains("integer", StringComparison.Ordinal) == true,
+        };
     }
 
     /// <summary>The exporter refers to what it has written before.</summary>

@@ -23,7 +23,8 @@ internal static class FenceRules
 
     private static void Device(ClusterTopology topology, FenceDevice device, string at, Findings findings)
     {
-        if (!device.Agent.StartsWith("fence_", StringComparison.Ordinal) || !device.Agent.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-'))
+        if (!device.Agent.StartsWith("fence_", StringComparison.Ordinal)
+            || !device.Agent.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-'))
             findings.Error(at + "/agent", "not-a-fence-agent",
                 $"\"{device.Agent}\" is not a valid fence agent. An example is fence_ipmilan.");
         if (device.Nodes.Count == 0)
@@ -41,8 +42,10 @@ internal static class FenceRules
             findings.Warning(at + "/action", "fence-cannot-reboot",
                 $"{device.Agent} cannot reboot a node, so a fenced node stays fenced. Set action to off.");
         // Parameters travel to the agent as lines.
-        foreach (var (name, value) in device.Parameters.Concat(device.Plugs).Where(p => (p.Key + p.Value).Any(char.IsControl) || p.Key.Contains('=', StringComparison.Ordinal)))
-            findings.Error(JsonPointer.Append(at + "/parameters", name), "control-character", $"The parameter {name} holds a line break, another control character, or = in its name.");
+        foreach (var (name, value) in device.Parameters.Concat(device.Plugs)
+            .Where(p => (p.Key + p.Value).Any(char.IsControl) || p.Key.Contains('=', StringComparison.Ordinal)))
+            findings.Error(JsonPointer.Append(at + "/parameters", name), "control-character",
+                $"The parameter {name} holds a line break, another control character, or = in its name.");
         foreach (var (i, node) in device.Nodes.Index())
             findings.Known($"{at}/nodes/{i}", node, topology.Nodes.Select(n => n.Name), $"node");
     }
@@ -62,7 +65,8 @@ internal static class FenceRules
         if (device.PlugParameter is { } name && (!IsWord(name) || FenceParameters.OverridesAction(name)))
             findings.Error(at + "/plugParameter", "name-form", $"\"{name}\" cannot carry the plug. Examples are port, key and none.");
         if (device.AgentAction is { } action && (!IsWord(action) || FenceParameters.IsHarmless(action)))
-            findings.Error(at + "/agentAction", "not-a-fence-action", $"\"{action}\" does not fence a node. Examples are reboot and diag.");
+            findings.Error(at + "/agentAction", "not-a-fence-action",
+                $"\"{action}\" does not fence a node. Examples are reboot and diag.");
     }
 
     private static void Use(ClusterTopology topology, FenceDevice device, string at, Findings findings)
@@ -71,7 +75,8 @@ internal static class FenceRules
         {
             var levels = FencePlan.Levels(topology, node).Where(l => l.Any(d => d.Name == device.Name)).ToList();
             if (levels.Count == 0 && device.Unfence != true)
-                findings.Warning(at + "/nodes", "fence-device-unused", $"{device.Name} is in no fence level of {node}, so it never fences it.");
+                findings.Warning(at + "/nodes", "fence-device-unused",
+                    $"{device.Name} is in no fence level of {node}, so it never fences it.");
             else if (levels.Exists(l => l.All(d => FenceParameters.OnlyDecides(d.Agent))))
                 findings.Warning(at + "/agent", "fences-nothing", FenceParameters.FencesNothing(device.Name));
         }

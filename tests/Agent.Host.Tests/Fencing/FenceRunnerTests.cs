@@ -45,7 +45,7 @@ public sealed class FenceRunnerTests : IDisposable
     public async Task A_device_that_says_done_while_its_status_is_on_is_not_believed_and_the_next_one_is_tried()
     {
         var liar = Device("liar", _folder.Script("liar", "cat > /dev/null; exit 0"));
-        Assert.Equal("liar: it says done, and its status is still on", await FenceAsync(liar));
+        Assert.Equal("liar: the fence agent reported success, but the status is still on", await FenceAsync(liar));
         Assert.Null(await FenceAsync(liar, Device("honest", _folder.Script("honest", Honest))));
     }
 

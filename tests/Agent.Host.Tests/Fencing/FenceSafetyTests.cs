@@ -2,7 +2,6 @@ using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;
 
@@ -70,18 +69,5 @@ public sealed class FenceSafetyTests : IDisposable
         return watch.Reports[0];
     }
 
-    /// <summary>A node's requests run in order: once a second one without devices is answered, the first has done all it will.</summary>
-    private static async Task FenceAsync(FenceDevice device)
-    {
-        using var runner = new FenceRunner(NullLogger<FenceRunner>.Instance);
-        Assert.Null(await Ask([device]));
-        Assert.NotNull(await Ask([]));
-
-        Task<string?> Ask(FenceDevice[] devices)
-        {
-            var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            runner.Fence(Samples.Pair() with { FenceDevices = devices }, "b", done.SetResult);
-            return done.Task.WaitAsync(TimeSpan.FromMinutes(3));
-        }
-    }
+    private static async Task FenceAsync(FenceDevice device) => Assert.Null(await Fencer.FenceAsync([device]));
 }

@@ -103,6 +103,11 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<WhatIfAnswer>> WhatIf(string cluster, WhatIfQuestion question, CancellationToken cancellationToken = default) => Give($"what if {cluster}", Prediction);
 
+    public Dictionary<string, AgentMetadata> Agents { get; } = new(StringComparer.Ordinal);
+
+    public Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default) =>
+        Task.FromResult(new Answer<AgentDescription>(new(Agents.ContainsKey(agent), Agents.GetValueOrDefault(agent)), null));
+
     public Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Presets);
 

@@ -85,6 +85,31 @@ public sealed class PlanTests(PortalFixture portal)
         Assert.Contains(plan.Problems, p => p is { Code: "deadtime-below-lateness", Severity: "warning" });
     }
 
+    [Fact]
+    public async Task Checks_new_resources_and_fence_devices_against_the_agents_on_the_nodes()
+    {
+        await portal.CreateAsync(_topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, _topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, _topology, "lb2", "lb1");
+        await portal.UntilAsync(_topology.Name, s => s.Nodes.Count(n => n is { Report: not null, Connected: true }) == 2);
+        var metadata = new AgentMetadata("", [new("datadir", "string", "", []) { Required = true }], [new("stop", 120_000)]);
+        lb1.Describes = agent => agent == "ocf:site:db" ? new(Installed: true, metadata) : null;
+        lb2.Describes = agent => agent == "ocf:site:db" ? new(Installed: false, Metadata: null) : null;
+        var store = new OcfResource { Name = "store", Provider = "site", Type = "db" };
+        var plan = await PlanAsync(_topology with
+        {
+            Groups = [new Group { Name = "db", Resources = [store] }, .. _topology.Groups],
+            FenceDevices = [new FenceDevice { Name = "pdu", Agent = "fence_apc", Nodes = ["lb1", "lb2"] }],
+        });
+        Assert.Equal(
+            [
+                "ocf:site:db is not installed on lb2.", "ocf:site:db requires the parameter datadir.",
+                "ocf:site:db recommends 120000 ms for stop, and store allows 20000 ms.",
+            ],
+            plan.Problems.Where(p => p.Pointer.StartsWith("/groups/0/resources/0/", StringComparison.Ordinal)).Select(p => p.Message));
+        Assert.Contains(plan.Notes, note => note.EndsWith("the metadata of fence_apc.", StringComparison.Ordinal));
+    }
+
     private async Task<TopologyPlan> PlanAsync(ClusterTopology changed)
     {
         using var admin = portal.Admin();

@@ -20,7 +20,8 @@ public sealed class PlayedAgent : IAsyncDisposable
         (_agent, _topology, Node, _owner) = (agent, topology, node, owner);
         agent.Hub.On(nameof(IAgentClient.ApplyRevision), (RevisionEnvelope r) => Take(r.Number));
         agent.Hub.On(nameof(IAgentClient.ApplyKeys), (KeyRing keys) => Keys = keys);
-        agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) => Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"])));
+        agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) =>
+            Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"]) { Description = Describes?.Invoke(c.Agent) }));
         _reporting = ReportAsync();
     }
 
@@ -28,6 +29,9 @@ public sealed class PlayedAgent : IAsyncDisposable
 
     /// <value>Every revision that it was given, in order; once, also when it hears later that the revision stays.</value>
     public List<long> Taken { get; } = [];
+
+    /// <value>Its answer about an OCF or fence agent; null: it is too old to give one.</value>
+    public Func<string?, AgentDescription?>? Describes { get; set; }
 
     public KeyRing? Keys { get; private set; }
 

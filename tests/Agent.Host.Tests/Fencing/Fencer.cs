@@ -1,0 +1,31 @@
+using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterPortal.Agent.Host.Tests.Fencing;
+
+/// <summary>Lets node a fence node b.</summary>
+internal static class Fencer
+{
+    /// <summary>Null, or why it failed. Returns when the devices have done all that they will.</summary>
+    /// <param name="levels">Device names; none: each device is a level.</param>
+    public static async Task<string?> FenceAsync(FenceDevice[] devices, string[][]? levels = null, FenceDoubts? doubts = null)
+    {
+        using var runner = new FenceRunner(NullLogger<FenceRunner>.Instance) { Self = "a", Doubts = doubts };
+        var refusal = await AskAsync(runner, Samples.Pair() with
+        {
+            FenceDevices = devices,
+            FenceLevels = levels?.Select((level, i) => new FenceLevel { Name = $"level{i}", Nodes = ["b"], Devices = level }).ToList(),
+        });
+        // A node's requests run in order, so this one is answered after the first has switched on.
+        Assert.NotNull(await AskAsync(runner, Samples.Pair()));
+        return refusal;
+    }
+
+    private static Task<string?> AskAsync(FenceRunner runner, ClusterTopology topology)
+    {
+        var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        runner.Fence(topology, "b", done.SetResult);
+        return done.Task.WaitAsync(TimeSpan.FromMinutes(3));
+    }
+}
