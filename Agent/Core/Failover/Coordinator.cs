@@ -176,8 +176,10 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             && needed.TrueForAll(other => other.Stands);
         if (!keeps && Dependent(group, standings) is { } dependent)
             return new Wait("dependents", dependent.Name);
-        if (!keeps && (WaitsWhileItRuns(group, standing) ?? Migrate(group, desk, standing, needed)) is { } outside)
+        if (!keeps && WaitsWhileItRuns(group, standing) is { } outside)
             return outside;
+        if (!keeps && Migrate(group, desk, standing, needed) is { } migration)
+            return migration;
         if (keeps && Append(group, desk, standing) is { } appending)
             return appending;
         Give(group, desk, keeps ? standing.Keeper : -1, standing.Runners, starts: false);
