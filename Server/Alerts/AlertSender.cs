@@ -28,6 +28,7 @@ public sealed partial class AlertSender(
     {
         EventKind.NodeDead, EventKind.QuorumLost, EventKind.QuorumGained, EventKind.GroupStarted, EventKind.GroupFailed, EventKind.GroupBlocked, EventKind.FallbackOn, EventKind.FallbackOff,
         EventKind.CheckFailed, EventKind.CheckRecovered, EventKind.PoolLow, EventKind.PoolRestored, EventKind.CertificateEnding,
+        EventKind.FenceDeviceDistrusted,
     };
 
     /// <summary>Clusters that somebody is being told of, with what has happened since the message under way.</summary>
