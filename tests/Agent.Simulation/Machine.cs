@@ -114,7 +114,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         start = start with { Unstopped = Unstopped(start.LeftRunning) };
         var services = Topology.Groups
             .Where(group => start.LeftRunning.Contains(group.Name) || start.Unstopped.Any(left => left.Group == group.Name))
-            .SelectMany(ServicesOf).Concat(Promotables.Select(clone => clone.Identity)).Where(Kernel.Services.Contains).ToList();
+            .SelectMany(ServicesOf).Where(Kernel.Services.Contains).ToList();
         Kernel.Clear();
         Kernel.Services.UnionWith(services);
         cluster.Trace.Add(6, index, (long)start.Incarnation);

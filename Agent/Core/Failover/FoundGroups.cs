@@ -7,13 +7,15 @@ public static class FoundGroups
 {
     /// <summary>
     /// The names of those that count as running from the first report on. A clone is normally started again, which changes nothing. But a
-    /// group above it would be stopped meanwhile, and nothing starts an unmanaged one.
+    /// group above it would be stopped meanwhile, nothing starts an unmanaged one, and a promotable one must not go on replicating
+    /// on a node that is standby or has shut its agent down.
     /// </summary>
     public static IReadOnlyList<string> ToAdopt(ClusterTopology topology, IEnumerable<Group> running)
     {
         ArgumentNullException.ThrowIfNull(topology);
         var found = running.ToList();
-        var adopted = found.FindAll(group => !group.OnEveryMember || group.Unmanaged == true);
+        var adopted = found.FindAll(group => !group.OnEveryMember || group.Unmanaged == true
+            || group.Resources.Any(resource => resource is OcfResource { Promotable: true }));
         return [.. found.Where(group => adopted.Contains(group) || adopted.Exists(above => Follows(above, group))).Select(g => g.Name)];
 
         bool Follows(Group above, Group clone) =>
