@@ -6,10 +6,20 @@ soak() {
   [ $# -eq 0 ] || shift
   case $kind in
     simulate) soak_simulate "$@" ;;
+    pacemaker) soak_pacemaker "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
-    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | machines [MINUTES [SCENE...]] | guests [FILTER]; see ./portal help" ;;
+    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | pacemaker [CLUSTERS] | machines [MINUTES [SCENE...]] | guests [FILTER]; see ./portal help" ;;
   esac
+}
+
+# Placement and start order of imported clusters, against Pacemaker's own scheduler.
+soak_pacemaker() {
+  local clusters=${1:-1000}
+  [[ $clusters =~ ^[1-9][0-9]{0,6}$ ]] || fail "\"$clusters\" is not a number of clusters."
+  check_sdk
+  install_packages "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate"
+  dotnet run --project "$root/tests/Agent.Simulation" -c Release -- --pacemaker "1..$clusters" </dev/null
 }
 
 # The tests in guests that boot systemd.

@@ -65,7 +65,7 @@ internal static class FormatSniffer
             HasAny(s, " -A", "\t-A", "\"-A", "--add-service") || s.StartsWith("-A", StringComparison.Ordinal));
         if (lvs || statements.Exists(s => HasAny(s, "arp_ignore", "ifconfig lo:", "ifconfig tunl0")))
             return FormatKind.LvsScript;
-        return statements.Exists(s => HasAny(s, " resource create ", "crm configure")) ? FormatKind.Crm : FormatKind.Script;
+        return statements.Exists(s => HasAny(s, " resource create ", "crm configure", ")configure#")) ? FormatKind.Crm : FormatKind.Script;
     }
 
     private static FormatKind Vote(string line)

@@ -15,6 +15,9 @@ public sealed record HeartbeatPath
     /// <value>The network interface, by name; needed for broadcast and multicast.</value>
     public string? Interface { get; init; }
 
+    /// <value>For broadcast, instead of the interface: an IPv4 address in the network of the one to use (corosync: bindnetaddr).</value>
+    public string? Network { get; init; }
+
     /// <value>For multicast: the group's address.</value>
     public string? MulticastGroup { get; init; }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Agent.Simulation.Histories;
+using ClusterPortal.Agent.Simulation.Oracle;
 using ClusterPortal.Agent.Simulation.Scenarios;
 using ClusterPortal.Shared.Topology;
 
@@ -10,6 +11,7 @@ const string Usage = """
     simulate --seeds A..B         plays many on all cores and names those that fail
     simulate --minimise N         leaves out of a failing history what the failure does not need: a scenario
     simulate --play FILE          plays a scenario
+    simulate --pacemaker A..B     imports drawn Pacemaker clusters and compares their behaviour with crm_simulate
     simulate --speed              simulated hours for each core hour, with five nodes
     simulate --soak LEDGER        plays seed after seed and goes on where the last soak ended; [--cores N] [--count N] [--commit NAME]
 
@@ -53,6 +55,7 @@ int Run()
         "--seed" => Tell(new Scenario(HistoryDraw.Draw(plan with { Seed = (ulong)Number(value) })), log || packets, packets),
         "--play" => Tell(new Scenario(File.ReadAllText(value)), log || packets, packets),
         "--seeds" when value.Split("..") is [var from, var to] => Many(plan, Number(from), Number(to)),
+        "--pacemaker" when value.Split("..") is [var from, var to] => OracleSoak.Run(Number(from), Number(to)) ? 0 : 1,
         "--minimise" => Minimise(HistoryDraw.Draw(plan with { Seed = (ulong)Number(value) })),
         "--speed" => Many(plan with { Nodes = 5 }, 1, 400),
         "--soak" => RunSoak(value, commit, Within(Number(cores), 1, 1024, "cores"), (ulong)Number(count)),

@@ -48,6 +48,8 @@ public sealed class UdpPath : IOpenPath
         return declared.Kind switch
         {
             PathKind.Unicast => OpenUnicast(declared, node, nodes),
+            PathKind.Broadcast when declared.Network is { } network =>
+                OpenBroadcast(declared with { Interface = PathNetwork.InterfaceOf(network) }),
             PathKind.Broadcast => OpenBroadcast(declared),
             PathKind.Multicast => OpenMulticast(declared),
             _ => throw new NotSupportedException($"A {declared.Kind} path is no UDP path."),

@@ -49,7 +49,9 @@ internal static class HeartbeatExport
                 return;
             case PathKind.Broadcast:
                 file.Line(string.Create(CultureInfo.InvariantCulture, $"udpport {path.Port}"));
-                file.Line("bcast " + path.Interface);
+                file.Line("bcast " + (path.Interface ?? Free(topology)));
+                file.UnsaidWhen(path.Interface is null,
+                    $"The path {path.Name} names no interface: replace {Free(topology)} with each node's own.");
                 return;
             default:
                 file.Line(string.Create(CultureInfo.InvariantCulture, $"udpport {path.Port}"));

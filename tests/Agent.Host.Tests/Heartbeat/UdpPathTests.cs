@@ -16,6 +16,7 @@ public sealed class UdpPathTests
         new() { Name = "four", Kind = PathKind.Unicast },
         new() { Name = "six", Kind = PathKind.Unicast, Interface = "eth0" },
         new() { Name = "all", Kind = PathKind.Broadcast, Interface = "eth0" },
+        new() { Name = "near", Kind = PathKind.Broadcast, Network = "10.99.0.0", Port = 695 },
         new() { Name = "group", Kind = PathKind.Multicast, Interface = "eth0", MulticastGroup = "239.255.0.1" },
         new() { Name = "group6", Kind = PathKind.Multicast, Interface = "eth0", MulticastGroup = "ff02::694" },
     ];
@@ -40,6 +41,15 @@ public sealed class UdpPathTests
 
         foreach (var path in (UdpPath[])[.. here, .. there])
             path.Dispose();
+    }
+
+    [RootFact]
+    public void A_path_on_a_network_that_no_interface_has_says_so()
+    {
+        using var hosts = new TwoHosts();
+        var path = new HeartbeatPath { Name = "far", Kind = PathKind.Broadcast, Network = "198.51.100.0" };
+        var refusal = hosts.Node.Run(() => Assert.Throws<System.Net.Sockets.SocketException>(() => UdpPath.Open(path, "a", Nodes)));
+        Assert.Contains("no interface is on the network of 198.51.100.0", refusal.Message, StringComparison.Ordinal);
     }
 
     private static Node NodeOf(string name, int host) =>

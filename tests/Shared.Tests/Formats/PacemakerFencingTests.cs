@@ -27,9 +27,53 @@ public class PacemakerFencingTests
     }
 
     [Fact]
-    public void Unfencing_is_reported_as_missing() =>
-        Assert.Contains(Import("primitive f stonith:fence_scsi params pcmk_host_list=a meta provides=unfencing").Lines,
-            l => l.Outcome is ImportOutcome.Warning && l.Message.Contains("nothing unfences", StringComparison.Ordinal));
+    public void Pacemakers_parameters_become_the_devices_fields()
+    {
+        var import = PacemakerImport.Crm("primitive f stonith:fence_apc ip=192.0.2.9 pcmk_host_map='n1=1;n2:2,3' pcmk_reboot_timeout=480 "
+            + "pcmk_delay_base=n1:5s pcmk_delay_max=9 pcmk_off_retries=4 pcmk_host_argument=outlet meta provides=unfencing");
+        var device = Assert.Single(import.Topology.FenceDevices);
+        Assert.Equal(["n1 1", "n2 2,3"], device.Nodes.Select(n => $"{n} {device.Plugs[n]}"));
+        Assert.Equal((480_000, 5_000, 9_000, 4), (device.TimeoutMs, device.NodeDelaysMs!["n1"], device.RandomDelayMs, device.Attempts));
+        Assert.Equal(("outlet", true, ""), (device.PlugParameter, device.Unfence, import.Warnings));
+    }
+
+    [Fact]
+    public void A_level_keeps_all_its_devices_or_its_nodes_are_not_fenced()
+    {
+        var import = PacemakerImport.Crm("""
+            primitive a stonith:fence_apc pcmk_host_list="n1 n2"
+            primitive b stonith:fence_apc pcmk_host_list=n1
+            primitive i stonith:external/ipmi hostname=n1 ipaddr=192.0.2.9 userid=u passwd=p interface=lanplus
+            primitive old stonith:apcmaster
+            fencing_topology n1: i a,b n2: a,old
+            """);
+        Assert.Equal(["i", "a b"], FencePlan.Levels(import.Topology, "n1").Select(l => string.Join(' ', l.Select(d => d.Name))));
+        Assert.Empty(FencePlan.Levels(import.Topology, "n2"));
+        Assert.Equal(["ip", "lanplus", "password", "username"], import.Topology.FenceDevices[2].Parameters.Keys);
+    }
+
+    [Fact]
+    public void A_device_for_one_machine_is_never_used_for_all_nodes()
+    {
+        const string text = "primitive f stonith:fence_ipmilan ip=192.0.2.9";
+        Assert.Empty(PacemakerImport.Crm(text).Topology.FenceDevices[0].Nodes);
+        Assert.Equal(["n2"], PacemakerImport.Crm(text, ("node.f", "n2")).Topology.FenceDevices[0].Nodes);
+    }
+
+    [Fact]
+    public void Disabled_fencing_stays_disabled() =>
+        Assert.Empty(PacemakerImport.Crm("primitive f stonith:fence_apc pcmk_host_list=n1\nproperty stonith-enabled=no")
+            .Topology.FenceDevices);
+
+    [Fact]
+    public void A_masked_password_is_asked_for()
+    {
+        const string text = "primitive f stonith:fence_apc pcmk_host_list=n1 password=\"******\"";
+        var masked = PacemakerImport.Crm(text);
+        Assert.Contains(masked.Report.Problems, p => p.Code == "answer-needed");
+        Assert.Contains("secret.f.password", masked.Warnings, StringComparison.Ordinal);
+        Assert.Equal("real", PacemakerImport.Crm(text, ("secret.f.password", "real")).Topology.FenceDevices[0].Parameters["password"]);
+    }
 
     [Fact]
     public void A_stored_device_with_these_faults_is_warned_about_and_stays_valid()

@@ -1,0 +1,143 @@
+using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Formats.Pacemaker;
+
+/// <summary>Decides what becomes of each primitive: a resource, a fence device, a node, or nothing.</summary>
+internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOptions options, ResourceTree tree)
+{
+    private readonly UniqueNames _names = new();
+    private readonly PrimitiveKinds _kinds = new(context);
+    private readonly bool _hasOcfs2 = tree.Primitives.Exists(p => p.Agent.IsOcf("o2cb") || p.Parameters.Peek("fstype") is "ocfs2");
+    private readonly bool _needsDlm = tree.Primitives.Exists(p => p.Agent.Type is "clvm" or "clvmd" or "lvmlockd" or "cmirrord"
+        || p.Parameters.Peek("fstype") is "gfs2" or "gfs");
+
+    /// <value>By their ids in the CIB.</value>
+    public OrderedDictionary<string, FenceDevice> Devices { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>First, because locations and fence devices may name these nodes.</summary>
+    public void ReadRemoteNodes(ClusterNodes nodes)
+    {
+        foreach (var primitive in tree.Primitives)
+        {
+            if (primitive.Agent.IsOcf("remote"))
+            {
+                nodes.AddRemote(primitive.Id, primitive.Parameters["server"], "remote", primitive.Element);
+                primitive.Element.Ignore($"Not imported.");
+            }
+            else if (primitive.Meta.Pair("remote-node") is { } guest)
+                nodes.AddRemote(guest.Value, primitive.Meta["remote-addr"], "container", guest);
+        }
+    }
+
+    public void Read(ClusterNodes nodes, Sensors sensors)
+    {
+        var (fencing, deviceNames) = (new FenceImport(context, options, nodes), new UniqueNames());
+        foreach (var primitive in tree.Primitives.Where(p => p.Agent.Class is "stonith"))
+        {
+            if (fencing.Of(primitive, deviceNames.Take(primitive.Id)) is { } device)
+                Devices[primitive.Id] = device;
+        }
+
+        foreach (var members in tree.TopLevel.Values)
+        {
+            var clone = UnitBuilder.StaysClone(members);
+            foreach (var primitive in members)
+            {
+                var operations = new Operations(cib, options, primitive);
+                if (Sensors.IsSensor(primitive))
+                    sensors.Add(primitive);
+                else if (primitive.Agent.Class is not "stonith" && !primitive.Agent.IsOcf("remote") && !IsReplaced(primitive))
+                    Translate(primitive, operations, clone);
+                operations.IgnoreRest();
+                AccountForMeta(primitive);
+            }
+        }
+    }
+
+    private bool IsReplaced(Primitive primitive)
+    {
+        if (primitive.Agent.IsOcf("o2cb") || (_hasOcfs2 && !_needsDlm && primitive.Agent.Type is "controld" or "dlm"))
+        {
+            primitive.Element.Drop($"{primitive.Id} needs corosync, so OCFS2's own o2cb stack replaces it. Write /etc/ocfs2/cluster.conf, "
+                + $"enable o2cb at boot, and run \"tunefs.ocfs2 --update-cluster-stack\" while the file system is unmounted on "
+                    + $"all nodes.");
+        }
+        else if (primitive.Agent.IsOcf("ClusterMon", "SysInfo", "HealthCPU", "HealthIOWait", "HealthSMART", "NodeUtilization", "ifspeed"))
+            primitive.Element.Drop(
+                $"{primitive.Id} only reports to or on Pacemaker, and is not imported. Use conditions or alerts instead.");
+        return primitive.Element.Dismissal is not null;
+    }
+
+    private void Translate(Primitive primitive, Operations operations, bool clone)
+    {
+        var resource = _kinds.Of(primitive, _names.Take(primitive.Id), clone);
+        primitive.IsLost = resource is null;
+        // The importer gives the group of a service's VIP a director anyway.
+        if (resource is null || (clone && resource is DirectorResource))
+            return;
+        if (resource is OcfResource ocf)
+        {
+            var promotable = clone && UnitBuilder.IsPromotable(primitive) && !primitive.Agent.IsOcf("IPaddr2", "Filesystem");
+            if (AgentSupport.OfOcf(ocf.Provider, ocf.Type, ocf.Parameters, promotable) is { } unsupported)
+                primitive.Element.Warn(unsupported);
+            if (promotable)
+            {
+                resource = ocf with { Promotable = true };
+                var role = new PrimaryResource { Name = _names.Take(primitive.Id + "-primary"), Of = resource.Name };
+                primitive.PrimaryRole = operations.Apply(role, Devices.Count > 0);
+            }
+        }
+
+        primitive.Resource = operations.Apply(resource with { OnEveryMember = clone }, Devices.Count > 0);
+        primitive.Element.Translated($"Resource {resource.Name}: {resource.Identity}.");
+        if (primitive.Resource.MonitorIntervalMs == 0)
+            primitive.Element.Translated($"It has no monitor operation, so it is not monitored.");
+    }
+
+    /// <summary>The meta attributes that need no translation. Those that nothing reads are warned about.</summary>
+    private static void AccountForMeta(Primitive primitive)
+    {
+        var meta = primitive.Meta;
+        if (primitive.Resource is null)
+        {
+            var own = meta.Names.Where(name => !primitive.Defaults.Names.Contains(name, StringComparer.Ordinal));
+            meta.Ignore(string.Join(' ', own), $"It applies to nothing that runs here.");
+            return;
+        }
+
+        meta.Ignore("description comment remote-port remote-connect-timeout remote-allow-migrate allow-unhealthy-nodes "
+            + "container-attribute-target provides", $"It tunes Pacemaker's own daemons.");
+        meta.Pair("clone-max", "clone-node-max", "promoted-max", "master-max", "promoted-node-max",
+            "master-node-max", "interleave", "promotable");
+        meta.Accept("critical", "true");
+        meta.Accept("restart-type", "ignore");
+        meta.Accept("collocated", "true");
+        meta.Accept("clone-min", "0", "1");
+        meta.Accept("globally-unique", "false");
+        meta.Accept("resource-failure-stickiness", "0");
+        WarnOfMeta(primitive);
+    }
+
+    private static void WarnOfMeta(Primitive primitive)
+    {
+        var meta = primitive.Meta;
+        if (primitive.Parameters.Peek("target-role") is not null
+            && primitive.Parameters.Pair("target-role") is { Value: not "Started" } role)
+            role.Warn($"Among the parameters, target-role counted only in Pacemaker 1.0. {primitive.Id} will be started.");
+        if (meta.Flag("allow-migrate") is true && primitive.Resource is not VmResource)
+            meta.Pair("allow-migrate")!.Warn($"Only VirtualDomain migrates live. Other resources move by a stop and a start.");
+        if (meta.Score("priority") is not (null or 0))
+            meta.Pair("priority")!.Warn($"Groups have no priority: when they conflict, their constraints alone decide which one runs.");
+        if (meta.Pair("multiple-active") is { Value: "block" or "stop_only" } twice)
+            twice.Warn($"If a group is found on several nodes, one keeps it and the others stop it.");
+        if (meta.Pair("requires") is { Value: "nothing" } requires)
+            requires.Warn($"Resources run only in a partition with quorum.");
+        if (meta.Flag("ordered") == (primitive.Element.Parent?.Tag is not "group")
+            && primitive.Element.Parent?.Tag is "group" or "clone" or "master")
+            meta.Pair("ordered")!.Warn($"The members of a group always start in order, and the copies of a clone at the same time.");
+        if (meta.Flag("notify") is true && primitive.Clone is not null && primitive.Resource is OcfResource
+            && primitive.Agent.Type is not "drbd")
+            meta.Pair("notify")!.Warn($"The copies of {primitive.Id} are not notified of what happens on other nodes.");
+    }
+}
