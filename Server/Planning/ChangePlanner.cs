@@ -94,14 +94,16 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
         var stops = Changed(held).Reverse()
             .Select(r => MigratesTo(r) is { } target ? ResourceSteps.Migrate(r, target) : ResourceSteps.Stop(r));
         var table = IsDirector(after, node) || IsDirector(before, node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
-        return [.. stops, .. table, .. Changed(holds).Select(r => MigratesTo(r) is null ? ResourceSteps.Start(r) : ResourceSteps.Resume(r))];
+        return [.. stops, .. table,
+            .. Changed(holds).Select(r => MigratesTo(r) is null ? ResourceSteps.Start(r) : ResourceSteps.Resume(r))];
     }
 
     /// <summary>The node to which the change migrates this virtual machine live; null if it does not.</summary>
     private string? MigratesTo(Resource resource) =>
         resource is VmResource && after.Groups.FirstOrDefault(g => LiveMigration.MachineOf(g.Resources)?.Name == resource.Name) is { } group
         && before.Groups.FirstOrDefault(g => g.Name == group.Name) is { } was && Holding.Kept(was.Resources, group.Resources) > 0
-        && RunnerOf(group.Name) is { } source && predicted.FirstOrDefault(p => p.Group == group.Name)?.After is { } target && target != source
+        && RunnerOf(group.Name) is { } source && predicted.FirstOrDefault(p => p.Group == group.Name)?.After is { } target
+            && target != source
             ? target
             : null;
 

@@ -7,7 +7,9 @@ public static class LiveMigration
 
     public const string NodePlaceholder = "{node}";
 
-    /// <summary>The machine of a group that migrates. Any other resource would have to stop under the running guest, so then null.</summary>
+    /// <summary>
+    /// The machine of a group that migrates. Any other resource would have to stop under the running guest, so then null.
+    /// </summary>
     public static VmResource? MachineOf(IReadOnlyList<Resource> resources) =>
         resources is [VmResource { AllowMigrate: true, OnEveryMember: false } machine] ? machine : null;
 

@@ -13,7 +13,13 @@ public sealed class GroupResourceTests : Circuit
     {
         var status = Samples.Healthy();
         var group = status.Topology.Groups[0];
-        var apache = new ResourceReport { Resource = "apache", Group = group.Name, State = GroupState.Started, Detail = "active (running)" };
+        var apache = new ResourceReport
+        {
+            Resource = "apache",
+            Group = group.Name,
+            State = GroupState.Started,
+            Detail = "active (running)",
+        };
         var failure = apache with { State = GroupState.Failed, Detail = "exit code 1: <port in use>", Since = Samples.Now };
         Resource[] resources =
         [

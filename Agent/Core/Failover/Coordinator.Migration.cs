@@ -5,8 +5,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Failover;
 
 /// <summary>
-/// Live migration. The coordinator names the target with an order that starts nothing, and the two nodes do the rest. If the target does not
-/// take it up, or gives up, the group is stopped and started as any other.
+/// Live migration. The coordinator names the target with an order that starts nothing, and the two nodes do the rest. If the target
+/// does not take it up, or gives up, the group is stopped and started as any other.
 /// </summary>
 internal sealed partial class Coordinator
 {

@@ -39,7 +39,8 @@ internal sealed partial class LocalGroups
         if (result.Error is not null && order.Step is MigrationStep.Send or MigrationStep.Resume)
         {
             node.Emit(EventKind.MigrationFailed, EventSeverity.Warning,
-                ("group", order.Group), ("target", order.Step == MigrationStep.Send ? order.Peer : node.Name(node.Self)), ("reason", result.Error));
+                ("group", order.Group), ("target", order.Step == MigrationStep.Send ? order.Peer : node.Name(node.Self)),
+                ("reason", result.Error));
         }
 
         if (order.Step != MigrationStep.Send || !_groups.TryGetValue(order.Group, out var group)
@@ -58,7 +59,9 @@ internal sealed partial class LocalGroups
             Stop(group, "ordered");
     }
 
-    /// <summary>For an order that names a node and starts nothing. True: obeyed. False: not yet. Null: it is an order like any other.</summary>
+    /// <summary>
+    /// For an order that names a node and starts nothing. True: obeyed. False: not yet. Null: it is an order like any other.
+    /// </summary>
     private bool? ObeyMigration(LocalGroup group, Order order, Instant leaseEnd)
     {
         if (order.Holds != 0 || order.Target < 0 || Declared(group.Name) is not { } declared
@@ -82,7 +85,8 @@ internal sealed partial class LocalGroups
         _held = null;
         Retry(group);
         (group.State, group.Resources, group.Since, group.Error) = (GroupState.Starting, declared.Resources, node.Now, null);
-        (group.MigrationPeer, group.MigrationOrder) = (source, new MigrateGroup(group.Name, machine, MigrationStep.Resume, node.Name(source)));
+        (group.MigrationPeer, group.MigrationOrder) =
+            (source, new MigrateGroup(group.Name, machine, MigrationStep.Resume, node.Name(source)));
         Say(group, new MigrationWord(MigrationState.Awaiting, unchecked((uint)node.Incarnation + ++group.Attempt)));
         return true;
     }
@@ -101,7 +105,8 @@ internal sealed partial class LocalGroups
         }
 
         Say(group, word.Migration with { State = MigrationState.Sending });
-        (group.MigrationOrder, group.MigratesSince) = (new MigrateGroup(group.Name, machine, MigrationStep.Send, node.Name(target)), node.Now);
+        (group.MigrationOrder, group.MigratesSince) =
+            (new MigrateGroup(group.Name, machine, MigrationStep.Send, node.Name(target)), node.Now);
         node.Emit(EventKind.MigrationStarted, EventSeverity.Info, ("group", group.Name), ("target", node.Name(target)));
         Take(group, MigrationStep.Send);
     }
@@ -151,7 +156,8 @@ internal sealed partial class LocalGroups
         return -1;
     }
 
-    private void Take(LocalGroup group, MigrationStep step) => node.Effects.Add(group.MigrationOrder = group.MigrationOrder! with { Step = step });
+    private void Take(LocalGroup group, MigrationStep step) =>
+        node.Effects.Add(group.MigrationOrder = group.MigrationOrder! with { Step = step });
 
     private void Say(LocalGroup group, MigrationWord word) => (group.Migration, node.Changed) = (word, true);
 }

@@ -125,7 +125,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
         {
             var group = _reader.Below(groups.Count);
-            var migration = new MigrationWord((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
+            var migration =
+                new MigrationWord((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
             if (group <= last || migration.State == MigrationState.None)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             if (_reader.Refusal is null)

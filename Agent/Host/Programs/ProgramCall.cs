@@ -37,7 +37,9 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, str
     /// <value>The end of what it said, errors before output, on one line.</value>
     public string Said => Excerpt(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
 
-    /// <summary>The end of a program's text on one line, without control characters: it goes into logs, terminals and the database.</summary>
+    /// <summary>
+    /// The end of a program's text on one line, without control characters: it goes into logs, terminals and the database.
+    /// </summary>
     public static string Excerpt(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

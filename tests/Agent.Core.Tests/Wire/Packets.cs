@@ -123,7 +123,12 @@ internal static class Packets
             from fails in Gen.Choose(0, int.MaxValue)
             from eligibility in Eligibilities
             let migration = (MigrationState)(fails % 5) is not MigrationState.None and var part ? new MigrationWord(part, number) : default
-            select new GroupWord($"group{i}", state, term, number, fails) { Holds = number, Eligibility = eligibility, Migration = migration })
+            select new GroupWord($"group{i}", state, term, number, fails)
+            {
+                Holds = number,
+                Eligibility = eligibility,
+                Migration = migration,
+            })
         from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Holds = number })
         select new Heartbeat
         {

@@ -63,7 +63,8 @@ public sealed class LiveMigrationTests : IDisposable
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
         Assert.Equal(0, Hosts.Events(2, EventKind.GroupStopping));
         Hosts.PowerOff(2);
-        Hosts.Until(() => Hosts.Report(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
+        Hosts.Until(() =>
+            Hosts.Report(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
 
         Hosts.Ask(1, "confirm-fenced", target: "b");
         Hosts.Until(() => State(1) == Booted, "the guest does not boot");
@@ -83,7 +84,8 @@ public sealed class LiveMigrationTests : IDisposable
         Assert.Equal(state, State(host));
     }
 
-    private string State(int host) => Hosts.Run(host, $"LC_ALL=C virsh -c '{Hypervisor}' domstate --reason guest 2>/dev/null || true").Trim();
+    private string State(int host) =>
+        Hosts.Run(host, $"LC_ALL=C virsh -c '{Hypervisor}' domstate --reason guest 2>/dev/null || true").Trim();
 
     /// <summary>The connection for the guest's memory opens, and then carries nothing.</summary>
     private void Stall(int host) => Hosts.Run(host,

@@ -53,7 +53,8 @@ public sealed class MisbehavingResourceTests : IDisposable
             Assert.Equal(failure, report.Groups.Single(g => g.Group == name).Error);
         }
 
-        Assert.Equal(Moving.Select(name => "start " + name).Order(StringComparer.Ordinal), hosts.Lines(2, "log").Order(StringComparer.Ordinal));
+        Assert.Equal(Moving.Select(name => "start " + name).Order(StringComparer.Ordinal),
+            hosts.Lines(2, "log").Order(StringComparer.Ordinal));
         Assert.False(File.Exists(_folder["twice"]));
     }
 

@@ -73,7 +73,8 @@ public sealed class VirtualMachineTests : IDisposable
         + $"<!-- a guest --><memory>8192</memory><name>guest</name><os><type>hvm</type></os>{more}</domain>";
 
     private void Hypervisor(int? state = null, string more = "") => File.WriteAllText(
-        _folder["node.xml"], $"<node>{(state is null ? "" : Xml($"<uuid>{Uuid}</uuid><test:runstate>{state}</test:runstate>{more}"))}</node>");
+        _folder["node.xml"],
+        $"<node>{(state is null ? "" : Xml($"<uuid>{Uuid}</uuid><test:runstate>{state}</test:runstate>{more}"))}</node>");
 
     private string Config(string more)
     {

@@ -30,7 +30,8 @@ public static class SeedRun
         }
 
         return scenario.Stage?.Cluster is not { } cluster ? new Outcome(plan, 0, TimeSpan.Zero, 0, 0, 0, verdict, failure)
-            : new Outcome(plan, cluster.Trace.Hash, cluster.Elapsed, cluster.Scheduler.Executed, cluster.Gates.Openings, cluster.Gates.Moves, verdict, failure)
+            : new Outcome(plan, cluster.Trace.Hash, cluster.Elapsed, cluster.Scheduler.Executed, cluster.Gates.Openings,
+                cluster.Gates.Moves, verdict, failure)
             {
                 Faults = scenario.Happened,
                 LiveMigrations = cluster.LiveMigrations,

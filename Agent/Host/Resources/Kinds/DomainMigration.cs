@@ -14,7 +14,8 @@ internal sealed class DomainMigration(VmResource resource)
     public string? Send(string node, CancellationToken cancellation)
     {
         var target = LiveMigration.TargetUri(resource, node);
-        var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs), cancellation);
+        var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs),
+            cancellation);
         // Otherwise the memory would go to the target's host name, and not over the network that the URI chose.
         string[] data = resource.MigrationUri is not null && Uri.TryCreate(target, UriKind.Absolute, out var uri) && uri.Host.Length > 0
             ? ["--migrateuri", "tcp://" + uri.Host]

@@ -50,7 +50,8 @@ internal static class InitScript
         // The script passed the call on to systemctl, which appends log lines with any words.
         if (said.Split('\n').Any(line => line.TrimStart().StartsWith("Active: ", StringComparison.Ordinal)))
             return ReadCode(end);
-        var running = Math.Max(said.LastIndexOf("running", StringComparison.Ordinal), said.LastIndexOf("Running", StringComparison.Ordinal));
+        var running = Math.Max(said.LastIndexOf("running", StringComparison.Ordinal),
+            said.LastIndexOf("Running", StringComparison.Ordinal));
         var denied = (running >= 0 && said.AsSpan(0, running).Contains("not ", StringComparison.OrdinalIgnoreCase))
             || (!exactly && said.Contains("stopped", StringComparison.OrdinalIgnoreCase));
         if (!denied && (running >= 0 || said.Contains("OK", StringComparison.Ordinal)))

@@ -64,5 +64,6 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
             : Sentence.Text($"{program} ended with {Explain?.Invoke(end) ?? WithOutput(Sentence.Text($"exit code {end.ExitCode}"), end)}");
     }
 
-    private static string WithOutput(string what, ProgramEnd end) => end.Said is { Length: > 0 } said ? Sentence.Text($"{what}: {said}") : what;
+    private static string WithOutput(string what, ProgramEnd end) =>
+        end.Said is { Length: > 0 } said ? Sentence.Text($"{what}: {said}") : what;
 }
