@@ -12,7 +12,8 @@ public sealed class CutOverPanelTests : Circuit
     {
         var found = new CutOverReport { Observing = true, Predecessors = ["keepalived"], Differences = ["a weight differs"] };
         var healthy = Samples.Healthy();
-        Portal.Status = healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Groups = [], CutOver = found } })] };
+        Portal.Status =
+            healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Groups = [], CutOver = found } })] };
         var page = Render<Nodes>(p => p.Add(n => n.Cluster, "web-pair"));
         Assert.Contains("ClusterPortal does not fail over", page.Markup);
         Assert.Contains("Running or enabled: keepalived", page.Markup);

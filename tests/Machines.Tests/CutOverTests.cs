@@ -59,7 +59,7 @@ public sealed class CutOverTests : IDisposable
     private async Task CutOverAsync(string unit, params Resource[] resources)
     {
         var ready = $"ip address | grep {Vip}" + (resources.Contains(Web) ? " && systemctl is-active web" : "")
-            + (resources.Contains(Director) ? $" && ipvsadm -Sn | grep '{RealServer}.* -w 1'" : "");
+            + (resources.Contains(Director) ? $" && ipvsadm -Sn | grep '{Backend}.* -w 1'" : "");
         _lab.Until(() => _lab.Try(1, ready) is not null && !StandbyHasVip(), $"{unit} does not serve");
         var (topology, before, service) = (Topology(resources), _lab.Run(1, Snapshot), _lab.Run(1, "systemctl show -p MainPID web"));
         var table = _lab.Run(1, "ipvsadm -Sn");
@@ -98,7 +98,8 @@ public sealed class CutOverTests : IDisposable
         _lab.Try(node[^1] - '0', $"{Unit} cut-over {command.Step} {string.Join(' ', command.Peers)} 2>&1 || true") switch
         {
             null => null,
-            ['{', ..] json => new CommandResult(Ok: true) { CutOver = JsonSerializer.Deserialize(json, ContractJson.Default.CutOverAnswer) },
+            ['{', ..] json =>
+                new CommandResult(Ok: true) { CutOver = JsonSerializer.Deserialize(json, ContractJson.Default.CutOverAnswer) },
             var error => new CommandResult(Ok: false, error),
         });
 
@@ -126,7 +127,7 @@ public sealed class CutOverTests : IDisposable
                 Address = Vip,
                 Port = 7,
                 Scheduler = "rr",
-                RealServers = [new RealServer { Address = RealServer, Port = 7, Forwarding = ForwardingMethod.Masq }],
+                RealServers = [new RealServer { Address = Backend, Port = 7, Forwarding = ForwardingMethod.Masq }],
             },
         ],
     };

@@ -5,7 +5,7 @@ internal sealed class Predecessors(string lab)
 {
     public const string Packages = "keepalived heartbeat ldirectord pacemaker pacemaker-cli-utils corosync resource-agents";
     public const string Vip = "10.77.0.50";
-    public const string RealServer = "10.99.0.2";
+    public const string Backend = "10.99.0.2";
 
     /// <summary>The unit web, and a real server that echoes on port 7, in a namespace behind NAT.</summary>
     public string Common => $"""
@@ -16,7 +16,7 @@ internal sealed class Predecessors(string lab)
         ip link add rs type veth peer name eth0 netns rs
         ip address add 10.99.0.1/24 dev rs
         ip link set rs up
-        ip -n rs address add {RealServer}/24 dev eth0
+        ip -n rs address add {Backend}/24 dev eth0
         ip -n rs link set eth0 up
         ip -n rs route add default via 10.99.0.1
         sysctl -qw net.ipv4.ip_forward=1
@@ -38,7 +38,7 @@ internal sealed class Predecessors(string lab)
           lb_algo rr
           lb_kind NAT
           protocol TCP
-          real_server {{RealServer}} 7 {
+          real_server {{Backend}} 7 {
             TCP_CHECK {
               connect_timeout 30
             }
@@ -54,7 +54,8 @@ internal sealed class Predecessors(string lab)
         printf 'auth 1\n1 sha1 lab\n' >authkeys
         chmod 600 authkeys
         echo '{lab}1 IPaddr2::{Vip}/24/eth0 web ldirectord::lab.cf' >haresources
-        printf 'checktimeout=30\nvirtual={Vip}:7\n  real={RealServer}:7 masq\n  scheduler=rr\n  protocol=tcp\n  checktype=connect\n' >lab.cf
+        printf 'checktimeout=30\nvirtual={Vip}:7\n  real={Backend}:7 masq\n' >lab.cf
+        printf '  scheduler=rr\n  protocol=tcp\n  checktype=connect\n' >>lab.cf
         printf '#!/bin/sh\n[ $1 = status ] || exec systemctl $1 web\nsystemctl -q is-active web && echo running\n' >resource.d/web
         chmod +x resource.d/web
         systemctl enable --now heartbeat

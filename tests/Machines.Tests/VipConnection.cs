@@ -26,7 +26,8 @@ internal sealed class VipConnection : IDisposable
     public async Task<string> AssertNoLossAsync()
     {
         using var interrupt = Process.Start("kill", ["-INT", $"{_ping.Id}"]);
-        var summary = (await _ping.StandardOutput.ReadToEndAsync()).Split('\n').Single(l => l.Contains("transmitted", StringComparison.Ordinal));
+        var summary = (await _ping.StandardOutput.ReadToEndAsync()).Split('\n')
+            .Single(l => l.Contains("transmitted", StringComparison.Ordinal));
         var counts = summary.Split(", ").Take(2).Select(part => int.Parse(part.Split(' ')[0], provider: null)).ToList();
         Assert.True(counts[1] > 0 && counts[0] - counts[1] <= 1 && !summary.Contains("duplicate", StringComparison.Ordinal), summary);
         return summary;

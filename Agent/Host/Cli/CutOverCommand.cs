@@ -12,7 +12,8 @@ internal static class CutOverCommand
 {
     public static Command Build(TimeProvider time)
     {
-        var step = new Argument<string>("step") { Description = "To take over: prepare, retire, adopt. To hand back: release, restore, resume." };
+        var step =
+            new Argument<string>("step") { Description = "To take over: prepare, retire, adopt. To hand back: release, restore, resume." };
         step.AcceptOnlyFromAmong(CutOverStep.Inspect, CutOverStep.Prepare, CutOverStep.Retire, CutOverStep.Adopt,
             CutOverStep.Release, CutOverStep.Restore, CutOverStep.Resume);
         var owners = new Argument<string[]>("owners")

@@ -2,7 +2,9 @@ using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>Which options ipvsadm 1.31 takes together. Of several faults it names the first in the order of <see cref="Options"/>.</summary>
+/// <summary>
+/// Which options ipvsadm 1.31 takes together. Of several faults it names the first in the order of <see cref="Options"/>.
+/// </summary>
 internal static class IpvsadmCombinations
 {
     private const string Service = "+service-address scheduler persistent netmask ops pe sched-flags";
@@ -15,14 +17,17 @@ internal static class IpvsadmCombinations
         mcast-ttl sync-maxlen tun-info tun-type tun-port tun-nocsum tun-csum tun-remcsum
         """.Split([' ', '\n']);
 
-    /// <summary>The options of a command: "+" marks required ones, and "|" those of which only one may be given. Null: no command.</summary>
+    /// <summary>
+    /// The options of a command: "+" marks required ones, and "|" those of which only one may be given. Null: no command.
+    /// </summary>
     public static string? OptionsOf(string command) => command switch
     {
         "add-service" or "edit-service" => Service,
         "delete-service" => "+service-address",
         "add-server" or "edit-server" => Server,
         "delete-server" => "+service-address +real-server",
-        "list" => "numeric |connection |service-address |timeout |daemon stats rate thresholds persistent-conn nosort syncid exact tun-info",
+        "list" =>
+            "numeric |connection |service-address |timeout |daemon stats rate thresholds persistent-conn nosort syncid exact tun-info",
         "start-daemon" => "mcast-interface syncid mcast-group mcast-port mcast-ttl sync-maxlen",
         "stop-daemon" => "syncid",
         "save" => "numeric",
@@ -55,7 +60,8 @@ internal static class IpvsadmCombinations
 
     private static void Check(string[] options, string allowed, IReadOnlySet<string> given, string subject)
     {
-        var marks = allowed.Split(' ').ToDictionary(word => word.TrimStart('+', '|'), word => word.FirstOrDefault(), StringComparer.Ordinal);
+        var marks = allowed.Split(' ')
+            .ToDictionary(word => word.TrimStart('+', '|'), word => word.FirstOrDefault(), StringComparer.Ordinal);
         string? chosen = null;
         foreach (var option in options)
         {

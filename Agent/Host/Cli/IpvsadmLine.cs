@@ -6,7 +6,9 @@ using static ClusterPortal.Agent.Host.Cli.IpvsadmValues;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>One command line, accepted or refused exactly as ipvsadm 1.31 does: the command comes first, and options count in order.</summary>
+/// <summary>
+/// One command line, accepted or refused exactly as ipvsadm 1.31 does: the command comes first, and options count in order.
+/// </summary>
 internal sealed class IpvsadmLine
 {
     private readonly HashSet<string> _given = new(StringComparer.Ordinal);
@@ -124,7 +126,8 @@ internal sealed class IpvsadmLine
         "sctp-service" => At(IpvsProtocol.Sctp, Endpoint(value!, "virtual")),
         "fwmark-service" => _service with
         {
-            Key = new(IpvsProtocol.Tcp, null, 0, Number(value, 1, uint.MaxValue, $"invalid fwmark value `{value}' specified"), Ipv6: false),
+            Key = new(IpvsProtocol.Tcp, null, 0, Number(value, 1, uint.MaxValue, $"invalid fwmark value `{value}' specified"),
+                Ipv6: false),
         },
         "ipv6" => _service.Key.Fwmark == 0
             ? throw new IpvsadmException("-6 used before -f\n")

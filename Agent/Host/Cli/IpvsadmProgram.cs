@@ -23,7 +23,8 @@ internal sealed class IpvsadmProgram(string name, IIpvs ipvs, TextReader input, 
         """;
 
     // asm-generic/errno-base.h and errno.h
-    private const int NotPermitted = 1, NoEntry = 2, NoProcess = 3, NoMemory = 12, Exists = 17, Invalid = 22, NotSupported = 95, NoFamily = 97;
+    private const int NotPermitted = 1, NoEntry = 2, NoProcess = 3, NoMemory = 12, Exists = 17,
+        Invalid = 22, NotSupported = 95, NoFamily = 97;
 
     /// <summary>Runs the arguments if they are meant for ipvsadm, and returns the exit code; else null.</summary>
     public static int? TryRun(IReadOnlyList<string> arguments)

@@ -10,10 +10,11 @@ internal sealed class IpvsadmWords(IReadOnlyList<string> words)
         add-service,A edit-service,E delete-service,D clear,C list,L list,l zero,Z add-server,a edit-server,e delete-server,d set help,h
         version,v restore,R save,S start-daemon,,= stop-daemon,,= tcp-service,t,= udp-service,u,= sctp-service,,= fwmark-service,f,=
         scheduler,s,= persistent,p,? netmask,M,= real-server,r,= masquerading,m ipip,i gatewaying,g weight,w,= u-threshold,x,=
-        l-threshold,y,= numeric,n connection,c mcast-interface,,= syncid,,= timeout daemon stats rate thresholds persistent-conn nosort sort
-        exact,X ipv6,6 ops,o pe,,= sched-flags,b,= mcast-group,,= mcast-port,,= mcast-ttl,,= sync-maxlen,,= tun-info tun-type,,= tun-port,,=
-        tun-nocsum tun-csum tun-remcsum
-        """.Split([' ', '\n']).Select(entry => (entry + ",,").Split(',')).Select(f => (f[0], f[1].FirstOrDefault(), f[2].FirstOrDefault()))];
+        l-threshold,y,= numeric,n connection,c mcast-interface,,= syncid,,= timeout daemon stats rate thresholds persistent-conn nosort
+        sort exact,X ipv6,6 ops,o pe,,= sched-flags,b,= mcast-group,,= mcast-port,,= mcast-ttl,,= sync-maxlen,,= tun-info
+        tun-type,,= tun-port,,= tun-nocsum tun-csum tun-remcsum
+        """.Split([' ', '\n']).Select(entry => (entry + ",,").Split(','))
+        .Select(f => (f[0], f[1].FirstOrDefault(), f[2].FirstOrDefault()))];
 
     private int _next;
     private string _cluster = "";

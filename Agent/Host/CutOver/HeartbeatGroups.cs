@@ -12,11 +12,12 @@ internal static class HeartbeatGroups
     {
         if (!File.Exists(Manager))
             return;
-        var own = Keys("ourkeys");
+        // "ourkeys" would need a variable that only the daemon sets.
+        var own = Keys("listkeys", File.ReadAllText("/proc/sys/kernel/hostname").Trim());
         foreach (var key in Keys("allkeys").Where(key => Tool.Ask(Manager, "status", key).Ok))
             Tool.Must(Manager, own.Contains(key, StringComparer.Ordinal) ? "takegroup" : "givegroup", key);
     }
 
-    private static List<string> Keys(string which) =>
-        [.. Tool.Ask(Manager, which).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0])];
+    private static List<string> Keys(params string[] which) =>
+        [.. Tool.Ask([Manager, .. which]).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')[0])];
 }

@@ -88,8 +88,10 @@ internal sealed class HostFindings
     private List<InterfaceAddress> Locate(ResolvedAddress place)
     {
         var (address, wanted) = (IPAddress.Parse(place.Resource.Address), place.Address);
-        var set = _addresses.FindAll(a => a.Address.Equals(address) && (a.Interface == wanted?.Interface || !_silent.Contains(a.Interface)));
-        foreach (var other in set.Where(a => wanted is not null && (a.Interface, a.PrefixLength) != (wanted.Interface, wanted.PrefixLength)))
+        var set =
+            _addresses.FindAll(a => a.Address.Equals(address) && (a.Interface == wanted?.Interface || !_silent.Contains(a.Interface)));
+        foreach (var other in set.Where(a =>
+            wanted is not null && (a.Interface, a.PrefixLength) != (wanted.Interface, wanted.PrefixLength)))
         {
             Differences.Add($"{address}/{other.PrefixLength} is set on {other.Interface}, "
                 + $"and the topology has /{wanted!.PrefixLength} on {wanted.Interface}. The take-over changes it.");
@@ -116,7 +118,8 @@ internal sealed class HostFindings
         var present = Declared(table, Topology).Services.Select(s => s.Service.Key).ToHashSet();
         foreach (var key in table.Services.Select(s => s.Service.Key).Where(key => !present.Contains(key)))
             yield return $"The IPVS service {IpvsadmText.Local(key)} is not in the topology. It stays, without health checks.";
-        var wanted = new DeclaredServices(Topology).All.Where(s => present.Contains(s.Key) || Groups.Exists(g => g.Group.Name == s.Group.Name))
+        var wanted = new DeclaredServices(Topology)
+            .All.Where(s => present.Contains(s.Key) || Groups.Exists(g => g.Group.Name == s.Group.Name))
             .Select(s => IpvsCompiler.Compile(s.Service, (_, _) => true));
         foreach (var line in IpvsDiff.Compute(table, new IpvsTable([.. wanted]), new HashSet<IpvsServiceKey>())
             .SelectMany(operation => DriftText.Of(table, operation)))

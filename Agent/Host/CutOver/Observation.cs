@@ -11,7 +11,8 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
     private const int MostLines = 100;
 
     public static bool AllStandby(ClusterTopology topology) => topology.Groups.Count > 0
-        && topology.Nodes.Where(n => topology.Groups.Any(g => NeedsOwner(g) && Planner.IsCandidate(topology, g, n.Name))).ToList() is [_, ..] able
+        && topology.Nodes.Where(n => topology.Groups.Any(g => NeedsOwner(g) && Planner.IsCandidate(topology, g, n.Name)))
+        .ToList() is [_, ..] able
         && able.TrueForAll(n => n.Standby);
 
     /// <summary>

@@ -46,7 +46,8 @@ internal sealed partial class PredecessorFiles(string root)
             switch (predecessor.Program)
             {
                 case Keepalived:
-                    AddKeepalived(Path.GetFullPath(ConfigOption(words) ?? "/etc/keepalived/keepalived.conf", predecessor.Directory ?? "/"));
+                    AddKeepalived(Path.GetFullPath(ConfigOption(words)
+                        ?? "/etc/keepalived/keepalived.conf", predecessor.Directory ?? "/"));
                     break;
                 case LinuxHa:
                     AddManager("/etc/ha.d/ha.cf", "/etc/ha.d/haresources", "/etc/ha.d/authkeys", "/etc/hosts");
@@ -70,7 +71,8 @@ internal sealed partial class PredecessorFiles(string root)
         _ => word.Split('=', 2) is ["--use-file", var file] ? file : null,
     }).LastOrDefault(file => file is not null);
 
-    private static IEnumerable<string> Paths(Regex pattern, string? text) => pattern.Matches(text ?? "").Select(m => m.Groups["path"].Value);
+    private static IEnumerable<string> Paths(Regex pattern, string? text) =>
+        pattern.Matches(text ?? "").Select(m => m.Groups["path"].Value);
 
     private static CutOverException TooMuch() =>
         new($"The configuration has more than {MostFiles} files or 4 MB. Upload it on the Import page instead.");
@@ -108,7 +110,8 @@ internal sealed partial class PredecessorFiles(string root)
         // Pipes and devices have no length, and reading one might never end.
         var text = length == 0 ? "" : Encoding.Latin1.GetString(File.ReadAllBytes(root + path));
         // The importer reads only the method, so the key need not leave the node.
-        _files[path] = Encoding.Latin1.GetBytes(Path.GetFileName(path) == "authkeys" ? Key.Replace(text, "${method} not-collected") : text);
+        _files[path] =
+            Encoding.Latin1.GetBytes(Path.GetFileName(path) == "authkeys" ? Key.Replace(text, "${method} not-collected") : text);
         return text;
     }
 

@@ -38,7 +38,8 @@ internal static class PredecessorKill
         {
             try
             {
-                if (new FileInfo(file).Length is > 0 and < 32 && int.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var id)
+                if (new FileInfo(file).Length is > 0 and < 32
+                    && int.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var id)
                     && ended.Exists(p => p.Id == id))
                     File.Delete(file);
             }

@@ -23,7 +23,8 @@ internal sealed class Retirement(CutOverFile file)
             else if (process.InContainer)
                 yield return $"{process.Program} runs in a container, which the agent cannot stop or restore. Plan a stop of the service.";
             else if (process.Program != Corosync && process.FeedsWatchdog)
-                yield return $"{process.Program} feeds a watchdog, so its end would reset this node. Restart it without the watchdog first.";
+                yield return $"{process.Program} feeds a watchdog, so its end would reset this node. "
+                    + $"Restart it without the watchdog first.";
         }
     }
 

@@ -61,7 +61,8 @@ internal sealed class CutOverCommands(
         Task<CommandResult> result;
         lock (_steps)
         {
-            result = _steps.TryGetValue(step, out var known) && (!known.Result.IsCompleted || LeaseClock.Now < known.AskedAt + (3 * LongestAnswer))
+            result = _steps.TryGetValue(step, out var known)
+                && (!known.Result.IsCompleted || LeaseClock.Now < known.AskedAt + (3 * LongestAnswer))
                 ? known.Result
                 : Begin(work);
             _steps[step] = (result, LeaseClock.Now);
@@ -83,7 +84,8 @@ internal sealed class CutOverCommands(
             {
                 done.SetResult(observer.Released ? UnderWay : new CommandResult(Ok: true) { CutOver = work() });
             }
-            catch (Exception e) when (e is CutOverException or KernelException or IOException or UnauthorizedAccessException or TimeoutException)
+            catch (Exception e)
+                when (e is CutOverException or KernelException or IOException or UnauthorizedAccessException or TimeoutException)
             {
                 done.SetResult(new CommandResult(Ok: false, KeyedText.OrVerbatim(e.Message)));
             }
@@ -96,7 +98,8 @@ internal sealed class CutOverCommands(
         switch (command.Step)
         {
             case CutOverStep.Collect:
-                return Answer() with { Files = new PredecessorFiles("").Collect([.. observer.Predecessors(), .. observer.File.Record?.Retired ?? []]) };
+                var files = new PredecessorFiles("").Collect([.. observer.Predecessors(), .. observer.File.Record?.Retired ?? []]);
+                return Answer() with { Files = files };
             case CutOverStep.Release when !observer.Observing:
                 release.Run();
                 return new CutOverAnswer(null); // the next process answers
@@ -142,7 +145,8 @@ internal sealed class CutOverCommands(
     {
         observer.Join(owners, fresh);
         if (observer.Adoption!.Owners.Count > 0)
-            When(report => owners.All(owner => NodeCommands.Hears(report, owner) && report.Membership.Partition.Contains(owner, StringComparer.Ordinal)),
+            When(report => owners.All(owner =>
+                NodeCommands.Hears(report, owner) && report.Membership.Partition.Contains(owner, StringComparer.Ordinal)),
                 () => loop.Current?.Post(new StandbyChanged(memory.Standby, "take-over")));
     }
 
@@ -156,17 +160,20 @@ internal sealed class CutOverCommands(
 
     /// <summary>A restart in place arms the watchdog that the adoption had to leave out.</summary>
     public void ArmWatchdogLater(Action restart) => observer.Worker.Post(() => When(
-        report => report.Membership.MayRun && report.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping)), restart));
+        report =>
+            report.Membership.MayRun && report.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping)), restart));
 
     private CutOverAnswer Answer()
     {
         var (report, latest) = (observer.Report ?? new CutOverReport(), board.Latest);
         var single = memory.Topology!.Groups.Where(g => !g.OnEveryMember).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
         // Until the loop's first report, what was adopted is starting.
-        var groups = latest?.Groups ?? [.. observer.Adoption?.Groups.Select(g => new GroupReport { Group = g, State = GroupState.Starting }) ?? []];
+        var groups = latest?.Groups
+            ?? [.. observer.Adoption?.Groups.Select(g => new GroupReport { Group = g, State = GroupState.Starting }) ?? []];
         var active = groups.Where(g => single.Contains(g.Group) && g.State is not (GroupState.Stopped or GroupState.Failed))
             .ToLookup(g => g.State == GroupState.Started && latest!.Membership.MayRun, g => g.Group);
-        return new CutOverAnswer(report.Observing ? report : report with { Groups = [.. active[true]], PartialGroups = [.. active[false]] })
+        return new CutOverAnswer(report.Observing ? report
+            : report with { Groups = [.. active[true]], PartialGroups = [.. active[false]] })
         {
             Revision = memory.Revision?.Number ?? 0,
             Peers = [.. latest?.Peers.Where(p => p.Up).Select(p => p.Node) ?? []],

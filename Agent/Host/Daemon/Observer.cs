@@ -17,7 +17,8 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// nor the director. <see cref="Look"/> and <see cref="Join"/> run on <see cref="Worker"/>.
 /// </summary>
 internal sealed class Observer(
-    DaemonParts parts, AgentMemory memory, Inheritance inheritance, Director director, ProgramRunner programs, EventLog events) : IDisposable
+    DaemonParts parts, AgentMemory memory, Inheritance inheritance, Director director, ProgramRunner programs, EventLog events)
+        : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 

@@ -49,7 +49,9 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
         return _groups.Count == 0 ? topology : topology with { Groups = [.. topology.Groups.Where(g => !_groups.ContainsKey(g.Name))] };
     }
 
-    /// <summary>Before the core hears that a start or stop has ended: removes the inherited addresses that the agent does not hold.</summary>
+    /// <summary>
+    /// Before the core hears that a start or stop has ended: removes the inherited addresses that the agent does not hold.
+    /// </summary>
     public NodeInput Settle(NodeInput input)
     {
         if (_groups.Count == 0 || input is not GroupResult result || !_groups.TryGetValue(result.Group, out var inherited))

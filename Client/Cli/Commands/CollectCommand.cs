@@ -13,9 +13,12 @@ internal static class CollectCommand
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the report and save nothing." };
         var timing = new Option<string>("--timing") { Description = "As for import.", DefaultValueFactory = _ => "file" }
             .AcceptOnlyFromAmong("file", "default");
-        var risk = new Option<bool>("--accept-split-risk") { Description = "Accept the split-brain risk of two nodes without a third vote." };
-        var voters = new Option<string[]>("--voter") { Description = "A further node that votes. Can be repeated.", HelpName = "name=address" };
-        var answers = new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
+        var risk =
+            new Option<bool>("--accept-split-risk") { Description = "Accept the split-brain risk of two nodes without a third vote." };
+        var voters =
+            new Option<string[]>("--voter") { Description = "A further node that votes. Can be repeated.", HelpName = "name=address" };
+        var answers =
+            new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
         var command = new Command("collect", "Import the files that the observing agents find on their nodes, as a new revision.")
         {
             dryRun, timing, risk, voters, answers,
@@ -34,7 +37,8 @@ internal static class CollectCommand
         var report = CliJson.Read<ImportReport>(answer);
         List<string> errors =
         [
-            .. report.Lines.Where(line => line.Outcome == ImportOutcome.Error).Select(line => $"{line.File}:{line.Line}: error: {line.Message}"),
+            .. report.Lines.Where(line => line.Outcome == ImportOutcome.Error)
+            .Select(line => $"{line.File}:{line.Line}: error: {line.Message}"),
             .. report.Problems.Where(problem => problem.Severity == "error").Select(problem => $"error: {problem.Message}"),
         ];
         var isValid = errors.Count == 0 && report.Topology is not null;
@@ -44,7 +48,8 @@ internal static class CollectCommand
         [
             .. report.Lines.Select(line => "read: " + line.File).Distinct(StringComparer.Ordinal),
             .. report.Differences.Select(difference => "differs: " + difference.Message),
-            .. report.Questions.Where(question => !question.Answered).Select(question => $"--answer {question.Key}=...: {question.Message}"),
+            .. report.Questions.Where(question => !question.Answered)
+            .Select(question => $"--answer {question.Key}=...: {question.Message}"),
             .. errors,
         ];
         Array.ForEach(findings, Terminal.Note);
@@ -57,7 +62,8 @@ internal static class CollectCommand
     {
         var pairs = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var parts in (session.Args.GetValue(option) ?? []).Select(text => text.Split('=', 2)))
-            pairs[parts[0]] = parts.ElementAtOrDefault(1) ?? throw new CliException(ExitCode.Usage, $"{option.Name} takes {option.HelpName}.");
+            pairs[parts[0]] = parts.ElementAtOrDefault(1)
+                ?? throw new CliException(ExitCode.Usage, $"{option.Name} takes {option.HelpName}.");
         return pairs;
     }
 }

@@ -25,7 +25,8 @@ internal sealed class ClientTraffic : IDisposable
         _client.Connect(LabCluster.Vip, 80);
         _server = listener.Accept();
         _client.ReceiveTimeout = _server.ReceiveTimeout = 120_000;
-        _ping = Process.Start(new ProcessStartInfo("ip", ["netns", "exec", lab.Host(client), "ping", "-ni", "0.005", LabCluster.Vip.ToString()])
+        _ping = Process.Start(
+            new ProcessStartInfo("ip", ["netns", "exec", lab.Host(client), "ping", "-ni", "0.005", LabCluster.Vip.ToString()])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

@@ -84,7 +84,8 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
         Assert.Equal((before, ""), (pair.Kernels(), pair.Journal));
 
         await pair.StartAgentsAsync(topology => WithStandby(topology, standby: false));
-        LabCluster.Wait(() => pair.Ask(1, "status").Contains("web started", StringComparison.Ordinal), () => "a has not adopted the group");
+        LabCluster.Wait(() => pair.Ask(1, "status").Contains("web started", StringComparison.Ordinal), () =>
+            "a has not adopted the group");
         traffic.AssertNothingLost();
         Assert.DoesNotContain("/32", pair.Run(1, "ip -4 address"), StringComparison.Ordinal);
         Assert.DoesNotContain("st", pair.Journal, StringComparison.Ordinal);

@@ -64,7 +64,8 @@ internal sealed class KeepalivedPair : IDisposable
     public string Journal => File.ReadAllText(JournalFile);
 
     public CutOverNodes Nodes => new(
-        (node, command) => Task.Run(() => ControlClient.CutOver(StateOf(node[0] - 'a' + 1), command)), TimeProvider.System, CancellationToken.None);
+        (node, command) =>
+            Task.Run(() => ControlClient.CutOver(StateOf(node[0] - 'a' + 1), command)), TimeProvider.System, CancellationToken.None);
 
     public TakeOver TakeOver => new(Topology, _revision!.Number, Nodes);
 
@@ -102,7 +103,8 @@ internal sealed class KeepalivedPair : IDisposable
         if (_revision is null || change is not null)
         {
             Topology = change?.Invoke(Topology) ?? Topology;
-            _revision = _revision is null ? _samples.Revision(topology: Topology) : _samples.Revision(_revision.Number + 1, _revision.Hash, Topology);
+            _revision = _revision is null ? _samples.Revision(topology: Topology)
+                : _samples.Revision(_revision.Number + 1, _revision.Hash, Topology);
         }
 
         foreach (var host in Lab.Hosts)
@@ -147,7 +149,8 @@ internal sealed class KeepalivedPair : IDisposable
     public string Kernels() => string.Concat(Lab.Hosts.Select(host => Run(host,
         "ip -4 address; ip -4 route; nft list ruleset; tc qdisc; grep -r . /proc/sys/net/ipv4/conf; ss -Hlun")));
 
-    public string Logs() => string.Join('\n', Directory.GetFiles(_folder[""], "*.log").Select(log => $"== {log}\n{File.ReadAllText(log)}"));
+    public string Logs() =>
+        string.Join('\n', Directory.GetFiles(_folder[""], "*.log").Select(log => $"== {log}\n{File.ReadAllText(log)}"));
 
     public void Dispose()
     {
@@ -165,7 +168,8 @@ internal sealed class KeepalivedPair : IDisposable
     };
 
     private bool Answers(int host) =>
-        ControlClient.CutOver(StateOf(host), new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = CutOverStep.Inspect }) is { Ok: true };
+        ControlClient.CutOver(StateOf(host),
+            new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = CutOverStep.Inspect }) is { Ok: true };
 
     private string StateOf(int host) => _folder[$"{host}"];
 }

@@ -13,7 +13,8 @@ public sealed class PredecessorFilesTests : IDisposable
     {
         Write("/srv/lb.conf", "include conf.d/*.conf\n# include /etc/secret\n@lb1 includer /etc/{a,b}.inc\n");
         Write("/srv/conf.d/web.conf", "  include ../lb.conf\r\ninclude \"/etc/missing/[0-9].conf\"\n");
-        foreach (var path in (string[])["/srv/conf.d/web.conf.bak", "/etc/secret", "/etc/a.inc", "/etc/c.inc", "/etc/keepalived/keepalived.conf"])
+        foreach (var path in (string[])["/srv/conf.d/web.conf.bak", "/etc/secret", "/etc/a.inc",
+            "/etc/c.inc", "/etc/keepalived/keepalived.conf"])
             Write(path, "x");
         Assert.Equal(["/etc/a.inc", "/srv/conf.d/web.conf", "/srv/lb.conf"],
             Collect("keepalived", "/usr/sbin/keepalived", "--use-file=/srv/lb.conf").Keys.Order(StringComparer.Ordinal));

@@ -38,7 +38,8 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             Assert.Contains("runs on a.", await _user.OkAsync("take-over"), StringComparison.Ordinal);
             await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
             await _user.OkAsync("hand-back");
-            await cluster.UntilAsync(s => s.Nodes.Count(n => n.Report?.CutOver?.Predecessors is ["keepalived"]) == 2, "keepalived is back");
+            await cluster.UntilAsync(s =>
+                s.Nodes.Count(n => n.Report?.CutOver?.Predecessors is ["keepalived"]) == 2, "keepalived is back");
             cluster.AssertUnharmed();
         }
         finally
