@@ -76,7 +76,7 @@ public static class Requests
         try
         {
             var isYaml = http.Request.ContentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true;
-            return TopologyText.Parse(isYaml ? Yaml.ToJson(text.Value!) : text.Value!);
+            return TopologyText.Parse(isYaml ? Yaml.ToJsonOnSameLines(text.Value!) : text.Value!);
         }
         catch (FormatException e)
         {

@@ -11,11 +11,17 @@ namespace ClusterPortal.Server.Topologies;
 public static class Yaml
 {
     /// <exception cref="FormatException">It is no YAML, or nothing that JSON could say; with line and column.</exception>
-    public static string ToJson(string yaml)
+    public static string ToJson(string yaml) => Read(yaml, keepLines: false);
+
+    /// <summary>Each value stays on its line, so that a problem in the JSON names the place in the YAML text.</summary>
+    /// <inheritdoc cref="ToJson" path="/exception"/>
+    public static string ToJsonOnSameLines(string yaml) => Read(yaml, keepLines: true);
+
+    private static string Read(string yaml, bool keepLines)
     {
         try
         {
-            return new YamlReader(yaml).Read();
+            return new YamlReader(yaml, keepLines).Read();
         }
         catch (YamlException e)
         {
@@ -48,9 +54,9 @@ public static class Yaml
             return JsonValue.Create(text);
         return text switch
         {
-            "" or "~" or "null" => null,
-            "true" => JsonValue.Create(true),
-            "false" => JsonValue.Create(false),
+            "" or "~" or "null" or "Null" or "NULL" => null,
+            "true" or "True" or "TRUE" => JsonValue.Create(true),
+            "false" or "False" or "FALSE" => JsonValue.Create(false),
             _ when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) => JsonValue.Create(whole),
             _ => JsonValue.Create(text),
         };

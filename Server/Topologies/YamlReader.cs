@@ -9,7 +9,7 @@ using YamlDotNet.Core.Events;
 namespace ClusterPortal.Server.Topologies;
 
 /// <summary>Turns YAML into JSON text event by event, so that every limit applies before more is read.</summary>
-internal sealed class YamlReader(string yaml)
+internal sealed class YamlReader(string yaml, bool keepLines)
 {
     private const int MostNodes = 1_000_000;
     private const int MostDepth = 32;
@@ -21,6 +21,8 @@ internal sealed class YamlReader(string yaml)
     private readonly List<char> _json = [];
     private readonly Dictionary<AnchorName, Anchored> _anchors = [];
     private int _nodes;
+    private long _line = 1;
+    private int _lineStart;
 
     public string Read()
     {
@@ -39,11 +41,12 @@ internal sealed class YamlReader(string yaml)
     /// <summary>Writes the next value; returns how many levels lie below it.</summary>
     private int Value(int depth)
     {
+        Align(_parser.Current);
         if (_parser.TryConsume<AnchorAlias>(out var alias))
         {
             var named = Find(alias);
             Count(alias, named.Nodes, depth + named.Height, named.Length);
-            _json.AddRange(_json.GetRange(named.Start, named.Length));
+            _json.AddRange(_json.GetRange(named.Start, named.Length).Where(c => c != '\n'));
             return named.Height;
         }
 
@@ -96,6 +99,7 @@ internal sealed class YamlReader(string yaml)
 
     private string Key(int depth)
     {
+        Align(_parser.Current);
         var (at, start) = (_parser.Current!, _json.Count);
         var key = (_parser.TryConsume<AnchorAlias>(out var alias) ? Find(alias).Text : (Node(depth, nodes: 0) as Scalar)?.Value)
             ?? throw Refusal(at, "a key must be text, not a list or a mapping.");
@@ -103,6 +107,22 @@ internal sealed class YamlReader(string yaml)
         if (at is Scalar { Anchor.IsEmpty: false } anchored)
             _anchors[anchored.Anchor] = new Anchored(start, _json.Count - start, 1, 0, key);
         return key;
+    }
+
+    private void Align(ParsingEvent? at)
+    {
+        if (!keepLines || at is null)
+            return;
+        for (; _line < at.Start.Line; _line++)
+        {
+            _json.Add('\n');
+            _lineStart = _json.Count;
+        }
+
+        // A block has no bracket in YAML, so the one of JSON goes before its column.
+        var column = at.Start.Column - (at is MappingStart { Style: MappingStyle.Block } ? 2 : 1);
+        while (_json.Count - _lineStart < column)
+            _json.Add(' ');
     }
 
     private NodeEvent Node(int depth, int nodes = 1)

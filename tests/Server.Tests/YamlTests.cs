@@ -6,6 +6,14 @@ namespace ClusterPortal.Server.Tests;
 public sealed class YamlTests
 {
     [Fact]
+    public void Booleans_may_be_in_capitals_and_a_wrong_value_is_placed_in_the_yaml_text()
+    {
+        const string yaml = "# pair\nname: c\nnodes:\n  - name: a\n    standby: TRUE\n\n    votes: many\n";
+        var problem = Assert.Single(CanonicalJson.Parse(Yaml.ToJsonOnSameLines(yaml)).Problems);
+        Assert.StartsWith("Line 7, column 5:", problem.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_topology_comes_back_as_it_was()
     {
         var topology = Samples.Topology("web") with { Description = "yes: 12, \"quoted\" # and more.", Nodes = [.. Samples.Topology("web").Nodes, new Node { Name = "007" }, new Node { Name = "true" }] };

@@ -15,7 +15,10 @@ internal static class HaresourcesExport
         foreach (var group in topology.Groups)
         {
             var words = group.Resources.Select(r => Resource(file, topology, group, r)).OfType<string>().ToList();
-            if (words.Count > 0 && Owner(group, nodes) is { } owner && !group.Disabled)
+            // heartbeat has no quoting, and hands the words to a shell. Without that resource the rest of the group must not start.
+            if (group.Resources.FirstOrDefault(r => !Parts(r).All(IsPlain)) is { } special)
+                file.Unsaid($"The group {group.Name} is left out: {special.Name} has a blank or a special character that haresources cannot hold.");
+            else if (words.Count > 0 && Owner(group, nodes) is { } owner && !group.Disabled)
                 file.Line($"{owner} {string.Join(' ', words)}");
             else
                 file.Unsaid(
@@ -28,6 +31,18 @@ internal static class HaresourcesExport
         file.Unsaid($"heartbeat does not monitor what runs: monitors, thresholds and what happens on a failure are left out.");
         return file.File("haresources");
     }
+
+    private static IEnumerable<string> Parts(Resource resource) => resource switch
+    {
+        IpResource ip => new[] { ip.Interface, ip.Label }.OfType<string>(),
+        FilesystemResource fs => new[] { fs.Device, fs.Directory, fs.FsType, fs.Options }.OfType<string>(),
+        LsbResource lsb => [lsb.Script, .. lsb.Arguments],
+        OcfResource ocf => HaScripts.Arguments(ocf) ?? [],
+        _ => [],
+    };
+
+    private static bool IsPlain(string word) => word.Length > 0 && !word.Contains("::", StringComparison.Ordinal)
+        && !word.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || "#\\*?[`$;&|<>\"'".Contains(c, StringComparison.Ordinal));
 
     private static string? Owner(Group group, List<Node> nodes) =>
         group.Preferences.Where(p => nodes.Exists(n => n.Name == p.Node)).MaxBy(p => p.Score)?.Node ?? nodes.MaxBy(n => n.Priority)?.Name;

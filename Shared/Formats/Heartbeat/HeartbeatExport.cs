@@ -24,14 +24,20 @@ internal static class HeartbeatExport
         file.Line($"deadtime {timing.DeadtimeMs}ms");
         file.Line($"initdead {timing.InitdeadMs}ms");
         foreach (var path in topology.Paths)
-            Path(file, topology, path, nodes);
+        {
+            if ((path.Device + path.Interface).Any(c => c is '#' or ',' || char.IsWhiteSpace(c) || char.IsControl(c)))
+                file.Unsaid($"The path {path.Name} is left out: ha.cf cannot hold the name of its device.");
+            else
+                Path(file, topology, path, nodes);
+        }
         file.Line($"auto_failback {(topology.Failback.Mode is FailbackMode.Off ? "off" : "on")}");
         foreach (var node in nodes)
             file.Line("node " + node.Name);
         foreach (var ping in topology.PingGroups)
             file.Line($"ping_group {ping.Name} {string.Join(' ', ping.Addresses)}");
         if (topology.PingGroups.Count > 0)
-            file.Line("respawn hacluster /usr/lib/heartbeat/ipfail");
+            file.Line("respawn hacluster /usr/libexec/heartbeat/ipfail");
+        file.UnsaidWhen(topology.PingGroups.Count > 0, $"The path of ipfail is Debian's; older systems have it in /usr/lib/heartbeat.");
         Unsaid(file, topology, nodes);
         return file.File("ha.cf");
     }
@@ -45,7 +51,7 @@ internal static class HeartbeatExport
                 file.Line("serial " + path.Device);
                 return;
             case PathKind.Multicast:
-                file.Line(string.Create(CultureInfo.InvariantCulture, $"mcast {path.Interface} {path.MulticastGroup} {path.Port} {path.Ttl} 0"));
+                file.Line(string.Create(CultureInfo.InvariantCulture, $"mcast{Six(path.MulticastGroup)} {path.Interface} {path.MulticastGroup} {path.Port} {path.Ttl} 0"));
                 return;
             case PathKind.Broadcast:
                 file.Line(string.Create(CultureInfo.InvariantCulture, $"udpport {path.Port}"));
@@ -57,11 +63,13 @@ internal static class HeartbeatExport
                 file.Line(string.Create(CultureInfo.InvariantCulture, $"udpport {path.Port}"));
                 // heartbeat passes over its own address, so that one file serves all nodes.
                 foreach (var address in nodes.SelectMany(n => n.Addresses).Where(a => a.Path == path.Name))
-                    file.Line($"ucast {path.Interface ?? Free(topology)} {address.Address}");
+                    file.Line($"ucast{Six(address.Address)} {path.Interface ?? Free(topology)} {address.Address}");
                 file.UnsaidWhen(path.Interface is null, $"The path {path.Name} names no interface, and ucast needs one: put each node's own in place of {Free(topology)}.");
                 return;
         }
     }
+
+    private static string Six(string? address) => address?.Contains(':', StringComparison.Ordinal) is true ? "6" : "";
 
     /// <summary>An interface on which nothing is sent yet.</summary>
     private static string Free(ClusterTopology topology) =>

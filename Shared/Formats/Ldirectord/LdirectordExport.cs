@@ -15,7 +15,10 @@ internal static class LdirectordExport
         if (topology.Alerts.Mail.Count > 0)
             file.Line($"emailalert = \"{string.Join(", ", topology.Alerts.Mail)}\"");
         if (topology.VirtualServices.Select(s => s.Check.MaintenanceFolder).FirstOrDefault(f => f is not null) is { } folder)
-            file.Line($"maintenancedir = {folder}");
+            Directive(file, "", "maintenancedir", folder);
+        // Only then does each virtual keep its own checkinterval.
+        if (topology.VirtualServices.Count > 0)
+            file.Line("fork = yes");
         foreach (var service in topology.VirtualServices)
         {
             if (service.Protocol is IpvsProtocol.Sctp)
@@ -34,14 +37,9 @@ internal static class LdirectordExport
     private static void Service(FileWriter file, VirtualService service)
     {
         var key = IpvsCompiler.Key(service);
-        var six = key.Ipv6 && service.Fwmark is null ? "6" : "";
+        var six = key.Ipv6 ? "6" : "";
         file.Line($"virtual{six} = {(service.Fwmark is { } mark ? Text(mark) : IpvsCompiler.Endpoint(new IpvsDestinationKey(key.Address!, key.Port)))}");
-        void Say(string directive, string? value)
-        {
-            if (value is not null)
-                file.Line($"\t{directive} = {value}");
-        }
-
+        void Say(string directive, string? value) => Directive(file, "\t", directive, value);
         Say("servicename", service.Name);
         Say("protocol", service.Fwmark is not null ? "fwm" : service.Protocol.ToString().ToLowerInvariant());
         Say("scheduler", service.Scheduler);
@@ -51,8 +49,15 @@ internal static class LdirectordExport
         Say("ops", service.OnePacket ? "yes" : null);
         Say("quiescent", service.Quiescent ? "yes" : "no");
         Say("fallback" + six, service.Fallback is { } fallback ? $"{IpvsCompiler.Endpoint(IpvsCompiler.FallbackKey(service, fallback))} {Word(fallback.Forwarding)}" : null);
+        Say("fallbackcommand", service.FallbackCommand is { } command ? string.Join(' ', command.Select(ShellWord)) : null);
         foreach (var server in service.RealServers)
-            Say("real" + six, Server(file, service, server));
+        {
+            if (server.Address.Contains(':', StringComparison.Ordinal) == key.Ipv6)
+                Say("real" + six, Server(file, service, server));
+            else
+                file.Unsaid($"{server.Address} of {service.Name} is left out: ldirectord does not mix IPv4 and IPv6.");
+        }
+
         Check(Say, file, service);
         file.UnsaidWhen(service.Persistence?.Engine is not null, $"The persistence engine of {service.Name}.");
         file.UnsaidWhen(service.RealServers.Any(r => r.Tunnel is not null), $"Tunnels of {service.Name} other than ipip.");
@@ -62,12 +67,13 @@ internal static class LdirectordExport
     private static string Server(FileWriter file, VirtualService service, RealServer server)
     {
         var words = new List<string> { IpvsCompiler.ServerName(service, server), Word(server.Forwarding), Text(server.Drain ? 0 : server.Weight) };
+        // ldirectord takes a request only together with an answer.
         if (server.Check is { Request: { } request } check)
-            words.AddRange([$"\"{request}\"", .. check.Receive is { } receive && receive != service.Check.Receive ? new[] { $"\"{receive}\"" } : []]);
+            words.Add($"\"{Request(check, request)}\", \"{Pattern(check.NegateReceive is true ? null : check.Receive)}\"");
         if (server.LowerThreshold > 0)
-            words.Add($"\"<l:{server.LowerThreshold}>\"");
+            words.Add($"l:{server.LowerThreshold}");
         if (server.UpperThreshold > 0)
-            words.Add($"\"<u:{server.UpperThreshold}>\"");
+            words.Add($"u:{server.UpperThreshold}");
         file.UnsaidWhen(server.Check is { } own && own with { Request = null, Receive = null, Command = [] } != service.Check with { Request = null, Receive = null, Command = [] },
             $"The check of {IpvsCompiler.ServerName(service, server)} alone: only its request and what it must answer can differ from the service's.");
         return string.Join(' ', words);
@@ -87,8 +93,8 @@ internal static class LdirectordExport
         say("checkinterval", Seconds(file, service, check.IntervalMs));
         say("failurecount", Text(check.FailureCount));
         say("checkport", check.Port is { } port ? Text(port) : null);
-        say("request", Quoted(check.Request));
-        say("receive", check.NegateReceive is true ? null : Quoted(check.Receive));
+        say("request", Quoted(Request(check, check.Request)));
+        say("receive", check.NegateReceive is true ? null : Quoted(Pattern(check.Receive)));
         say("virtualhost", check.VirtualHost);
         say("httpmethod", check.Method);
         say("login", Quoted(check.Login));
@@ -99,6 +105,8 @@ internal static class LdirectordExport
         file.UnsaidWhen(Program(check.Command).Any(w => w.StartsWith('{')), $"The order of arguments of {service.Name}'s check: ldirectord appends the virtual and the real server.");
         file.UnsaidWhen((check.Password ?? check.Secret) is not null,
             $"The password of {service.Name}'s check is never exported: add it to the file.");
+        file.UnsaidWhen(Program(check.Command).Skip(1).Any(),
+            $"The arguments of {service.Name}'s check: ldirectord runs a program without any. Put the command into a script.");
         file.UnsaidWhen(check.RecoveryCount > 1, $"The recovery count of {service.Name}: one success brings a server back.");
         file.UnsaidWhen(check.VerifyCertificate, $"The certificate of {service.Name}'s servers: ldirectord does not verify it.");
         if (Unsayable(service) is { Count: > 0 } options)
@@ -136,7 +144,40 @@ internal static class LdirectordExport
         return Text((milliseconds + 999) / 1_000);
     }
 
-    private static string? Quoted(string? text) => text is null ? null : $"\"{text}\"";
+    /// <summary>ldirectord has no escapes: # begins a comment even between quotes.</summary>
+    private static void Directive(FileWriter file, string indent, string directive, string? value)
+    {
+        if (value is not null && value.Any(c => c == '#' || char.IsControl(c)))
+            file.Unsaid($"A value of {directive} is left out: ldirectord.cf cannot hold # or a line break.");
+        else if (value is not null)
+            file.Line($"{indent}{directive} = {value}");
+    }
+
+    private static string? Request(HealthCheck check, string? request) => check.Service switch
+    {
+        "http" or "https" or "http_proxy" => request?.Replace("#", "%23", StringComparison.Ordinal).Replace("\"", "%22", StringComparison.Ordinal),
+        "simpletcp" => request?.Replace("\n", @"\n", StringComparison.Ordinal),
+        _ => request,
+    };
+
+    /// <summary>A regular expression can name a character by its code.</summary>
+    private static string? Pattern(string? pattern)
+    {
+        var text = new System.Text.StringBuilder();
+        var escaped = false;
+        foreach (var c in pattern ?? "")
+        {
+            text.Append(c is '#' or '"' || char.IsControl(c) ? $"{(escaped ? "" : "\\")}x{(int)c:x2}" : c.ToString());
+            escaped = c == '\\' && !escaped;
+        }
+        return pattern is null ? null : text.ToString();
+    }
+
+    private static string ShellWord(string word) => word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '-' or '_' or '=' or ':')
+        ? word
+        : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static string? Quoted(string? text) => string.IsNullOrEmpty(text) ? null : $"\"{text}\"";
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -61,6 +61,24 @@ public class ExporterTests
     }
 
     [Fact]
+    public void Users_text_starts_no_line_of_its_own()
+    {
+        const string text = "a\"#\nnode intruder";
+        var topology = Import(Fixtures.Files("lvs-dr-pair"));
+        var check = topology.VirtualServices[0].Check with { Receive = text, MaintenanceFolder = "/" + text };
+        topology = topology with
+        {
+            VirtualServices = [topology.VirtualServices[0] with { Check = check }],
+            Groups = [.. topology.Groups, new Group { Name = "g", Resources = [new LsbResource { Name = "s", Script = "s", Arguments = [text] }] }],
+        };
+        var (ldirectord, haresources) = (Exporter.Ldirectord(topology)[0], Exporter.Heartbeat(topology)[1]);
+        Assert.DoesNotContain("\nnode intruder", ldirectord.Text + haresources.Text, StringComparison.Ordinal);
+        Assert.Matches(Import(Files([ldirectord])).VirtualServices[0].Check.Receive!, text);
+        Assert.Contains(ldirectord.Unsaid, u => u.Contains("maintenancedir", StringComparison.Ordinal));
+        Assert.Contains(haresources.Unsaid, u => u.Contains("group g is left out", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void What_a_format_cannot_say_is_told()
     {
         var files = Exporter.Heartbeat(Import(Fixtures.Files("pacemaker-kvm-ocfs2")));
