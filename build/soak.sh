@@ -9,7 +9,8 @@ soak() {
     pacemaker) soak_pacemaker "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
-    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | pacemaker [CLUSTERS] | machines [MINUTES [SCENE...]] | guests [FILTER]; see ./portal help" ;;
+    fuzz) soak_fuzz "$@" ;;
+    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | pacemaker [CLUSTERS] | machines [MINUTES [SCENE...]] | guests [FILTER] | fuzz [MINUTES]; see ./portal help" ;;
   esac
 }
 
@@ -20,6 +21,27 @@ soak_pacemaker() {
   check_sdk
   install_packages "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate"
   dotnet run --project "$root/tests/Agent.Simulation" -c Release -- --pacemaker "1..$clusters" </dev/null
+}
+
+# Feeds the importers and exporters with files that AFL++ mutates, guided by coverage. Later runs go on from the inputs found so far.
+soak_fuzz() { # minutes
+  local minutes=${1:-10} folder=${PORTAL_DATA:-$root/.portal}/soak/fuzz built=$root/tests/Fuzz/bin/Release/net10.0 findings
+  [[ $minutes =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$minutes\" is not a number of minutes."
+  check_sdk
+  install_packages "afl++|mutates the importers' input|have afl-fuzz"
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Fuzz" -c Release -v quiet -nologo </dev/null
+  mkdir -p "$folder/seeds" "$folder/program"
+  cp -r "$built/." "$folder/program"
+  dotnet "$built/ClusterPortal.Fuzz.dll" seeds "$root/tests/Shared.Tests/Fixtures" "$folder/seeds"
+  dotnet "$built/ClusterPortal.Fuzz.dll" instrument "$built/ClusterPortal.Shared.dll" "$folder/program/ClusterPortal.Shared.dll"
+  step "Fuzzing for $minutes minutes; the log is $folder/log"
+  AFL_SKIP_BIN_CHECK=1 AFL_SKIP_CPUFREQ=1 AFL_NO_AFFINITY=1 AFL_NO_UI=1 AFL_AUTORESUME=1 AFL_FAST_CAL=1 AFL_DISABLE_TRIM=1 \
+    AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1 AFL_MAP_SIZE=65536 AFL_FORKSRV_INIT_TMOUT=120000 \
+    afl-fuzz -i "$folder/seeds" -o "$folder/found" -t 30000 -V $((minutes * 60)) -- dotnet "$folder/program/ClusterPortal.Fuzz.dll" \
+    >"$folder/log" 2>&1 </dev/null || fail "afl-fuzz failed: see $folder/log."
+  grep -E '^(execs_done|edges_found|corpus_count) ' "$folder/found/default/fuzzer_stats"
+  findings=$(find "$folder/found/default/crashes" "$folder/found/default/hangs" -name 'id:*')
+  [ -z "$findings" ] || fail "These inputs crash or hang; \"dotnet $built/ClusterPortal.Fuzz.dll replay FILE\" shows why: $findings"
 }
 
 # The tests in guests that boot systemd.
