@@ -1,14 +1,14 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
 
 namespace ClusterPortal.Client.Model;
 
 /// <summary>What the import wizard holds: files, name and choices, until a request is made of them.</summary>
 public sealed class ImportDraft
 {
-    /// <summary>Files of a predecessor are a few kilobytes.</summary>
-    public const int MaxBytes = 1_000_000;
+    public const int MaxBytes = Importer.MaxFileBytes;
 
-    public const int MaxFiles = 32;
+    public const int MaxFiles = ImportLimits.MaxFiles;
 
     private readonly List<ImportFile> _files = [];
 
@@ -23,6 +23,9 @@ public sealed class ImportDraft
 
     public IReadOnlyList<VoterChoice> Voters { get; private set; } = [];
 
+    /// <value>By the keys of the report's questions.</value>
+    public IDictionary<string, string> Answers { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
+
     public bool Ready => Files.Count > 0 && Name.Trim().Length > 0;
 
     /// <summary>A file of the same name takes the place of the earlier one.</summary>
@@ -31,6 +34,13 @@ public sealed class ImportDraft
         _files.RemoveAll(f => f.Name == name);
         _files.Add(new ImportFile(name, content));
     }
+
+    /// <summary>Whether the limit on all files together leaves room for that many more bytes.</summary>
+    public bool HasRoom(long bytes) => _files.Sum(f => (long)f.Content.Length) + bytes <= ImportLimits.MaxBytes;
+
+    public void Paste(string text) => Add(
+        Enumerable.Range(1, _files.Count + 1).Select(i => $"pasted-{i}").First(name => !_files.Exists(f => f.Name == name)),
+        System.Text.Encoding.UTF8.GetBytes(text));
 
     public void Remove(string name) => _files.RemoveAll(f => f.Name == name);
 
@@ -50,6 +60,7 @@ public sealed class ImportDraft
         Name = Name.Trim(),
         Files = [.. Files],
         Timing = Timing,
+        Answers = Answers.Where(a => a.Value.Length > 0).ToDictionary(StringComparer.Ordinal),
         AcceptSplitRisk = AcceptSplitRisk,
         Voters = [.. Voters.Where(v => v.Votes && v.Name.Trim().Length > 0).Select(v => new ImportVoter(v.Name.Trim(), v.Address))],
     };

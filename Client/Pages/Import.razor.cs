@@ -11,11 +11,17 @@ namespace ClusterPortal.Client.Pages;
 /// <summary>Files of a predecessor in, a cluster out; every line accounted for before anything is made.</summary>
 public sealed partial class Import
 {
+    /// <summary>Pasted text travels in one message of the page's connection; a file is streamed.</summary>
+    private const int MostPasted = 150_000;
+
     private readonly ImportDraft _draft = new();
     private readonly List<string> _refused = [];
     private ImportReport? _report;
     private ImportOutcome? _outcome;
     private PortalError? _error;
+    private InputFile? _chooser;
+    private string _pasted = "";
+    private bool _folder;
     private bool _busy;
     private bool _listening;
 
@@ -47,9 +53,11 @@ public sealed partial class Import
             return;
         }
 
-        foreach (var file in change.GetMultipleFiles(ImportDraft.MaxFiles))
+        // Blazor knows only a file's name, and includes are found by its path in the folder.
+        var paths = _folder ? await Script.InvokeAsync<string[]?>("clusterPortal.paths", _chooser!.Element) : null;
+        foreach (var (i, file) in change.GetMultipleFiles(ImportDraft.MaxFiles).Index())
         {
-            if (file.Size > ImportDraft.MaxBytes)
+            if (file.Size > ImportDraft.MaxBytes || !_draft.HasRoom(file.Size))
             {
                 _refused.Add(L.Say("Import_TooLarge", ("file", file.Name), ("n", Ages.Count(ImportDraft.MaxBytes))));
                 continue;
@@ -60,7 +68,7 @@ public sealed partial class Import
                 await using var stream = file.OpenReadStream(ImportDraft.MaxBytes);
                 using var content = new MemoryStream();
                 await stream.CopyToAsync(content);
-                _draft.Add(file.Name, content.ToArray());
+                _draft.Add(paths?.ElementAtOrDefault(i) ?? file.Name, content.ToArray());
             }
             catch (Exception e) when (e is IOException or JSException) // moved or deleted since it was chosen
             {
@@ -69,6 +77,26 @@ public sealed partial class Import
         }
 
         await AgainAsync();
+    }
+
+    private Task PasteAsync()
+    {
+        if (string.IsNullOrWhiteSpace(_pasted))
+            return Task.CompletedTask;
+        _draft.Paste(_pasted);
+        _pasted = "";
+        return AgainAsync();
+    }
+
+    /// <summary>A choice has a safe default for scripts, but a person makes it knowingly.</summary>
+    private static bool IsNeeded(ImportQuestion question) => question.Required || question.Kind is ImportQuestionKind.Choice;
+
+    private string AnswerTo(ImportQuestion question) => _draft.Answers.TryGetValue(question.Key, out var answer) ? answer : "";
+
+    private Task AnswerAsync(ImportQuestion question, ChangeEventArgs change)
+    {
+        _draft.Answers[question.Key] = change.Value as string ?? "";
+        return AgainAsync();
     }
 
     private Task RemoveAsync(string name)

@@ -49,6 +49,7 @@
 
   Object.assign(window.clusterPortal, {
     answer: () => {},
+    paths: input => [...input.files].map(file => file.webkitRelativePath || file.name),
     open: dialog => { if (!dialog.open) dialog.showModal(); },
     save: (name, text) => {
       const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(new Blob([text])), download: name });

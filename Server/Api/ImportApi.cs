@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace ClusterPortal.Server.Api;
 
-/// <summary>The way in from ha.cf, authkeys, haresources, hosts, ldirectord.cf and ipvsadm rules.</summary>
+/// <summary>Creates a cluster from the files of keepalived, heartbeat, ldirectord, ipvsadm or Pacemaker.</summary>
 public static class ImportApi
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapPost("/import", Import).WithTags("Import").WithSummary("Import the files of a predecessor").RequireAuthorization(Roles.Admin)
-            .WithDescription("dryRun=true accounts for every line of every file and creates nothing. JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk and the files.")
+            .WithDescription("dryRun=true accounts for every line of every file and creates nothing. JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and the files.")
             .Accepts<ImportRequest>("application/json", "multipart/form-data").DisableAntiforgery()
             .WithMetadata(new BodyExample(Examples.Import));
 
@@ -58,6 +58,8 @@ public static class ImportApi
             Files = files,
             Timing = form["timing"].ToString() is { Length: > 0 } timing ? timing : "file",
             AcceptSplitRisk = bool.TryParse(form["acceptSplitRisk"], out var accepted) && accepted,
+            Answers = form.Where(field => field.Key.StartsWith("answers.", StringComparison.Ordinal))
+                .ToDictionary(field => field.Key["answers.".Length..], field => field.Value.ToString(), StringComparer.Ordinal),
         };
     }
 }

@@ -8,18 +8,19 @@ namespace ClusterPortal.Server.Topologies;
 /// <summary>Reads the files of a predecessor, and makes a cluster of them when nothing stands against it.</summary>
 public sealed class ImportService(TopologyService topologies)
 {
-    public const int MaxFiles = 32;
-
-    /// <summary>Every line of the report repeats it.</summary>
-    private const int LongestName = 255;
-
-    /// <summary>Of all files together. The report has an entry for each line.</summary>
-    private const int MostLines = 1_000_000;
+    public const int MaxFiles = ImportLimits.MaxFiles;
 
     /// <summary>A file with more is of another kind, and a report of every line helps nobody.</summary>
     private const int MostWrongLines = 1_000;
 
+    /// <summary>The report, with the topology's secrets hidden.</summary>
     public static Answer<ImportReport> Preview(ImportRequest request)
+    {
+        var read = Read(request);
+        return read.Value is { Topology: { } topology } report ? Answers.Ok(report with { Topology = Secrets.Hide(topology) }) : read;
+    }
+
+    private static Answer<ImportReport> Read(ImportRequest request)
     {
         if (Mistake(request) is { } mistake)
             return Answers.Not<ImportReport>(Codes.Invalid, mistake.Said!, [mistake]);
@@ -32,39 +33,23 @@ public sealed class ImportService(TopologyService topologies)
 
     public async Task<Answer<ClusterInfo>> ImportAsync(Actor actor, ImportRequest request, CancellationToken cancellationToken)
     {
-        var preview = Preview(request);
+        var preview = Read(request);
         if (preview.Error is { } error)
             return new(null, error);
         var report = preview.Value!;
         var problems = ProblemLimits.First([.. report.Problems, .. WrongLines(report)]);
         if (report.Topology is not { } topology || problems.Any(p => p.Severity == "error"))
             return Answers.Not<ClusterInfo>(Codes.Invalid, $"The files cannot be imported as they are; dryRun=true lists every line.", problems);
-        return await topologies.CreateAsync(actor, topology, Sentence.Text($"imported from {string.Join(", ", request.Files.Select(f => f.Name))}"), cancellationToken);
+        return await topologies.CreateAsync(actor, topology, Sentence.Text($"imported from {string.Join(", ", request.Files.Take(32).Select(f => f.Name))}"), cancellationToken);
     }
 
     private static IReadOnlyList<ValidationProblem> WrongLines(ImportReport report) => ProblemLimits.First(report.Lines
         .Where(l => l.Outcome == ImportOutcome.Error).Take(ProblemLimits.Most)
         .Select(l => new ValidationProblem("", "import-line", $"{l.File}, line {l.Line}, column {l.Column}: {l.Message}")));
 
-    private static ValidationProblem? Mistake(ImportRequest request)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        if (request.Files is not { Count: > 0 })
-            return ValidationProblem.Of("/files", "missing", $"Name at least one file.");
-        if (request.Files.Count > MaxFiles)
-            return ValidationProblem.Of("/files", "too-many", $"At most {MaxFiles} files are read at once.");
-        for (var i = 0; i < request.Files.Count; i++)
-        {
-            if (request.Files[i] is not { Name: not null, Content: { } content } file)
-                return ValidationProblem.Of($"/files/{i}", "missing", $"A file has a name and a content (base64).");
-            if (file.Name.Length > LongestName)
-                return ValidationProblem.Of($"/files/{i}", "too-long", $"A file's name has at most {LongestName} characters.");
-            if (content.Length > Importer.MaxFileBytes)
-                return ValidationProblem.Of($"/files/{i}", "too-long", $"{file.Name} has {content.Length} bytes; at most {Importer.MaxFileBytes} are read.");
-        }
-
-        if (request.Files.Sum(f => Math.Max(f.Content.AsSpan().Count((byte)'\n'), f.Content.AsSpan().Count((byte)'\r'))) > MostLines)
-            return ValidationProblem.Of("/files", "too-long", $"At most {MostLines} lines are read at once.");
-        return request.Voters is null || request.Voters.Any(v => v is not { Name: not null, Address: not null }) ? ValidationProblem.Of("/voters", "missing", $"A voter has a name and an address.") : null;
-    }
+    /// <summary>One large file among others, such as a log in a folder, is a line of the report instead.</summary>
+    private static ValidationProblem? Mistake(ImportRequest request) => ImportLimits.Check(request)
+        ?? (request.Files is [{ Content.Length: > Importer.MaxFileBytes } file]
+            ? ValidationProblem.Of("/files/0", "too-long", $"{file.Name} has {file.Content.Length} bytes; at most {Importer.MaxFileBytes} are read.")
+            : null);
 }

@@ -98,7 +98,7 @@ internal sealed class ImportFiles
             else if (file.Kind is FormatKind.Haresources && pacemaker is not null)
                 file.Refuse(ImportOutcome.Warning, $"Not read: under Pacemaker, the resources are those of {pacemaker.Name}.");
             else if (!file.Statements.Any())
-                file.Refuse(file.Kind is FormatKind.Hosts or FormatKind.Ipvsadm && _all.Count > 1 ? ImportOutcome.Ignored : ImportOutcome.Error,
+                file.Refuse(FormatKinds.Manager(file.Kind) is null && _all.Count > 1 ? ImportOutcome.Ignored : ImportOutcome.Error,
                     $"The file has no statement, only comments or blank lines. Check that it is the right file, or leave it out.");
         }
     }

@@ -63,6 +63,21 @@ public sealed class ImportTests(PortalFixture portal) : IDisposable
     }
 
     [Fact]
+    public async Task A_form_takes_answers_and_a_dry_run_returns_no_secret()
+    {
+        using var form = new MultipartFormDataContent
+        {
+            { new StringContent(Samples.Name()), "name" },
+            { new StringContent("lb7"), "answers.name.director" },
+            { new ByteArrayContent(Encoding.Unicode.GetBytes("virtual=10.0.0.1:3306\r\n\tpasswd=\"hunter22\"\r\n")), "files", "pool" },
+        };
+        using var answer = await _admin.PostAsync("/api/v1/import?dryRun=true", form);
+        var text = await answer.Content.ReadAsStringAsync();
+        Assert.DoesNotContain("hunter22", text, StringComparison.Ordinal);
+        Assert.Equal("lb7", JsonSerializer.Deserialize(text, ContractJson.Default.ImportReport)!.Topology!.Nodes[0].Name);
+    }
+
+    [Fact]
     public async Task Rubbish_is_refused_in_words_and_creates_nothing()
     {
         var name = Samples.Name();

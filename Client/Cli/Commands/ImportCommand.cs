@@ -11,13 +11,13 @@ namespace ClusterPortal.Client.Cli.Commands;
 
 internal static class ImportCommand
 {
-    private const int MostFiles = 32;
+    private const int MostVoters = 32;
 
     public static Command Build()
     {
         var paths = new Argument<string[]>("files")
         {
-            Description = "Configuration files, or directories that hold them.",
+            Description = "Configuration files, directories that hold them, or - for pasted text.",
             Arity = ArgumentArity.OneOrMore,
         };
         var name = new Option<string>("--name") { Description = "The new cluster's name. Default: as with --cluster." };
@@ -36,9 +36,11 @@ internal static class ImportCommand
             Description = "A real server that will run an agent and vote. Can be repeated.",
             HelpName = "name=address",
         };
+        var answers = new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
+        var answerFile = new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
         var command = new Command("import", "Create a cluster from heartbeat, ldirectord, ipvsadm, keepalived or Pacemaker files.")
         {
-            paths, name, dryRun, timing, risk, voters,
+            paths, name, dryRun, timing, risk, voters, answers, answerFile,
         };
         return Session.Run(command, session => ImportAsync(session, session.Args.GetValue(dryRun), new ImportRequest
         {
@@ -48,6 +50,7 @@ internal static class ImportCommand
             Timing = session.Args.GetRequiredValue(timing),
             AcceptSplitRisk = session.Args.GetValue(risk),
             Voters = [.. (session.Args.GetValue(voters) ?? []).Select(Voter)],
+            Answers = Answers(session.Args.GetValue(answerFile), session.Args.GetValue(answers) ?? []),
         }));
     }
 
@@ -56,19 +59,20 @@ internal static class ImportCommand
         var body = CliJson.Write(request);
         var preview = await session.Portal.PostAsync("import?dryRun=true", body);
         var report = CliJson.Read<ImportReport>(preview);
+        foreach (var line in ImportText.Summary(report))
+            Terminal.Note(line);
         if (isDryRun)
             session.Printer.Print(preview, () => report.Lines.Where(line => line.Outcome != ImportOutcome.Empty).Select(Describe));
         string[] findings =
         [
             .. report.Lines.Where(line => !isDryRun && line.Outcome is ImportOutcome.Warning or ImportOutcome.Error).Select(Describe),
             .. report.Problems.Select(problem => $"{problem.Severity}: {problem.Pointer}: {problem.Message}"),
-            .. report.Notes.Select(note => "note: " + note.Message),
+            .. report.Notes.Where(note => report.Differences.All(d => d.Message != note.Message)).Select(note => "note: " + note.Message),
             .. report.PossibleVoters.Where(possible => request.Voters.All(voter => voter.Address != possible.Address))
-                .Take(MostFiles).Select(v => $"note: a real server can vote: --voter {v.Name}={v.Address}"),
+                .Take(MostVoters).Select(v => $"note: a real server can vote: --voter {v.Name}={v.Address}"),
         ];
         Array.ForEach(findings, Terminal.Note);
-        if (report.Topology is null || report.Problems.Any(p => p.Severity == "error")
-            || report.Lines.Any(l => l.Outcome == ImportOutcome.Error))
+        if (ImportText.HasErrors(report))
             throw new CliException(ExitCode.Invalid, "The files cannot be imported, and nothing was created. Fix the errors shown above.");
         if (isDryRun)
             return;
@@ -84,15 +88,43 @@ internal static class ImportCommand
         ? new ImportVoter(name, address)
         : throw new CliException(ExitCode.Usage, $"--voter takes NAME=ADDRESS, such as web1=192.0.2.21, not \"{text}\".");
 
+    private static Dictionary<string, string> Answers(string? file, string[] given)
+    {
+        try
+        {
+            var lines = file is null ? [] : System.Text.Encoding.UTF8.GetString(LocalFiles.Read(file, Importer.MaxFileBytes)).Split('\n');
+            return ImportText.Answers([.. lines, .. given]);
+        }
+        catch (FormatException e)
+        {
+            throw new CliException(ExitCode.Usage, e.Message);
+        }
+    }
+
     private static List<ImportFile> Read(string[] paths)
     {
-        var files = paths
-            .SelectMany(path => Directory.Exists(path) ? [.. Directory.GetFiles(path).Order(StringComparer.Ordinal)] : new[] { path })
-            .ToList();
-        if (files.Count is 0 or > MostFiles)
-            throw new CliException(ExitCode.Invalid,
-                $"Found {files.Count} files; an import takes 1 to {MostFiles}. Name the files one by one.");
-        // Without the mode: these are usually copies, and the key in authkeys is not imported.
-        return files.ConvertAll(file => new ImportFile(file, LocalFiles.Read(file, Importer.MaxFileBytes)));
+        var (files, bytes) = (new List<ImportFile>(), 0L);
+        foreach (var path in Find(paths))
+        {
+            // Without the mode: these are usually copies, and the key in authkeys is not imported.
+            files.Add(new ImportFile(path, LocalFiles.Read(path, paths.Contains(path) ? Importer.MaxFileBytes : ImportLimits.MaxBytes)));
+            if ((bytes += files[^1].Content.Length) > ImportLimits.MaxBytes)
+                throw new CliException(ExitCode.Invalid, $"An import takes at most {ImportLimits.MaxBytes} bytes. Name the files one by one.");
+        }
+        return files;
+    }
+
+    private static IReadOnlyList<string> Find(string[] paths)
+    {
+        try
+        {
+            return ImportText.FilesOf(paths) is { Count: > 0 and <= ImportLimits.MaxFiles } found
+                ? found
+                : throw new CliException(ExitCode.Invalid, $"An import takes 1 to {ImportLimits.MaxFiles} files. Name the files one by one.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Invalid, $"Cannot list the files: {e.Message} Check the path and its permissions.");
+        }
     }
 }

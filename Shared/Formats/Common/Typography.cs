@@ -35,13 +35,13 @@ internal static class Typography
         return plain.ToString();
     }
 
-    private static bool Quote(char c) => c is '\u201C' or '\u201D' or '\u201E' or '\uFF02';
+    private static bool Quote(char c) => c is '\u201C' or '\u201D' or '\u201E' or '\uFF02' or '\u2033';
 
     private static char? Plain(char c) => c switch
     {
         >= '\u2010' and <= '\u2015' or '\u2212' or '\uFF0D' => '-',
         '\u00A0' or '\u3000' or (>= '\u2000' and <= '\u200A') or '\u202F' => ' ',
-        '\u2018' or '\u2019' => '\'',
+        '\u2018' or '\u2019' or '\u2032' => '\'',
         // Full-width forms of Chinese input: digits, letters, colon, full stop, equals sign, slash.
         >= '\uFF10' and <= '\uFF19' or >= '\uFF21' and <= '\uFF3A' or >= '\uFF41' and <= '\uFF5A'
             or '\uFF1A' or '\uFF0E' or '\uFF1D' or '\uFF0F' or '\uFF03' or '\uFF0C' => (char)(c - 0xFEE0),
