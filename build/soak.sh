@@ -33,7 +33,7 @@ soak_fuzz() { # minutes
   mkdir -p "$folder/seeds" "$folder/program"
   cp -r "$built/." "$folder/program"
   dotnet "$built/ClusterPortal.Fuzz.dll" seeds "$root/tests/Shared.Tests/Fixtures" "$folder/seeds"
-  dotnet "$built/ClusterPortal.Fuzz.dll" instrument "$built/ClusterPortal.Shared.dll" "$folder/program/ClusterPortal.Shared.dll"
+  dotnet "$built/ClusterPortal.Fuzz.dll" instrument "$folder/program/ClusterPortal.Shared.dll"
   step "Fuzzing for $minutes minutes; the log is $folder/log"
   AFL_SKIP_BIN_CHECK=1 AFL_SKIP_CPUFREQ=1 AFL_NO_AFFINITY=1 AFL_NO_UI=1 AFL_AUTORESUME=1 AFL_FAST_CAL=1 AFL_DISABLE_TRIM=1 \
     AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1 AFL_MAP_SIZE=65536 AFL_FORKSRV_INIT_TMOUT=120000 \

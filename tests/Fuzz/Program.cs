@@ -8,10 +8,8 @@ switch (args)
         foreach (var (i, seed) in ImportLaws.Seeds(fixtures).Index())
             File.WriteAllBytes(Path.Combine(folder, $"seed-{i}"), seed);
         break;
-    case ["instrument", var source, var target]:
-        using (var plain = File.OpenRead(source))
-        using (var instrumented = File.Create(target))
-            Fuzzer.Instrument(plain, instrumented, type => type.StartsWith("ClusterPortal.Shared.Formats", StringComparison.Ordinal));
+    case ["instrument", var library]:
+        Fuzzer.Instrument(library, type => type.StartsWith("ClusterPortal.Shared.Formats", StringComparison.Ordinal), Options.Value);
         break;
     case ["replay", var finding]:
         ImportLaws.Check(File.ReadAllBytes(finding));
