@@ -48,6 +48,11 @@ internal static class GuestCluster
         () => lab.Try(3, $"curl -sfm 3 http://{vip}:8000/hostname") == $"{lab.Name}{guest}",
         $"guest {guest} does not serve {vip}");
 
+    /// <summary>The link ends in "(deleted)" while a replaced program runs.</summary>
+    public static void WaitForPackagedAgent(this MachineLab lab, int guest) => lab.Until(
+        () => lab.Try(guest, $"readlink /proc/$(systemctl show -p MainPID --value {Unit})/exe") == $"/usr/sbin/{Unit}",
+        $"guest {guest} does not run the packaged agent");
+
     /// <summary>A unit that serves /etc, and so the guest's name, on port 8000.</summary>
     public static string WebUnit(string more = "") => $"""
         printf '[Service]\nExecStart=/bin/busybox httpd -f -p 8000 -h /etc\n{more}' >/etc/systemd/system/web.service

@@ -45,10 +45,9 @@ public sealed class ManualInstallationTests : IDisposable
         foreach (var (guest, file, install, _) in Packages)
         {
             _lab.Copy(guest, "/root/package", PackagedPair.Package(file));
-            Assert.Contains("were kept", _lab.Run(guest, $"cd package; {install}"), StringComparison.Ordinal);
-            Assert.Equal($"/usr/sbin/{Unit}", _lab.Run(guest, $"readlink /proc/$(systemctl show -p MainPID --value {Unit})/exe"));
-            Assert.EndsWith($"lib/systemd/system/{Unit}.service", _lab.Run(guest, $"systemctl show -p FragmentPath {Unit}"), StringComparison.Ordinal);
-            _lab.Run(guest, $"systemctl is-enabled {Unit}");
+            _lab.Run(guest, $"cd package; ({install}) 2>&1 | tee /dev/stderr | grep 'were kept'");
+            _lab.WaitForPackagedAgent(guest);
+            _lab.Run(guest, $"systemctl is-enabled {Unit}; systemctl show -p FragmentPath {Unit} | grep lib/systemd/system/");
             _lab.WaitForOwner(Vip, 1);
         }
 

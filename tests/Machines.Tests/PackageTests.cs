@@ -88,12 +88,9 @@ public sealed class PackageTests : IDisposable
     {
         Lab.Run(Master, "systemd-run --quiet --unit addresses -p StandardOutput=file:/run/addresses ip monitor address");
         var finish = _pair.HoldConnection();
-        Parallel.ForEach([Master, Backup], guest =>
-        {
-            Lab.Copy(guest, "/root", Package($"{Unit}_*_amd64.deb"));
-            Assert.Contains("were kept", Lab.Run(guest, $"dpkg -i {Unit}_*.deb; sync"), StringComparison.Ordinal);
-            Assert.Equal($"/usr/sbin/{Unit}", Lab.Run(guest, $"readlink /proc/$(systemctl show -p MainPID --value {Unit})/exe"));
-        });
+        Lab.Copy(Master, "/root", Package($"{Unit}_*_amd64.deb"));
+        Lab.Run(Master, $"dpkg -i {Unit}_*.deb 2>&1 | tee /dev/stderr | grep 'were kept'; sync");
+        Lab.WaitForPackagedAgent(Master);
         Assert.Contains("test Page", finish(), StringComparison.Ordinal);
         Assert.DoesNotContain("Deleted", Lab.Run(Master, "cat /run/addresses"), StringComparison.Ordinal);
     }

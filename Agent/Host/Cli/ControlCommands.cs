@@ -93,7 +93,8 @@ internal static class ControlCommands
             {
                 if (time.GetElapsedTime(began) > LongestRestart)
                     throw new AgentException($"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. The agent's log says why.");
-                await Task.Delay(TimeSpan.FromMilliseconds(50), time, cancellation);
+                // Ever less often: on a slow machine the questions would take the processor from the new process.
+                await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);
             }
 
             return ExitCodes.Ok;
