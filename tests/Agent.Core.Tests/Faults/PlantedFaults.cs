@@ -195,7 +195,7 @@ internal static class PlantedFaults
         new("Groups that must run together do not", "Failover/Obstacles.cs",
             "ConstraintKind.With => target != node,", "ConstraintKind.With => !FAULT && target != node,"),
         new("A group is stopped before its better place may start it", "Failover/Coordinator.cs",
-            "(WaitsWhileItRuns(group, standing) ??", "((FAULT ? null : WaitsWhileItRuns(group, standing)) ??"),
+            "if (!keeps && WaitsWhileItRuns(group, standing)", "if (!FAULT && !keeps && WaitsWhileItRuns(group, standing)"),
         new("A group starts before the one that it needs", "Failover/Coordinator.cs",
             "if (needed.Find(other => !other.Started) is { } first)", "if (!FAULT && needed.Find(other => !other.Started) is { } first)"),
         new("A group returns although failback is off", "Failover/Planner.cs",
