@@ -58,7 +58,7 @@ internal sealed class CorosyncFile
         _token?.Line.Translated($"deadtime {token} ms, with a heartbeat every {members.KeepaliveMs} ms.");
         var votes = members.Nodes.Sum(n => n.Votes);
         // With a node list, corosync counts the votes itself.
-        if (_expected is not null && Nodes.Count == 0 && CibValues.Number(_expected.Value) != votes)
+        if (_expected is not null && Nodes.Count == 0 && votes > 0 && CibValues.Number(_expected.Value) != votes)
             _expected.Line.Warning(_expected.Column, $"Quorum is counted from the {votes} votes of the imported nodes instead.");
     }
 
