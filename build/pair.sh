@@ -16,6 +16,7 @@ on_all_guests() { # function
 }
 
 up_machines() {
+  local forwarder client
   is_root || fail "The machine lab needs root."
   [ "$host_arch" = x64 ] || fail "The machine lab's guests need an x86-64 machine."
   install_packages "curl|the client|have curl" "iproute2|makes the guests' network|have ip" \
@@ -33,9 +34,11 @@ up_machines() {
   trap 'exit 0' INT TERM HUP
   install_pair {lock}>&-
   attached KILL socat "TCP-LISTEN:$port,bind=127.0.0.1,reuseaddr,fork" "EXEC:ip netns exec $pair_lab socat - TCP\\:${pair_portal/:/\\:}"
+  forwarder=$!
   attached KILL ip netns exec "$pair_lab" "$root/build/machines/client" "http://$pair_vip/lvs_testpage.html" >"$data/log/client.log"
+  client=$!
   announce_pair
-  wait -n
+  wait -n "$forwarder" "$client" || true
   fail "The demo's client or its port forwarding ended: see the messages above."
 }
 
