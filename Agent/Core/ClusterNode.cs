@@ -187,14 +187,23 @@ public sealed partial class ClusterNode
             case CleanupRequested cleanup: _groups.Cleanup(cleanup.Group); break;
             case FailuresKnown known: _groups.Assume(known); break;
             case RestartRequested restart: _groups.Restart(restart.Group); break;
-            case FenceRequested wanted when Roster.IndexOf(wanted.Node) is >= 0 and var other: _fencing.Ask(other); break;
-            case NodeFenced fenced when Roster.IndexOf(fenced.Node) is >= 0 and var other: _fencing.Fenced(other); break;
-            case FenceFailed failed when Roster.IndexOf(failed.Node) is >= 0 and var other: _fencing.Failed(other, failed.Error); break;
+            case FenceRequested or NodeFenced or FenceFailed: TakeFencing(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case ConditionsChanged conditions: _groups.Follow(conditions); break;
             case InputBatch batch: TakeAll(batch); break;
             case RestartPlanned: (_longLeaseUntil, _node.Changed) = (_node.Now + LeaseMath.ForRestart, true); break;
             case StopRequested: _departure.Begin(); break;
+            default: break;
+        }
+    }
+
+    private void TakeFencing(NodeInput input)
+    {
+        switch (input)
+        {
+            case FenceRequested wanted when Roster.IndexOf(wanted.Node) is >= 0 and var other: _fencing.Ask(other); break;
+            case NodeFenced fenced when Roster.IndexOf(fenced.Node) is >= 0 and var other: _fencing.Fenced(other); break;
+            case FenceFailed failed when Roster.IndexOf(failed.Node) is >= 0 and var other: _fencing.Failed(other, failed.Error); break;
             default: break;
         }
     }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Frozen;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Formats.Heartbeat;
@@ -9,6 +10,8 @@ namespace ClusterPortal.Shared.Formats;
 /// <summary>Tells a file's format from its content. Each line votes; the name only decides when the content does not.</summary>
 internal static class FormatSniffer
 {
+    private static readonly SearchValues<char> ShellCharacters = SearchValues.Create("$;&|>\\\"");
+
     private const int LinesAsked = 2_000;
 
     private static readonly FrozenSet<string> Keepalived = Set("global_defs vrrp_instance vrrp_sync_group vrrp_script virtual_server "
@@ -95,7 +98,7 @@ internal static class FormatSniffer
         var isRule = first.EndsWith("ipvsadm", StringComparison.Ordinal);
         if (Shell.Contains(first[(first.LastIndexOf('/') + 1)..]) || line.StartsWith("sudo ", StringComparison.Ordinal)
             || (assigned is { Length: > 0 } && assigned.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
-            || (isRule && line.Split('#')[0].AsSpan().ContainsAny("$;&|>\\\"")))
+            || (isRule && line.Split('#')[0].AsSpan().ContainsAny(ShellCharacters)))
             return FormatKind.Script;
         if (isRule || first is ['-', 'A' or 'a' or 'E' or 'e' or 'C', ..] or "--add-service" or "--add-server")
             return FormatKind.Ipvsadm;

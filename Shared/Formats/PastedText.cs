@@ -1,3 +1,4 @@
+using System.Buffers;
 using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Shared.Formats;
@@ -5,6 +6,8 @@ namespace ClusterPortal.Shared.Formats;
 /// <summary>Splits text that was copied from a terminal or a web page into the files that it shows.</summary>
 internal static class PastedText
 {
+    private static readonly SearchValues<char> NotInUserNames = SearchValues.Create(" \t=\"'<");
+
     private static readonly string[] Viewers = ["cat", "vi", "vim", "nano", "more", "less", "grep", "egrep", "head", "tail"];
     private static readonly string[] Printers = ["crm configure show", "cibadmin", "pcs cluster cib", "pcs config", "ipvsadm-save", "ipvsadm -S", "ipvsadm -L", "ipvsadm -l"];
 
@@ -45,7 +48,8 @@ internal static class PastedText
         var place = start[(at + 1)..end].TrimEnd();
         var bracketed = user is ['[', ..] && place is [.., ']'];
         var colon = place.IndexOf(':');
-        if (!bracketed && (user.ContainsAny(" \t=\"'<") || user.IsEmpty || colon < 0 || place[colon..] is not [':', '~' or '/', ..] || place.Contains(' ')))
+        if (!bracketed && (user.ContainsAny(NotInUserNames) || user.IsEmpty || colon < 0 || place[colon..] is not [':', '~' or '/', ..]
+            || place.Contains(' ')))
             return null;
         return (place[..place.IndexOfAny(" :]~")].ToString(), end + 1);
     }

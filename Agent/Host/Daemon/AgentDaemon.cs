@@ -64,16 +64,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _board.Published += report => _director.Hear(report.Peers);
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
-        _programs = new ProgramRunner(kernel, node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, time)
-        {
-            RouteRestored = (group, route) => Events.Emit(EventKind.RouteRestored, EventSeverity.Warning,
-                ("group", group), ("resource", route.Name), ("destination", (route as RouteResource)?.Destination ?? route.Identity)),
-            LeftOverStopped = (group, resource) => Events.Emit(EventKind.LeftOverStopped, EventSeverity.Warning,
-                ("group", group), ("resource", resource.Name)),
-            Started = copies.Started,
-            Copies = copies,
-            Order = ShutdownOrder.Here(loggers.CreateLogger<ShutdownOrder>()),
-        };
+        _programs = ComposePrograms(parts, copies);
         _leftOvers = new LeftOverPrograms(_programs, node, keep: parts.Watchdog is null, loggers.CreateLogger<LeftOverPrograms>())
         {
             Unrecorded = state.PredatesStartRecords(),
@@ -165,6 +156,18 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Events.Dispose();
         _board.Dispose();
     }
+
+    private ProgramRunner ComposePrograms(DaemonParts parts, PromotableCopies copies) =>
+        new(parts.Kernel, parts.Identity.Node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, parts.Time)
+        {
+            RouteRestored = (group, route) => Events.Emit(EventKind.RouteRestored, EventSeverity.Warning,
+                ("group", group), ("resource", route.Name), ("destination", (route as RouteResource)?.Destination ?? route.Identity)),
+            LeftOverStopped = (group, resource) => Events.Emit(EventKind.LeftOverStopped, EventSeverity.Warning,
+                ("group", group), ("resource", resource.Name)),
+            Started = copies.Started,
+            Copies = copies,
+            Order = ShutdownOrder.Here(parts.Loggers.CreateLogger<ShutdownOrder>()),
+        };
 
     private CutOverCommands ComposeCutOver(DaemonParts parts, NodeCommands commands)
     {

@@ -102,7 +102,8 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
 
     private string? Apply()
     {
-        var filtered = _unfiltered.Count == 0 ? _vips : _vips.Where(vip => !_unfiltered.Contains(vip.Key)).ToDictionary();
+        var filtered = _unfiltered.Count == 0 ? _vips
+            : _vips.Where(vip => !_unfiltered.Contains(vip.Key)).ToDictionary(EqualityComparer<IPAddress>.Default);
         return filtered.Count == 0 ? filter.Remove() : filter.Install(filtered, _directors);
     }
 }

@@ -91,8 +91,8 @@ internal static class KeepalivedRoutes
         {
             Name = FormattableString.Invariant($"rule-{priority}"),
             Priority = (int)priority,
-            From = source is { PrefixLength: > 0 } ? source.ToString() : null,
-            To = destination is { PrefixLength: > 0 } ? destination.ToString() : null,
+            From = source is { PrefixLength: > 0 } ? FormattableString.Invariant($"{source}") : null,
+            To = destination is { PrefixLength: > 0 } ? FormattableString.Invariant($"{destination}") : null,
             Fwmark = KeepalivedValues.Integer(mark),
             IncomingInterface = incoming,
             OutgoingInterface = outgoing,

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Shared.Formats.Ldirectord;
@@ -5,10 +6,12 @@ namespace ClusterPortal.Shared.Formats.Ldirectord;
 /// <summary>Words of a value in which blanks and commas separate, and quotes hold together.</summary>
 internal static class Quoting
 {
+    private static readonly SearchValues<char> ShellCharacters = SearchValues.Create("|&;<>()$`\\'\"*?~");
+
     /// <summary>A command that ldirectord gave to a shell, as a program with arguments; more arguments are appended when it runs.</summary>
     public static List<string> Command(string text)
     {
-        if (text.AsSpan().ContainsAny("|&;<>()$`\\'\"*?~"))
+        if (text.AsSpan().ContainsAny(ShellCharacters))
             return ["/bin/sh", "-c", text + " \"$@\"", "sh"];
         List<string> words = [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
         return text.StartsWith('/') ? words : ["/usr/bin/env", .. words];

@@ -146,7 +146,7 @@ public class ExporterTests
 
     private static readonly Gen<string> Rules =
         from services in Gen.SubListOf("-t 10.0.0.100:80", "-u 10.0.0.100:53 -o", "--sctp-service 10.0.0.100:99", "-t [2001:db8::9]:80", "-f 7", "-f 8 -6", "-t 10.0.0.101:0 -p 60")
-        where services.Any()
+        where services.Count > 0
         from scheduler in Gen.Elements("", " -s rr", " -s sh -b sh-port", " -s mh -b mh-fallback,mh-port")
         from server in Gen.Elements("-g", "-m", "-i", "-i --tun-type gue --tun-port 6080 --tun-csum", "-i --tun-type gre", "-g -x 900 -y 700")
         from weights in Gen.ArrayOf(Gen.Choose(0, 65_535), 2)
