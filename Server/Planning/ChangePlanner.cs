@@ -89,7 +89,7 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
             .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
         IEnumerable<Resource> Changed(Dictionary<string, IReadOnlyList<Resource>> groups) => groups
             .SelectMany(g =>
-            g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(was, now) : 0))
+            g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(g.Key, was, now) : 0))
             .Where(r => r is not DirectorResource && !GroupConditions.IsStoredScript(r));
         var stops = Changed(held).Reverse()
             .Select(r => MigratesTo(r) is { } target ? ResourceSteps.Migrate(r, target) : ResourceSteps.Stop(r));
@@ -107,9 +107,15 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
             ? target
             : null;
 
-    /// <summary>A group that only gains or loses resources at its end keeps the others running.</summary>
-    private static int Untouched(IReadOnlyList<Resource> was, IReadOnlyList<Resource> now) =>
-        was.Count <= now.Count ? Holding.Kept(was, now) : Holding.Kept(now, was);
+    /// <summary>A group that only gains or loses resources at its end keeps the others, unless a dependent group may use what goes.</summary>
+    private int Untouched(string group, IReadOnlyList<Resource> was, IReadOnlyList<Resource> now)
+    {
+        if (was.Count <= now.Count)
+            return Holding.Kept(was, now);
+        var needed = after.Groups.Any(other => RunnerOf(other.Name) is not null
+            && other.Constraints.Any(c => c.Group == group && c.Kind != ConstraintKind.Apart && c.Optional != true));
+        return needed && was.Skip(now.Count).Any(resource => !resource.EndsWithLease) ? 0 : Holding.Kept(now, was);
+    }
 
     private static List<PlannedStep> Bounded(IEnumerable<PlannedStep> steps)
     {

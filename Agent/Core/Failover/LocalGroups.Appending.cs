@@ -22,6 +22,8 @@ internal sealed partial class LocalGroups
     {
         if (group.State != GroupState.Started || Holding.Kept(declared.Resources, group.Resources) == 0)
             return false;
+        if (IsNeeded(group) && group.Resources.Skip(declared.Resources.Count).Any(resource => !resource.EndsWithLease))
+            return false; // the groups above may use what goes, so they stop first
         group.Kept = declared.Resources;
         Again(group, group.Resources[declared.Resources.Count].Name);
         return true;

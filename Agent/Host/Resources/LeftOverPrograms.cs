@@ -22,7 +22,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, string> _left = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, string> _unproven = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string Group, Resource Resource)> _unproven = new(StringComparer.Ordinal);
     private readonly Worker _worker = new("left-overs");
     private volatile IReadOnlyList<string> _running = [];
     private volatile IReadOnlyList<UnstoppedGroup> _unstopped = [];
@@ -30,6 +30,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     /// <summary>Null until the declared groups are being cleared: whether an agent may have started the group.</summary>
     private volatile Func<string, bool>? _wasStarted;
     private volatile bool _looking;
+    private volatile bool _impatient;
     private volatile bool _droppedGone;
     private volatile bool _gone;
     private volatile bool _lastTry;
@@ -64,7 +65,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     {
         ArgumentNullException.ThrowIfNull(topology);
         if (_gone || _looking)
-            return _gone;
+            return _gone || JoinAnyway(topology);
         var mine = topology.Groups.Where(g => Planner.IsCandidate(topology, g, node)).ToList();
         TakeCorrectedCommands(mine);
         if (!_droppedGone && Dropped(mine).Concat(UnrecordedStorage(topology.Groups.Except(mine))).ToList() is [_, ..] dropped)
@@ -154,29 +155,37 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         var recorded = Unrecorded ? null : programs.Started?.Read();
         List<(string Group, Resource Resource)> torn =
             [.. groups.SelectMany(g => g.Resources.Reverse().Where(MayBeLeft).Select(r => (g.Name, r)))];
-        torn.ForEach(r => _unproven[r.Resource.Name] = r.Group);
+        torn.ForEach(r => _unproven[r.Resource.Name] = r);
         _wasStarted = group => recorded?.Any(started => started.Name == group) ?? true;
-        _worker.PostAt(LeaseClock.Now + Patience, () => JoinAnyway(again));
+        _worker.PostAt(LeaseClock.Now + Patience, () => LosePatience(again));
         Clear(torn, () => _gone = true, again);
     }
 
-    /// <summary>
-    /// Not with a watchdog and a group that an earlier agent started: the other nodes count on the reset, which feeding the watchdog
-    /// would prevent.
-    /// </summary>
-    private bool JoinAnyway(Action again)
+    private void LosePatience(Action again)
     {
-        if (_gone || _lastTry || _wasStarted is not { } wasStarted)
-            return _gone;
-        List<UnstoppedGroup> unstopped =
-            [.. _unproven.Values.Distinct(StringComparer.Ordinal).Select(g => new UnstoppedGroup(g, !wasStarted(g)))];
-        if (!keep && !unstopped.TrueForAll(group => group.Foreign))
+        if (_gone || _wasStarted is null)
+            return;
+        _impatient = true;
+        again();
+    }
+
+    /// <summary>
+    /// The core stops groups as this topology has them, so it must still have every unproven resource in the same group. And not with a
+    /// watchdog and a group that an earlier agent started: the other nodes count on the reset, which feeding the watchdog would prevent.
+    /// </summary>
+    private bool JoinAnyway(ClusterTopology topology)
+    {
+        if (!_impatient || _lastTry || _wasStarted is not { } wasStarted)
+            return false;
+        var unproven = _unproven.Values;
+        List<UnstoppedGroup> unstopped = [.. unproven.Select(r => new UnstoppedGroup(r.Group, !wasStarted(r.Group))).Distinct()];
+        if ((!keep && !unstopped.TrueForAll(group => group.Foreign))
+            || !unproven.All(r => topology.Groups.Any(g => g.Name == r.Group && g.Resources.Any(d => Planner.SameRun(r.Resource, d)))))
             return false;
         _unstopped = unstopped;
         _gone = true;
-        _left.Clear();
         _looking = false;
-        again();
+        _worker.Post(_left.Clear);
         return true;
     }
 
@@ -223,8 +232,9 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         {
             _gaveUp = true;
         }
-        else if (!JoinAnyway(again))
+        else
         {
+            LosePatience(again);
             _worker.PostAt(LeaseClock.Now + Pause, () =>
             {
                 if (_lastTry)

@@ -57,10 +57,10 @@ public sealed class ProgramRunnerTests : IDisposable
         using var again = new ManualResetEventSlim();
         Assert.False(leftOvers.Settled(topology, again.Set));
         Scripts.Until(() => leftOvers.Left.ContainsKey("s"));
-        Assert.False(again.IsSet);
+        Assert.False(leftOvers.Settled(topology, again.Set));
         File.WriteAllText(service.Start[0] + ".may", "");
-        Assert.True(again.Wait(TimeSpan.FromMinutes(2)));
-        Assert.True(leftOvers.Settled(topology, () => { }));
+        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+        Assert.Empty(leftOvers.Unstopped);
         Assert.Empty(leftOvers.Running);
     }
 
@@ -86,7 +86,21 @@ public sealed class ProgramRunnerTests : IDisposable
         Scripts.Until(() => leftOvers.Settled(topology, () => { }));
 
         Assert.Equal([new Core.UnstoppedGroup("g", Foreign: !wasStarted)], leftOvers.Unstopped);
-        Assert.Empty(leftOvers.Left);
+        Scripts.Until(() => leftOvers.Left.Count == 0);
+    }
+
+    [Fact]
+    public void A_node_stays_out_if_a_new_revision_takes_the_unknown_resource_out_of_its_group()
+    {
+        using var leftOvers = new LeftOverPrograms(_runner, "a", keep: true, NullLogger<LeftOverPrograms>.Instance);
+        var group = new Group { Name = "g", Resources = [Service("exit 1") with { StopTimeoutMs = 100 }] };
+        var topology = new ClusterTopology { Name = "c", Nodes = [new Node { Name = "a" }], Groups = [group] };
+        using var again = new ManualResetEventSlim();
+        Assert.False(leftOvers.Settled(topology, again.Set));
+        Assert.True(again.Wait(TimeSpan.FromMinutes(2)));
+
+        Assert.False(leftOvers.Settled(topology with { Groups = [group with { Name = "renamed" }] }, () => { }));
+        Assert.True(leftOvers.Settled(topology, () => { }));
     }
 
     [Fact]

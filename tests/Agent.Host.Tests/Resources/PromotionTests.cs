@@ -66,6 +66,37 @@ public sealed class PromotionTests : IDisposable
         Assert.Equal("slave\n", File.ReadAllText(State));
     }
 
+    [FoundFact(Stateful)]
+    public void A_copy_that_someone_else_promotes_has_failed()
+    {
+        Assert.Null(Control(_clone).Start());
+        File.WriteAllText(State, "master\n");
+
+        Assert.Equal(ResourceCondition.Unknown, Control(_clone).Ask(default)!.Condition);
+        Assert.Null(Control(_clone).Stop(default));
+        Assert.False(File.Exists(State));
+    }
+
+    [Fact]
+    public void After_a_failed_promotion_the_role_has_stopped_only_when_the_copy_has()
+    {
+        Agent("""
+            s=$OCF_RESKEY_state
+            case $1 in
+                monitor) test ! -e $s.off || exit 7 ;;
+                promote) exit 1 ;;
+                stop) test -e $s.may && touch $s.off && echo stop >>$s ;;
+                start) rm $s.off && echo start >>$s ;;
+            esac
+            """);
+
+        Assert.NotNull(Control(Role).Start());
+        Assert.NotNull(Control(Role with { StopTimeoutMs = 100 }).Stop(default));
+        File.WriteAllText(State + ".may", "");
+        Assert.Null(Control(Role).Stop(default));
+        Assert.Equal(["stop", "start"], File.ReadAllLines(State));
+    }
+
     [Fact]
     public void A_failed_primary_that_refuses_the_demotion_is_stopped()
     {

@@ -18,7 +18,9 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
         if (_copy is null)
             return Sentence.Text(NoClone);
         copies.Hold(role.Of, held: true);
-        return _copy.Change("promote", longest, CancellationToken.None);
+        var refusal = _copy.Change("promote", longest, CancellationToken.None);
+        copies.Doubt(role.Of, refusal is not null);
+        return refusal;
     }
 
     /// <summary>A failed primary may refuse the demotion. Stopping the copy ends the role too, as its monitor will notice.</summary>
@@ -27,6 +29,8 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
         if (_copy is null || Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero, cancellation) is
             { Condition: ResourceCondition.Stopped })
             return null;
+        if (copies.IsInDoubt(role.Of))
+            return _copy.Restart(cancellation);
         var failed = _copy.IsFailedPrimary;
         var refusal = _copy.Change("demote", longest, cancellation);
         return refusal is not null && failed ? _copy.Stop(longest, cancellation) : refusal;
@@ -36,9 +40,13 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
     {
         if (_copy is null)
             return ResourceWord.Stopped(NoClone);
-        var word = _copy.Ask(longest, interval, cancellation);
+        var word = _copy.Status(longest, interval, cancellation);
         if (word is not { Condition: ResourceCondition.Running or ResourceCondition.Stopped })
             return word;
+        if (word.Condition == ResourceCondition.Stopped)
+            copies.Doubt(role.Of, inDoubt: false);
+        if (copies.IsInDoubt(role.Of))
+            return ResourceWord.Unknown($"the failed promotion of {role.Of} may still take effect");
         copies.Hold(role.Of, _copy.IsPrimary);
         return word.Condition == ResourceCondition.Running && !_copy.IsPrimary ? ResourceWord.Stopped($"{role.Of} is secondary") : word;
     }

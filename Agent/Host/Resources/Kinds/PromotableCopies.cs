@@ -17,6 +17,7 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
 
     private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _held = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _inDoubt = new(StringComparer.Ordinal);
     private readonly Lock _installing = new();
 
     /// <value>Called before the action that changed a score ends, so that the core has the score before the action's result.</value>
@@ -41,8 +42,14 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     internal OcfResource? Find(string clone) => (Started?.Read() ?? []).Concat(topology()?.Groups ?? [])
         .SelectMany(group => group.Resources).OfType<OcfResource>().FirstOrDefault(ocf => ocf.Name == clone && ocf.Promotable == true);
 
-    /// <summary>A primary resource has promoted the copy, or has found it promoted.</summary>
-    internal bool IsHeld(string clone) => _held.GetValueOrDefault(clone);
+    /// <summary>A primary resource has promoted the copy or found it promoted, in this process or in the one that it replaced.</summary>
+    internal bool IsHeld(string clone) => _held.TryGetValue(clone, out var held) ? held
+        : (Started?.Read() ?? []).SelectMany(group => group.Resources).OfType<PrimaryResource>().Any(role => role.Of == clone);
+
+    /// <summary>A promotion has failed and may still take effect, until the copy has been stopped.</summary>
+    internal bool IsInDoubt(string clone) => _inDoubt.GetValueOrDefault(clone);
+
+    internal void Doubt(string clone, bool inDoubt) => _inDoubt[clone] = inDoubt;
 
     internal void Hold(string clone, bool held) => _held[clone] = held;
 

@@ -46,7 +46,26 @@ internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around,
         return refusal;
     }, Unwritable);
 
-    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
+    /// <summary>A primary that no group holds is a failure: another node may be promoted beside it.</summary>
+    public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) => copies.Act(clone.Name, () =>
+        Probe(longest, interval, cancellation) is var word && interval > TimeSpan.Zero && IsPrimary && !copies.IsHeld(clone.Name)
+            ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it")
+            : word, reason => ResourceWord.NotInstalled($"{Unwritable(reason)}"));
+
+    /// <summary>Ends a promotion that may still be under way. If the start fails, the clone's monitor reports that.</summary>
+    public string? Restart(CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    {
+        if (Stop(TimeSpan.FromMilliseconds(clone.StopTimeoutMs), cancellation) is { } refusal)
+            return refusal;
+        if (Status(ProbeTimeout, TimeSpan.Zero, cancellation) is { Condition: not ResourceCondition.Stopped } word)
+            return word.Detail;
+        copies.Doubt(clone.Name, inDoubt: false);
+        Start(TimeSpan.FromMilliseconds(clone.StartTimeoutMs));
+        return null;
+    }, Unwritable);
+
+    /// <summary>The result of the monitor action as it is.</summary>
+    public ResourceWord? Status(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
         copies.Act(clone.Name, () => Probe(longest, interval, cancellation), reason => ResourceWord.NotInstalled($"{Unwritable(reason)}"));
 
     /// <summary>Runs promote or demote between its two notifications. As in Pacemaker, a failed notification changes nothing.</summary>
