@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Contracts;
@@ -23,13 +24,17 @@ public sealed class LdirectordOracleTests
         var topology = report.Topology!;
         var expected = Text(IpvsCompiler.Compile(topology, topology.Groups.Select(g => g.Name), (_, _) => false));
         using var network = new LabNetwork(("d1", ["10.77.0.1/24"], []), ("d2", ["10.77.0.2/24"], []), ("d3", ["10.77.0.3/24"], []));
-        Assert.Equal(expected, Programmed(network["d1"], file));
+        Same(expected, Programmed(network["d1"], file, expected));
         var check = new HealthCheck { Type = CheckType.On, Request = "/a", Receive = "a#\"b\nc" };
         var exported = Exporter.Ldirectord(topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = check })] });
-        Assert.Equal(expected, Programmed(network["d2"], exported[0].Text));
+        Same(expected, Programmed(network["d2"], exported[0].Text, expected));
         LabHost.Run("ip", ["netns", "exec", network["d3"].Namespace, "ipvsadm", "-R"], Exporter.Ipvsadm(topology)[0].Text);
-        Assert.Equal(expected, Text(network["d3"].Kernel.Ipvs.Read().Table));
+        Same(expected, Text(network["d3"].Kernel.Ipvs.Read().Table));
     }
+
+    private static void Same(string ours, string theirs) => Assert.True(ours == theirs,
+        $"Only ours:\n{string.Join('\n', ours.Split('\n').Except(theirs.Split('\n')))}\n"
+        + $"Only theirs:\n{string.Join('\n', theirs.Split('\n').Except(ours.Split('\n')))}");
 
     private static string Virtual(Random random, int number)
     {
@@ -50,20 +55,24 @@ public sealed class LdirectordOracleTests
         return $"virtual{six}={(mark ? $"{number}" : $"{Host(1)}:{port}")}\n" + string.Concat(lines.Where(l => l != "").Select(l => $"\t{l}\n"));
     }
 
-    /// <summary>In debug mode ldirectord stays in the foreground. Its first round ends before it first sleeps or forks a checker.</summary>
-    private static string Programmed(LabHost host, string configuration)
+    /// <summary>The table once it is the expected one, or after a minute.</summary>
+    private static string Programmed(LabHost host, string configuration, string expected)
     {
         var folder = Directory.CreateTempSubdirectory("cplab-").FullName;
+        var file = Path.Combine(folder, host.Name + ".cf");
+        File.WriteAllText(file, $"supervised=yes\nlogfile=\"{folder}/log\"\n{configuration}");
+        using var process = Process.Start("ip", ["netns", "exec", host.Namespace, "/usr/sbin/ldirectord", file, "start"]);
         try
         {
-            var file = Path.Combine(folder, host.Name + ".cf");
-            File.WriteAllText(file, $"logfile=\"{folder}/log\"\n{configuration}");
-            host.Run("perl", "-e", "BEGIN { *CORE::GLOBAL::sleep = *CORE::GLOBAL::fork = sub { require POSIX; POSIX::_exit(0) } } "
-                + "$0 = '/usr/sbin/ldirectord'; do $0; die $@ || 'ldirectord ended'", "--", "-d", file, "start");
+            var clock = Stopwatch.StartNew();
+            while (Text(host.Kernel.Ipvs.Read().Table) != expected && clock.Elapsed.TotalSeconds < 60)
+                Assert.False(process.WaitForExit(250), "ldirectord refused:\n" + configuration);
             return Text(host.Kernel.Ipvs.Read().Table);
         }
         finally
         {
+            process.Kill(entireProcessTree: true);
+            process.WaitForExit();
             Directory.Delete(folder, recursive: true);
         }
     }
