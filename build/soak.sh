@@ -10,7 +10,8 @@ soak() {
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
     fuzz) soak_fuzz "$@" ;;
-    *) fail "usage: ./portal soak simulate [HISTORIES [CORES]] | pacemaker [CLUSTERS] | machines [MINUTES [SCENE...]] | guests [FILTER] | fuzz [MINUTES]; see ./portal help" ;;
+    mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
+    *) fail "usage: ./portal soak simulate | mutants | pacemaker | machines | guests | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 

@@ -29,12 +29,16 @@ public sealed partial class FaultTests
         var rows = Rows();
         Assert.Equal(PlantedFaults.All.Select(fault => fault.Name), rows.Keys);
 
+        // The search for a history takes minutes, so CI does it only for a fault that no scenario catches.
+        var allSeeds = Environment.GetEnvironmentVariable("ALL_FAULT_SEEDS") == "1";
         var missed = new ConcurrentBag<string>();
         Parallel.ForEach(PlantedFaults.All, fault =>
         {
             var (story, seed) = rows[fault.Name];
             if (story.Success ? core.Play(fault, stories[story.Value]) is null : !seed.Success)
                 missed.Add($"\"{fault.Name}\" is not noticed by the story {story}");
+            if (story.Success && !allSeeds)
+                return;
             if (seed.Success && core.Play(fault, ulong.Parse(seed.Value, CultureInfo.InvariantCulture)) is null && FirstHistory(core, fault, Histories) is null)
                 missed.Add($"\"{fault.Name}\" is noticed by none of {Histories} histories any more");
         });

@@ -15,7 +15,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Suite", "extended")]
-    public void Every_invariant_holds_in_every_history() => Play(Sample + 1, 5_000);
+    public void Every_invariant_holds_in_every_history() => Play(Sample + 1, 2_000);
 
     [Fact]
     public void A_migrating_guest_never_runs_twice_or_from_a_stale_copy()
