@@ -32,7 +32,7 @@ public sealed class CheckConfigTests
     [InlineData("hosts", "10.0.0.300 a\n", "1:1: error: ")]
     [InlineData("ldirectord.cf", "virtual=10.0.0.1:80\n\tscheduler=best\n", "2:12: error: There is no scheduler best")]
     [InlineData("ipvsadm.rules", "-A -t 10.0.0.1:80 -s best\n", "1:22: error: ")]
-    [InlineData("keepalived.conf", "vrrp_instance V {\n  priority 999\n}\n", "2:12: error: priority is a number")]
+    [InlineData("keepalived.conf", "vrrp_instance V {\n  interface a/b\n}\n", "2:13: error: ")]
     [InlineData("corosync.conf", "totem {\n  token: soon\n}\n", "2:10: error: token is a number")]
     [InlineData("crm.txt", "node a\nprimtive x IPaddr2\n", "2:1: error: ")]
     public void A_mistake_is_named_with_file_line_and_column(string name, string text, string expected)
