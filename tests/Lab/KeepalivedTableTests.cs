@@ -15,7 +15,7 @@ public sealed class KeepalivedTableTests
     private const string Last = "virtual_server 198.19.0.1 1 {\nprotocol TCP\nreal_server 203.0.113.1 1 {\n}\n}\n";
 
     /// <summary>The warnings by which an import says that its table differs.</summary>
-    private static readonly string[] Announced = ["forwards to port 0", "group of IPv6 addresses"];
+    private static readonly string[] Announced = ["forwards to port 0", "group that has a firewall mark"];
 
     [Fact]
     public void Generated_services_give_the_table_that_keepalived_makes()

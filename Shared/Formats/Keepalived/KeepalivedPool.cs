@@ -69,7 +69,8 @@ internal sealed class KeepalivedPool
 
     /// <summary>Null if no real server fits that address.</summary>
     /// <param name="persistent">It is persistent even if the block does not say so.</param>
-    public ImportedService? Build(IpvsServiceKey key, bool persistent)
+    /// <param name="onlyMarks">The block has no address, so its protocol does not count.</param>
+    public ImportedService? Build(IpvsServiceKey key, bool persistent, bool onlyMarks)
     {
         key = key.Fwmark == 0 ? key : key with { Ipv6 = MarkIsIpv6(key) };
         var servers = _servers.Select(s => (Server: s.In(key)!, s.Block)).Where(s => s.Server is not null).ToList();
@@ -77,7 +78,7 @@ internal sealed class KeepalivedPool
             return null;
         // The check that most servers have is the service's; only others are told apart.
         var common = servers.GroupBy(s => s.Server.Check!, SameCheck.Instance).MaxBy(g => g.Count())!.Key;
-        var datagrams = key.Fwmark != 0 || key.Protocol is IpvsProtocol.Udp;
+        var datagrams = onlyMarks || EffectiveProtocol is IpvsProtocol.Udp;
         var service = new ImportedService(key, _block.Line, new VirtualService
         {
             Name = "",
@@ -136,8 +137,6 @@ internal sealed class KeepalivedPool
     {
         var mask = Setting("persistence_granularity", text => text.Contains('.', StringComparison.Ordinal) != ipv6
             && Addresses.PrefixLength(text, (ipv6 ? IPAddress.IPv6Any : IPAddress.Any).AddressFamily) > 0);
-        if (ipv6 && mask is not null && _block.Value == "group" && _last["persistence_granularity"] is var at)
-            at.Line.Warning(at.Column, $"keepalived 2.2 may ignore this in a group of IPv6 addresses. The import applies it.");
         var timeout = _persistence ?? (persistent || mask is not null ? DefaultPersistence : null);
         var engine = Setting("persistence_engine", text => text == "sip" && datagrams && timeout is not null);
         return timeout is { } seconds ? new Persistence(seconds, mask, engine) : null;

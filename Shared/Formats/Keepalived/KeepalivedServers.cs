@@ -27,7 +27,10 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
             return [];
         // keepalived makes a whole group persistent if one of its entries has no port.
         var allPorts = keys.Exists(key => key is { Fwmark: 0, Port: 0 });
-        return [.. keys.Select(key => pool.Build(key, allPorts)).OfType<ImportedService>()];
+        var onlyMarks = keys.TrueForAll(key => key.Fwmark != 0);
+        if (block.Value == "group" && keys.Exists(key => key.Fwmark != 0) && block.Last("persistence_granularity") is { } mask)
+            mask.Line.Warning(mask.Column, $"keepalived 2.2 may ignore this in a group that has a firewall mark. The import applies it.");
+        return [.. keys.Select(key => pool.Build(key, allPorts, onlyMarks)).OfType<ImportedService>()];
     }
 
     /// <summary>An address, or a name from hosts, which keepalived 1.2 looked up.</summary>
