@@ -29,7 +29,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             Assert.Equal("observing", ClusterJudge.Verdict(observed, observed.At).Word);
             await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
 
-            await _user.FailsAsync(4, "--answer address.a=", "collect");
+            await _user.FailsAsync(4, "cannot be imported", "collect");
             var report = await _user.OkAsync(
                 "collect", "--voter", "c=10.88.0.3", "--answer", "address.a=10.88.0.1", "--answer", "address.b=10.88.0.2", "-o", "json");
             Assert.Contains("keepalived1.conf", report, StringComparison.Ordinal);
