@@ -41,6 +41,7 @@ if (app.Services.GetRequiredService<PublicAddress>().Prepare() is { } problem)
 await app.Services.GetRequiredService<Startup>().PrepareAsync(app.Lifetime.ApplicationStopping);
 app.UseDraining();
 app.UseSecurityHeaders();
+app.Use(Problems.WatchCommitsAsync);
 app.UseExceptionHandler();
 app.UseStatusCodePages();
 app.UseWhen(http => HttpMethods.IsGet(http.Request.Method) && !http.Request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase) && http.Request.GetTypedHeaders().Accept.Any(a => a.MatchesMediaType("text/html")),

@@ -78,6 +78,9 @@ public interface IPortal
     /// <summary>Forgets a cluster with its revisions and events. Its agents go on with the last revision they hold, without the portal.</summary>
     Task<Answer<bool>> Delete(string cluster, string etag, CancellationToken cancellationToken = default);
 
+    /// <summary>Queues a test message for every recipient; the outcome is in <see cref="ClusterStatus.Alerts"/>.</summary>
+    Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default);
+
     Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Imports the files that observing agents find on their nodes. Unless it is a dry run, that makes a new revision.</summary>

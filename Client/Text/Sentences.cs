@@ -67,6 +67,8 @@ public static class Sentences
     {
         if (name == "reason")
             return Phrasebook.Tell(localizer.Word("Reason", value));
+        if (name == "waiting")
+            return localizer.Word("Waiting", value);
         if (name == "verb")
             return localizer.Word("Verb", value);
         if (name is "detail" or "what" or "operation" or "result")

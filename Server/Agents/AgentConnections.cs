@@ -22,6 +22,29 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <value>The newest; null: none yet.</value>
     public NodeReport? Report { get; set; }
 
+    /// <summary>Nothing is pushed before this: the agent may be ahead of the portal. Returns the head that the welcome is made of.</summary>
+    /// <param name="newest">Read under the lock, so that no change falls between the welcome and the first push.</param>
+    public ClusterHead Welcome(AgentHello hello, Func<ClusterHead> newest)
+    {
+        ArgumentNullException.ThrowIfNull(hello);
+        ArgumentNullException.ThrowIfNull(newest);
+        lock (_telling)
+        {
+            var head = newest();
+            var revision = head.RevisionFor(agent.Node);
+            (_revision, _onTrial, _keys) = (Math.Max(revision.Number, hello.RevisionNumber), revision.OnTrial, head.Keys);
+            return head;
+        }
+    }
+
+    /// <summary>It reports a revision that it neither had nor was given.</summary>
+    public bool HasOvertaken(NodeReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        lock (_telling)
+            return _keys is not null && report.RevisionHash.Length > 0 && report.RevisionNumber > _revision;
+    }
+
     /// <summary>Calls <paramref name="tell"/> with what of the head is new to the agent; in the order of the heads, since older ones are passed over.</summary>
     public void Tell(ClusterHead head, Action<RevisionEnvelope?, KeyRing?> tell)
     {
@@ -29,11 +52,14 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
         ArgumentNullException.ThrowIfNull(tell);
         lock (_telling)
         {
+            if (_keys is null)
+                return;
             var revision = head.RevisionFor(agent.Node);
-            var isSameRing = _keys is { } keys && keys.SendWith == head.Keys.SendWith && keys.Keys.SequenceEqual(head.Keys.Keys);
+            var isNewRing = head.Keys.Generation > _keys.Generation;
             var isNew = revision.Number > _revision || (revision.Number == _revision && _onTrial && !revision.OnTrial);
-            tell(isNew ? revision : null, isSameRing ? null : head.Keys);
-            _keys = head.Keys;
+            tell(isNew ? revision : null, isNewRing ? head.Keys : null);
+            if (isNewRing)
+                _keys = head.Keys;
             if (isNew)
                 (_revision, _onTrial) = (revision.Number, revision.OnTrial);
         }

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
@@ -7,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Takes agents' history in: stored once, then shown. What is not stored is not acknowledged, so the agent keeps it.</summary>
-public sealed class AgentEvents(AgentDirectory agents, EventStore store, LiveClusters live, AlertSender alerts, Database database)
+public sealed class AgentEvents(AgentDirectory agents, EventStore store, LiveClusters live, Database database)
 {
     private const int MaxParticulars = 32;
     private const int MaxText = 2_000;
@@ -29,7 +28,6 @@ public sealed class AgentEvents(AgentDirectory agents, EventStore store, LiveClu
             agents.Stored(agent.Id, history.Max(e => e.Sequence));
             if (stored.Count > 0)
                 cluster.Happened(stored);
-            alerts.Heard(stored);
         }
         catch (Exception e) when (Database.IsAway(e))
         {

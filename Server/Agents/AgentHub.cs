@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Authorization;
@@ -8,7 +9,9 @@ namespace ClusterPortal.Server.Agents;
 
 /// <summary>Where agents report and are told. Who speaks is what the connection's credentials say, never what a message says.</summary>
 [Authorize(Policy = AgentAuthentication.SchemeName)]
-public sealed class AgentHub(AgentDirectory agents, AgentConnections connections, LiveClusters live, AgentEvents store, PortalEvents portalEvents, TimeProvider time)
+public sealed class AgentHub(
+    AgentDirectory agents, AgentConnections connections, AgentReception reception, LiveClusters live, AgentEvents store,
+    PortalEvents portalEvents, TimeProvider time)
     : Hub<IAgentClient>, IAgentHub
 {
     /// <summary>As <see cref="IAgentHub.Events"/> says.</summary>
@@ -33,7 +36,8 @@ public sealed class AgentHub(AgentDirectory agents, AgentConnections connections
         if (agents.Find(id) is null)
             Context.Abort();
         live.Find(agent.ClusterId)?.Connected(agent.Node, connected: true);
-        portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
+        if (!IsTurnedAway(agent))
+            portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
         return Task.CompletedTask;
     }
 
@@ -42,25 +46,28 @@ public sealed class AgentHub(AgentDirectory agents, AgentConnections connections
         if (Context.Items.TryGetValue(Key, out var me) && me is AgentConnection connection && connections.Remove(connection))
         {
             live.Find(connection.Agent.ClusterId)?.Connected(connection.Agent.Node, connected: false);
-            portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected, EventSeverity.Warning, ("node", connection.Agent.Node));
+            if (!IsTurnedAway(connection.Agent))
+                portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected, EventSeverity.Warning, ("node", connection.Agent.Node));
         }
 
         return Task.CompletedTask;
     }
 
-    public Task<AgentWelcome> Hello(AgentHello hello)
+    public async Task<AgentWelcome> Hello(AgentHello hello)
     {
         ArgumentNullException.ThrowIfNull(hello);
         var agent = Me.Agent;
-        var head = live.Find(agent.ClusterId)?.Head ?? throw new HubException("The cluster of this agent is no more.");
-        var revision = head.RevisionFor(agent.Node);
-        var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);
-        Me.Tell(head, static (_, _) => { }); // the welcome says it all
 
         // A probe is no member: it gets neither keys nor revisions.
-        return Task.FromResult(agent.IsProbe
-            ? new AgentWelcome(head.Name, agent.Node, NoKeys, Revision: null, agents.LastSequence(agent.Id))
-            : new AgentWelcome(head.Name, agent.Node, head.Keys, hasIt ? null : revision, agents.LastSequence(agent.Id)));
+        var bare = new AgentWelcome(reception.HeadOf(agent).Name, agent.Node, NoKeys, Revision: null, agents.LastSequence(agent.Id));
+        if (agent.IsProbe)
+            return bare;
+        if (!await reception.AdmitAsync(agent, hello, Context.ConnectionAborted))
+            return bare with { WantsState = true };
+        var head = Me.Welcome(hello, () => reception.HeadOf(agent));
+        var revision = head.RevisionFor(agent.Node);
+        var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);
+        return bare with { Keys = head.Keys, Revision = hasIt || revision.Number < hello.RevisionNumber ? null : revision };
     }
 
     public Task Report(NodeReport report)
@@ -70,7 +77,12 @@ public sealed class AgentHub(AgentDirectory agents, AgentConnections connections
         if (!agent.IsProbe)
         {
             Me.Report = Me.Joiner.Join(report) with { Node = agent.Node };
-            live.Find(agent.ClusterId)?.Reported(Me.Report, time.GetUtcNow());
+            if (live.Find(agent.ClusterId) is not { } cluster)
+                return Task.CompletedTask;
+            cluster.Reported(Me.Report, time.GetUtcNow());
+            reception.Reported(cluster.Head, report);
+            if (Me.HasOvertaken(report))
+                Context.Abort(); // a peer handed it a revision as it connected: its next hello sorts that out
         }
 
         return Task.CompletedTask;
@@ -90,6 +102,9 @@ public sealed class AgentHub(AgentDirectory agents, AgentConnections connections
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events, Context.ConnectionAborted);
     }
+
+    /// <summary>It tries again every few seconds, which would flood the history.</summary>
+    private bool IsTurnedAway(AgentRecord agent) => live.Find(agent.ClusterId)?.Head.Unknown.ContainsKey(agent.Id) == true;
 
     internal static readonly KeyRing NoKeys = new() { SendWith = 0, Keys = [] };
 }

@@ -1,11 +1,13 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Brings stored clusters and enrolments into this replica's memory and on to the agents that are connected to it.</summary>
-public sealed class ClusterLoader(
-    RevisionStore revisions, AgentStore agentStore, AgentDirectory agents, AgentConnections connections, LiveClusters live) : IDisposable
+public sealed partial class ClusterLoader(
+    RevisionStore revisions, AgentStore agentStore, AgentDirectory agents, AgentConnections connections, LiveClusters live,
+    ILogger<ClusterLoader> log) : IDisposable
 {
     private readonly SemaphoreSlim _readingAgents = new(1, 1);
 
@@ -14,12 +16,13 @@ public sealed class ClusterLoader(
     /// <summary>Takes agents' and clusters' newest state from the database and tells the agents connected here.</summary>
     public async Task ReadClustersAsync(Guid? only, CancellationToken cancellationToken)
     {
-        var known = live.All.Where(c => only is null || c.Head.Id == only).ToList(); // one that is created meanwhile stays
+        // Taken before reading: all of it was committed by then, and a cluster that is created meanwhile stays.
+        var known = live.All.Select(c => c.Head).Where(h => only is null || h.Id == only).ToDictionary(h => h.Id);
         var heads = await revisions.HeadsAsync(only, cancellationToken);
         foreach (var head in heads)
-            await TakeAsync(head);
-        foreach (var gone in known.Where(c => heads.All(h => h.Id != c.Head.Id)))
-            await live.RemoveAsync(gone.Head.Id);
+            await TakeAsync(known.Remove(head.Id, out var held) ? await WithoutLossAsync(head, held, cancellationToken) : head);
+        foreach (var gone in known.Keys)
+            await live.RemoveAsync(gone);
     }
 
     /// <summary>
@@ -55,6 +58,31 @@ public sealed class ClusterLoader(
             _readingAgents.Release();
         }
     }
+
+    /// <summary>A promoted standby may lack what this replica has seen committed. That is written back.</summary>
+    private async Task<ClusterHead> WithoutLossAsync(ClusterHead stored, ClusterHead held, CancellationToken cancellationToken)
+    {
+        var (revision, keys) = (held.Revision, held.Keys.Generation);
+        var isWhole = stored.Version == held.Version
+            ? (stored.Revision.Hash, stored.Keys.Generation) == (revision.Hash, keys)
+            : stored.Version > held.Version && stored.Keys.Generation >= keys && stored.Continues(revision.Number, revision.Hash);
+        if (isWhole)
+            return stored;
+        if (stored.Version <= held.Version)
+            WentBack(log, held.Name, stored.Revision.Number, revision.Number);
+        var holding = new Holding(Sentence.Text($"the portal's memory"), revision.Number, revision.Hash)
+        {
+            Revision = revision,
+            Keys = held.Keys,
+            OnTrialAt = held.Trial?.Released.ToList(),
+            Version = held.Version,
+        };
+        return await revisions.ReconcileAsync(held.Id, holding, cancellationToken) ?? stored;
+    }
+
+    [LoggerMessage(LogLevel.Warning,
+        "The database has lost writes: cluster {Cluster} is at revision {Stored} there and at {Held} here. Writing that back")]
+    private static partial void WentBack(ILogger log, string cluster, long stored, long held);
 
     private HashSet<string> EnrolledIn(Guid cluster) =>
         agents.Of(cluster).Where(a => !a.IsProbe).Select(a => a.Node).ToHashSet(StringComparer.Ordinal);

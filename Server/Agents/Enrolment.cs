@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Makes an identity out of a one-time token: the node's own key, known to the portal from now on.</summary>
-public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader loader, TimeProvider time)
+public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader loader, Adoption adoption, TimeProvider time)
 {
     /// <summary>HOST_NAME_MAX of limits.h.</summary>
     private const int MaxNode = 64;
@@ -15,24 +15,26 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
     private const int MaxEnrollmentMinutes = 24 * 60;
 
     /// <param name="node">Null: any node of the topology.</param>
-    /// <param name="kind">agent or probe.</param>
+    /// <param name="kind">agent, probe, or adopt for a cluster that this portal need not have yet.</param>
     public async Task<Answer<CreatedEnrollmentToken>> CreateTokenAsync(
         Actor actor, string cluster, string? node, string kind, int minutes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
-        if (live.Find(cluster)?.Head is not { } head)
+        var head = live.Find(cluster)?.Head;
+        if (head is null && (kind != AgentKinds.Adopt || cluster.Length is 0 or > MaxNode))
             return Answers.NoCluster<CreatedEnrollmentToken>(cluster);
-        if (kind is not (AgentKinds.Agent or AgentKinds.Probe))
+        if (kind is not (AgentKinds.Agent or AgentKinds.Probe or AgentKinds.Adopt))
             return Answers.Invalid<CreatedEnrollmentToken>("/kind", "unknown-kind",
-                $"\"{kind}\" is neither agent nor probe.");
+                $"\"{kind}\" is not agent, probe or adopt.");
         if (minutes is < 1 or > MaxEnrollmentMinutes)
             return Answers.Invalid<CreatedEnrollmentToken>("/minutes", "out-of-range",
                 $"An enrolment token lives for 1 to {MaxEnrollmentMinutes} minutes.");
-        if (node is not null && kind == AgentKinds.Agent && head.Topology.Nodes.All(n => n.Name != node))
+        if (node is not null && kind == AgentKinds.Agent && head!.Topology.Nodes.All(n => n.Name != node))
             return Answers.Invalid<CreatedEnrollmentToken>("/node", "unknown-node",
                 $"Cluster \"{head.Name}\" has no node \"{node}\". It has: {string.Join(", ", head.Topology.Nodes.Select(n => n.Name))}.");
         var lifetime = TimeSpan.FromMinutes(minutes);
-        return Answers.Ok(await store.CreateTokenAsync(actor.Name, head.Id, head.Name, node, kind, lifetime, cancellationToken));
+        var id = kind == AgentKinds.Adopt ? Guid.Empty : head!.Id;
+        return Answers.Ok(await store.CreateTokenAsync(actor.Name, id, cluster, node, kind, lifetime, cancellationToken));
     }
 
     public async Task<Answer<EnrollResponse>> EnrolAsync(EnrollRequest request, CancellationToken cancellationToken)
@@ -44,8 +46,12 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
         var head = token is null ? null : live.Find(token.ClusterId)?.Head;
         if (Refusal(token, head, request.Node) is { } refusal)
             return Refused(refusal);
-        if (await store.EnrolAsync(token!, head!.Name, request.Node, request.PublicKey, cancellationToken) is not { } agent)
-            return Refused($"The enrolment token was used by someone else just now, or has run out. Make a new one.");
+        if (token!.Kind == AgentKinds.Adopt)
+            return await adoption.AdoptAsync(token, request, cancellationToken);
+        if (request.State is not null)
+            return Refused($"This is no adoption token. Create one: clusterportal create adoption-command.");
+        if (await store.EnrolAsync(token, head!.Name, request.Node, request.PublicKey, cancellationToken) is not { } agent)
+            return Refused(AgentStore.TokenGone);
         await loader.ReadAgentsAsync(cancellationToken); // known at once, and the connection of the agent it replaces ends
         return Answers.Ok(new EnrollResponse(agent.Id, head.Id, head.Name, agent.Node, head.PortalKey, agent.IsProbe ? AgentHub.NoKeys : head.Keys));
     }
@@ -56,7 +62,7 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
 
     private Sentence? Refusal(EnrollmentTokenRow? token, ClusterHead? head, string node)
     {
-        if (token is null || head is null)
+        if (token is null || (head is null && token.Kind != AgentKinds.Adopt))
             return (Sentence)$"The enrolment token is unknown. Make a new one: POST /api/v1/enrollment-tokens.";
         if (token.UsedAt is not null)
             return (Sentence)$"The enrolment token was used already; each is good for one node. Make a new one.";
@@ -64,11 +70,11 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
             return (Sentence)$"The enrolment token ran out at {token.ExpiresAt:u}. Make a new one.";
         if (token.Node is { } only && only != node)
             return (Sentence)$"The enrolment token is for node \"{only}\", not for \"{node}\". The node's name must be as in uname -n.";
-        if (token.Kind == AgentKinds.Agent && head.Topology.Nodes.All(n => n.Name != node))
+        if (token.Kind == AgentKinds.Agent && head!.Topology.Nodes.All(n => n.Name != node))
             return (Sentence)$"Cluster \"{head.Name}\" has no node \"{node}\". It has: {string.Join(", ", head.Topology.Nodes.Select(n => n.Name))}.";
         if (node is not { Length: > 0 and <= MaxNode } || node == PortalEvents.Portal)
             return (Sentence)$"\"{node}\" is no node's name.";
-        if (token.Kind == AgentKinds.Probe && head.Topology.Nodes.Any(n => n.Name == node))
+        if (token.Kind == AgentKinds.Probe && head!.Topology.Nodes.Any(n => n.Name == node))
             return (Sentence)$"\"{node}\" is a node of cluster \"{head.Name}\", and a probe is none: give it another name.";
         return null;
     }

@@ -1,136 +1,112 @@
-using System.Globalization;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>What is sent: one message for all that happened close together.</summary>
-public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<string> Lines);
-
-/// <summary>
-/// Tells the people a cluster names under <c>alerts</c> of failures and failovers. The replica that stored an event sends it, so it is sent
-/// once; what several nodes say of one thing is one line. Who cannot be reached is tried again some times, and then given up on. A cluster has
-/// one message under way at most and waits for nobody but its own receivers.
-/// </summary>
+/// <summary>Queues the events that are due as alerts, and delivers what is queued. Every replica does; the database hands out the work.</summary>
 public sealed partial class AlertSender(
-    LiveClusters live, MailSender mail, WebhookSender webhooks, IEventWording words, TimeProvider time, ILogger<AlertSender> log)
-    : IDisposable
+    DeliveryStore store, LiveClusters live, AlertLines lines, MailSender mail, WebhookSender webhooks, Database database,
+    TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
-    /// <summary>Of a cluster; of more the oldest are left out.</summary>
-    private const int MostWaiting = 1_000;
+    private const int MostAtOnce = 100;
 
-    private const int MostLines = 50;
-    private const int Tries = 4;
+    /// <summary>They span a minute, after which the chat services' rate limits start again.</summary>
+    private const int AttemptsWhenRefused = 6;
 
-    private static readonly TimeSpan Gather = TimeSpan.FromSeconds(3);
+    private const int LongestPauseSeconds = 300;
 
-    private static readonly HashSet<string> Kinds = new(StringComparer.Ordinal)
+    private static readonly TimeSpan LongestTrying = TimeSpan.FromHours(24);
+
+    /// <summary>An attempt that a shutdown cuts short is repeated, and may then arrive twice.</summary>
+    private static readonly TimeSpan LongestShutdown = TimeSpan.FromSeconds(5);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        EventKind.NodeDead, EventKind.QuorumLost, EventKind.QuorumGained, EventKind.GroupStarted, EventKind.GroupFailed, EventKind.GroupBlocked, EventKind.FallbackOn, EventKind.FallbackOff,
-        EventKind.CheckFailed, EventKind.CheckRecovered, EventKind.PoolLow, EventKind.PoolRestored, EventKind.CertificateEnding,
-        EventKind.FenceDeviceDistrusted,
-    };
-
-    /// <summary>Clusters that somebody is being told of, with what has happened since the message under way.</summary>
-    private readonly Dictionary<string, Queue<ClusterEvent>> _waiting = new(StringComparer.Ordinal);
-
-    private readonly CancellationTokenSource _ending = new();
-
-    /// <summary>Events that were just stored by this replica.</summary>
-    public void Heard(IReadOnlyList<ClusterEvent> events)
-    {
-        ArgumentNullException.ThrowIfNull(events);
-        lock (_waiting)
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
+        using var abandon = new CancellationTokenSource();
+        var sending = new List<Task>();
+        try
         {
-            foreach (var e in events.Where(e => IsAlert(e) && time.GetUtcNow() - e.At < TimeSpan.FromMinutes(10)))
+            while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                if (!_waiting.TryGetValue(e.Cluster, out var waiting))
-                {
-                    _waiting[e.Cluster] = waiting = new();
-                    _ = TellAsync(e.Cluster);
-                }
-
-                if (waiting.Count == MostWaiting)
-                    waiting.Dequeue();
-                waiting.Enqueue(e);
+                sending.RemoveAll(t => t.IsCompleted);
+                foreach (var delivery in await TakeDueAsync(MostAtOnce - sending.Count))
+                    sending.Add(DeliverAsync(delivery, abandon.Token));
             }
         }
-    }
-
-    public void Dispose()
-    {
-        _ending.Cancel();
-        _ending.Dispose();
-    }
-
-    /// <summary>A retry that fails again is no news. A group that waits is, where only an operator can end the wait.</summary>
-    private static bool IsAlert(ClusterEvent e) => e.Kind switch
-    {
-        EventKind.GroupFailed => !e.Data.ContainsKey("retry"),
-        EventKind.GroupWaiting => e.Data.GetValueOrDefault("reason") is "cleanup" or "fencing" or "maintenance",
-        EventKind.ConditionFailed or EventKind.ConditionRecovered => true,
-        _ => Kinds.Contains(e.Kind),
-    };
-
-    /// <summary>Until nothing more has happened in the cluster.</summary>
-    private async Task TellAsync(string cluster)
-    {
-        var ending = _ending.Token;
-        await Task.Delay(Gather, time, ending);
-        while (Take(cluster) is { Count: > 0 } events)
+        finally
         {
-            if (live.Find(cluster)?.Head.Topology.Alerts is { } alerts && alerts.Mail.Count + alerts.Webhooks.Count > 0)
-                await SendAsync(alerts, Of(cluster, events), ending);
-            await Task.Delay(Gather, time, ending);
+            abandon.CancelAfter(LongestShutdown);
+            await Task.WhenAll(sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private Queue<ClusterEvent> Take(string cluster)
+    private async Task<IReadOnlyList<DeliveryRow>> TakeDueAsync(int most)
     {
-        lock (_waiting)
+        if (database.Away)
+            return [];
+        try
         {
-            _waiting.Remove(cluster, out var events);
-            if (events!.Count > 0)
-                _waiting[cluster] = new();
-            return events;
+            foreach (var id in await store.DueAsync(CancellationToken.None))
+            {
+                var head = live.Find(id)?.Head;
+                var recipients = Recipient.Of(head?.Topology).Select(r => (r.Key, r.Shown)).ToList();
+                await store.QueueEventsAsync(id, head?.Name ?? "", recipients, lines.Of, CancellationToken.None);
+            }
+
+            return await store.ClaimAsync(most, CancellationToken.None);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            if (!Database.IsAway(e))
+                NotQueued(log, e);
+            return []; // all of it is still there at the next tick
         }
     }
 
-    private Alert Of(string cluster, IReadOnlyCollection<ClusterEvent> events)
+    private async Task DeliverAsync(DeliveryRow delivery, CancellationToken cancellationToken)
     {
-        var once = events.OrderBy(e => e.Order)
-            .DistinctBy(e => (e.Kind, e.Data.TryGetValue("condition", out var condition) ? (e.Node, condition) : default,
-            e.Data.GetValueOrDefault("peer"), e.Data.GetValueOrDefault("group"), e.Data.GetValueOrDefault("service"),
-                e.Data.GetValueOrDefault("server")));
-        return new(cluster, events.Min(e => e.At), [.. once.Take(MostLines).Select(e => string.Create(CultureInfo.InvariantCulture, $"{e.At:HH:mm:ss} {e.Node}: {words.English(e)}"))]);
-    }
+        var (error, retry) = await AttemptAsync(delivery, cancellationToken);
+        if (error is not null)
+            NotSent(log, delivery.Recipient, delivery.Attempts, error);
 
-    private Task SendAsync(Shared.Topology.Alerts to, Alert alert, CancellationToken cancellationToken) => Task.WhenAll(
-        [.. to.Mail.Select(address => TryAsync(address, () => mail.SendAsync(address, alert, cancellationToken), cancellationToken)),
-         .. to.Webhooks.Select(url => TryAsync(url, () => webhooks.SendAsync(url, alert, cancellationToken), cancellationToken))]);
-
-    private async Task TryAsync(string to, Func<Task> send, CancellationToken cancellationToken)
-    {
-        for (var i = 1; ; i++)
+        // Without this record the message would be sent again, so it waits for a database that is away.
+        while (true)
         {
             try
             {
-                await send();
+                await store.FinishAsync(delivery, error, retry, cancellationToken);
                 return;
             }
-            catch (AlertException e)
+            catch (Exception e) when (Database.IsAway(e))
             {
-                NotSent(log, to, i, e.Message);
-                if (i == Tries)
-                    return;
-                await Task.Delay(TimeSpan.FromSeconds(1 << i), time, cancellationToken);
+                await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
             }
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "An alert did not reach {To} (try {Try}): {Reason}")]
-    private static partial void NotSent(ILogger log, string to, int @try, string reason);
-}
+    private async Task<(string? Error, TimeSpan? Retry)> AttemptAsync(DeliveryRow delivery, CancellationToken cancellationToken)
+    {
+        var head = live.Find(delivery.ClusterId)?.Head;
+        if (Recipient.Of(head?.Topology).FirstOrDefault(r => r.Key == delivery.RecipientKey) is not { } to)
+            return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null); // or not yet here
+        try
+        {
+            var alert = new Alert(head!.Name, delivery.At, delivery.Lines);
+            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken) : webhooks.SendAsync(to.Address, alert, cancellationToken));
+            return (null, null);
+        }
+        catch (AlertException e)
+        {
+            var givesUp = e.Refused ? delivery.Attempts >= AttemptsWhenRefused : time.GetUtcNow() - delivery.At > LongestTrying;
+            var reason = string.Concat(e.Message.Take(300).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c));
+            return (reason, givesUp ? null : TimeSpan.FromSeconds(Math.Min(Math.Pow(2, delivery.Attempts), LongestPauseSeconds)));
+        }
+    }
 
-/// <summary>An alert did not get through, in words.</summary>
-public sealed class AlertException(string message, Exception? inner = null) : Exception(message, inner);
+    [LoggerMessage(LogLevel.Warning, "An alert did not reach {To} (attempt {Attempt}): {Reason}")]
+    private static partial void NotSent(ILogger log, string to, int attempt, string reason);
+
+    [LoggerMessage(LogLevel.Error, "Alerts could not be queued; trying again")]
+    private static partial void NotQueued(ILogger log, Exception e);
+}

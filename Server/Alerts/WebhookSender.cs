@@ -1,27 +1,46 @@
-using System.Globalization;
+using System.Text;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>Posts an alert as JSON: <c>cluster</c>, <c>at</c>, <c>lines</c>, and <c>text</c> with all of it, which chat programs show.</summary>
-public sealed class WebhookSender : IDisposable
+/// <summary>Posts an alert to a webhook and reads the answer.</summary>
+public sealed class WebhookSender(TimeProvider time) : IDisposable
 {
-    private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }) { Timeout = TimeSpan.FromSeconds(10) };
+    private const int LongestAnswer = 16 * 1024;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private readonly HttpClient _client =
+        new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) });
 
     public void Dispose() => _client.Dispose();
 
     /// <exception cref="AlertException">Nobody took it.</exception>
     public async Task SendAsync(string url, Alert alert, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(alert);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(Timeout);
         try
         {
-            using var answer = await _client.PostAsJsonAsync(url, new { alert.Cluster, alert.At, alert.Lines, Text = $"{alert.Cluster}\n{string.Join('\n', alert.Lines)}" }, cancellationToken);
-            if (!answer.IsSuccessStatusCode)
-                throw new AlertException(string.Create(CultureInfo.InvariantCulture, $"it answers {(int)answer.StatusCode}"));
+            var (webhook, now) = (new Webhook(url), time.GetUtcNow());
+            using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url(now));
+            request.Content = new StringContent(webhook.Body(alert, now).ToJsonString(), Encoding.UTF8, "application/json");
+            using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
+            await using var body = await answer.Content.ReadAsStreamAsync(patience.Token);
+            var (start, status) = (new byte[LongestAnswer], (int)answer.StatusCode);
+            var length = await body.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, patience.Token);
+            if (webhook.Refusal(status, Encoding.UTF8.GetString(start, 0, length)) is { } refusal)
+                throw new AlertException(refusal) { Refused = status is < 500 and not (408 or 429) };
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new AlertException($"no answer within {Timeout.TotalSeconds:0} s", e);
         }
         catch (Exception e) when (e is not AlertException && !cancellationToken.IsCancellationRequested)
         {
-            throw new AlertException(e.Message, e);
+            // An invalid answer is quoted in the message, and may be an echo of the request with its token.
+            throw new AlertException(e is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse }
+                ? "the answer is not HTTP"
+                : e.GetBaseException().Message, e);
         }
     }
 }

@@ -57,7 +57,7 @@ public static class AgentsApi
     }
 
     /// <param name="Node">Only this node may use it; null: any node of the topology.</param>
-    /// <param name="Kind">agent, or probe: measures from a client's place.</param>
+    /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is lost.</param>
     /// <param name="Minutes">How long it is good.</param>
     public sealed record NewEnrollmentToken(string Cluster, string? Node = null, string Kind = AgentKinds.Agent, int Minutes = DefaultMinutes);
 }

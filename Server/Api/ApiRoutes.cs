@@ -16,6 +16,7 @@ public static class ApiRoutes
         WatchApi.Map(api);
         StatusApi.Map(api);
         EventsApi.Map(api);
+        AlertsApi.Map(api);
         ActionsApi.Map(api);
         WhatIfApi.Map(api);
         ImportApi.Map(api);

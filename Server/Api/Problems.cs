@@ -43,8 +43,9 @@ public static class Problems
         var problem = context.ProblemDetails;
         if (context.Exception is { } e && Database.IsAway(e))
         {
-            (problem.Status, problem.Title, problem.Detail) = (StatusCodes.Status503ServiceUnavailable, Title(Codes.DatabaseAway), "The portal cannot reach its database. Nothing was changed; the clusters go on by themselves. Try again.");
-            problem.Type = Root + Codes.DatabaseAway;
+            var error = Database.Explain(e, context.HttpContext.Features.Get<CommitWatch>());
+            (problem.Status, problem.Title, problem.Detail) = (StatusCodes.Status503ServiceUnavailable, Title(error.Code), error.Message);
+            problem.Type = Root + error.Code;
             context.HttpContext.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return;
         }
@@ -68,6 +69,15 @@ public static class Problems
             problem.Extensions["errors"] = ProblemLimits.First([misunderstood]);
     }
 
+    /// <summary>Middleware: lets <see cref="Complete"/> tell a write that failed from one whose outcome is unknown.</summary>
+    public static async Task WatchCommitsAsync(HttpContext http, RequestDelegate next)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        ArgumentNullException.ThrowIfNull(next);
+        http.Features.Set(CommitWatch.Begin());
+        await next(http);
+    }
+
     public static int StatusFor(Exception e) => e switch
     {
         BadHttpRequestException bad => bad.StatusCode,
@@ -80,7 +90,8 @@ public static class Problems
     {
         ArgumentNullException.ThrowIfNull(options);
         options.StatusCodeSelector = StatusFor;
-        options.SuppressDiagnosticsCallback = context => context.Exception is BadHttpRequestException || Database.IsAway(context.Exception) || HoldsNul(context.Exception);
+        options.SuppressDiagnosticsCallback = context => context.Exception is BadHttpRequestException || HoldsNul(context.Exception)
+            || (Database.IsAway(context.Exception) && !Database.IsFull(context.Exception));
     }
 
     /// <summary>PostgreSQL keeps no text with a NUL in it; wherever one came in, it was the caller's.</summary>
@@ -132,6 +143,8 @@ public static class Problems
         Codes.Conflict => "It stands against what is there",
         Codes.Unreachable => "The agent does not answer",
         Codes.DatabaseAway => "The database is away",
+        Codes.DatabaseFull => "The database's disk is full",
+        Codes.CommitUnknown => "The change may or may not be stored",
         "idempotency-mismatch" => "The key was used for another request",
         "idempotency-under-way" => "The first request with that key is under way",
         _ => "The portal failed",

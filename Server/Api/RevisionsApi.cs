@@ -31,7 +31,7 @@ public static class RevisionsApi
 
     private static async Task<Results<Ok<IReadOnlyList<TopologyChange>>, ProblemHttpResult>> Diff(string cluster, long number, TopologyService topologies, CancellationToken cancellationToken, long? from = null)
     {
-        var diff = await topologies.DiffAsync(cluster, from ?? Math.Max(1, number - 1), number, cancellationToken);
+        var diff = await topologies.DiffAsync(cluster, from, number, cancellationToken);
         return diff.Error is { } error ? Problems.Of(error) : TypedResults.Ok(diff.Value);
     }
 

@@ -31,7 +31,6 @@ public static class WatchApi
         return TypedResults.ServerSentEvents(FollowAsync(there, last, store, ending.Token));
     }
 
-    /// <summary>Numbers have no holes, so the next one is always known.</summary>
     private static async IAsyncEnumerable<SseItem<WatchedRevision?>> FollowAsync(LiveCluster cluster, long last, RevisionStore store, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return new(null, "bookmark") { EventId = last.ToString(CultureInfo.InvariantCulture) }; // whoever listens knows at once that it does
@@ -39,7 +38,9 @@ public static class WatchApi
         await using var next = cluster.Snapshots.Watch().Next.GetAsyncEnumerator(cancellationToken);
         do
         {
-            while (last < cluster.Head.Revision.Number && await store.FindAsync(cluster.Head.Id, last + 1, cancellationToken) is { } found)
+            while (last < cluster.Head.Revision.Number
+                && await store.NeighbourAsync(cluster.Head.Id, last, later: true, cancellationToken) is { } number
+                && await store.FindAsync(cluster.Head.Id, number, cancellationToken) is { } found)
             {
                 yield return new(new(found.Info, TopologyDiff.Compute(before, found.Topology)), "revision") { EventId = found.Info.Number.ToString(CultureInfo.InvariantCulture) };
                 (last, before) = (found.Info.Number, found.Topology);

@@ -29,10 +29,11 @@ public static class PortalCommands
             var services = new ServiceCollection().AddSingleton<IConfiguration>(configuration).AddSingleton(TimeProvider.System).AddLogging();
             DataServices.Add(services, connectionString, ConnectSeconds);
             await using var provider = services.BuildServiceProvider();
+            var direct = provider.GetRequiredService<DatabaseAddress>().Direct;
             return args switch
             {
-                ["backup", var file, ..] when IsWord(file) => await DatabaseDump.WriteAsync(connectionString, file, cancellationToken),
-                ["restore", var file, ..] when IsWord(file) => await DatabaseDump.ReadAsync(connectionString, file, cancellationToken),
+                ["backup", var file, ..] when IsWord(file) => await DatabaseDump.WriteAsync(direct, file, cancellationToken),
+                ["restore", var file, ..] when IsWord(file) => await DatabaseDump.ReadAsync(direct, file, cancellationToken),
                 ["admin-link", ..] => await LinkAsync(provider, configuration, args is [_, var name, ..] && IsWord(name) ? name : Bootstrap.FirstAdmin, cancellationToken),
                 ["verify-audit", ..] => await VerifyAsync(provider, cancellationToken),
                 _ => await SayAsync($"{args[0]} wants the name of a file."),

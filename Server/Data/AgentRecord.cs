@@ -14,4 +14,7 @@ public static class AgentKinds
 
     /// <summary>Measures from a client's place; no member of the cluster.</summary>
     public const string Probe = "probe";
+
+    /// <summary>Only of tokens: lets a node bring its running cluster to this portal.</summary>
+    public const string Adopt = "adopt";
 }

@@ -6,6 +6,8 @@ namespace ClusterPortal.Server.Data;
 /// <summary>Agents and the one-time tokens that make them.</summary>
 public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog audit, TimeProvider time)
 {
+    public static Sentence TokenGone => $"The enrolment token was used by someone else just now, or has run out. Make a new one.";
+
     public async Task<IReadOnlyList<AgentRecord>> AllAsync(CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
@@ -21,6 +23,7 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         {
             Id = Guid.NewGuid(),
             ClusterId = clusterId,
+            Adopts = kind == AgentKinds.Adopt ? cluster : null,
             Node = node,
             Kind = kind,
             Hash = TokenSecrets.Hash(secret),
@@ -40,7 +43,8 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
     public async Task<IReadOnlyList<EnrollmentTokenInfo>> TokensAsync(int limit, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        return await db.EnrollmentTokens.Join(db.Clusters, t => t.ClusterId, c => c.Id, (t, c) => new { t, c.Name })
+        return await db.EnrollmentTokens
+            .Select(t => new { t, Name = t.Adopts ?? db.Clusters.Where(c => c.Id == t.ClusterId).Select(c => c.Name).First() })
             .OrderByDescending(x => x.t.CreatedAt).Take(limit)
             .Select(x => new EnrollmentTokenInfo(x.t.Id, x.Name, x.t.Node, x.t.Kind, x.t.CreatedAt, x.t.ExpiresAt, x.t.UsedAt, x.t.UsedBy)).ToListAsync(cancellationToken);
     }
@@ -59,11 +63,8 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         var now = Microseconds.Truncate(time.GetUtcNow());
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-
-        // One statement decides the race: only one transaction finds the token unused.
-        var used = await db.EnrollmentTokens.Where(t => t.Id == token.Id && t.UsedAt == null && t.ExpiresAt > now)
-            .ExecuteUpdateAsync(t => t.SetProperty(x => x.UsedAt, now).SetProperty(x => x.UsedBy, node), cancellationToken);
-        if (used == 0)
+        await RevisionStore.ForgetUnknownAsync(db, token.ClusterId, node, cancellationToken);
+        if (!await UseAsync(db, token, node, now, cancellationToken))
             return null;
         await db.Agents.Where(a => a.ClusterId == token.ClusterId && a.Node == node && a.RevokedAt == null)
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, now), cancellationToken);
@@ -80,6 +81,7 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
+        await RevisionStore.ForgetUnknownAsync(db, clusterId, node, cancellationToken);
         var revoked = await db.Agents.Where(a => a.ClusterId == clusterId && a.Node == node && a.RevokedAt == null)
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, time.GetUtcNow()), cancellationToken);
         if (revoked == 0)
@@ -90,4 +92,10 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         await transaction.CommitAsync(cancellationToken);
         return true;
     }
+
+    /// <summary>One statement decides the race: only one transaction finds the token unused.</summary>
+    internal static async Task<bool> UseAsync(
+        PortalDb db, EnrollmentTokenRow token, string node, DateTimeOffset now, CancellationToken cancellationToken) =>
+        await db.EnrollmentTokens.Where(t => t.Id == token.Id && t.UsedAt == null && t.ExpiresAt > now)
+            .ExecuteUpdateAsync(t => t.SetProperty(x => x.UsedAt, now).SetProperty(x => x.UsedBy, node), cancellationToken) > 0;
 }

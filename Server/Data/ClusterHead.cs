@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -12,10 +13,19 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
     /// <value>Null: the newest revision is in force everywhere.</value>
     public Trial? Trial { get; init; }
 
+    /// <value>See <see cref="ClusterRow.UnknownRevisions"/>; by the agent's id.</value>
+    public IReadOnlyDictionary<Guid, UnknownRevision> Unknown { get; init; } = ImmutableDictionary<Guid, UnknownRevision>.Empty;
+
     /// <value>Strong, with its quotes, as it stands in the header.</value>
     public string ETag => TopologyETag.Of(Revision.Number, Revision.Hash);
 
     public ClusterInfo Info => new(Id, Name, Revision.Number, ETag, CreatedAt);
+
+    /// <summary>The newest revision is this one, its successor, or on trial after it.</summary>
+    public bool Continues(long number, string hash) =>
+        (number, hash) == (Revision.Number, Revision.Hash)
+        || (number + 1, hash) == (Revision.Number, Revision.PreviousHash)
+        || (Trial is { } trial && (number, hash) == (trial.Base.Number, trial.Base.Hash));
 
     /// <summary>The revision that a node is to have now.</summary>
     public RevisionEnvelope RevisionFor(string node) => Trial is null ? Revision : Trial.Released.Contains(node) ? Revision with { OnTrial = true } : Trial.Base;

@@ -38,5 +38,10 @@ public sealed class ClusterKeys(IDataProtectionProvider protection)
 
     public string Seal(KeyRing ring) => _ring.Protect(JsonSerializer.Serialize(ring, ContractJson.Default.KeyRing));
 
-    public KeyRing OpenRing(string sealedRing) => JsonSerializer.Deserialize(_ring.Unprotect(sealedRing), ContractJson.Default.KeyRing)!;
+    /// <summary>A ring that was never numbered is the first generation.</summary>
+    public KeyRing OpenRing(string sealedRing)
+    {
+        var ring = JsonSerializer.Deserialize(_ring.Unprotect(sealedRing), ContractJson.Default.KeyRing)!;
+        return ring with { Generation = Math.Max(1, ring.Generation) };
+    }
 }

@@ -9,9 +9,10 @@ namespace ClusterPortal.Server.Data;
 public sealed class Database
 {
     private volatile bool _away = true;
+    private volatile bool _deaf;
 
     /// <value>Why the portal is not whole; null when it is.</value>
-    public string? Trouble => _away ? AwayCode : null;
+    public string? Trouble => _away ? AwayCode : _deaf ? "no-notifications" : null;
 
     public const string AwayCode = Codes.DatabaseAway;
 
@@ -28,12 +29,35 @@ public sealed class Database
         Changed?.Invoke(this, EventArgs.Empty);
     }
 
-    /// <summary>True when the database could not be reached or went away, as opposed to having refused what was asked.</summary>
+    /// <summary>The database answers, but NOTIFY does not reach this replica.</summary>
+    public void SetDeaf(bool deaf)
+    {
+        if (_deaf == deaf)
+            return;
+        _deaf = deaf;
+        Changed?.Invoke(this, EventArgs.Empty);
+    }
+
+    public static bool IsFull(Exception? e) =>
+        e is PostgresException { SqlState: PostgresErrorCodes.DiskFull } || (e?.InnerException is { } inner && IsFull(inner));
+
+    /// <summary>What to tell a user of a failure for which <see cref="IsAway"/> holds.</summary>
+    public static PortalError Explain(Exception failure, CommitWatch? commits) => commits is { Sent: true }
+        ? PortalError.Of(Codes.CommitUnknown, $"The database failed while the change was being saved, so it may or may not be stored. "
+            + $"Read the current state before you repeat it.")
+        : IsFull(failure)
+            ? PortalError.Of(Codes.DatabaseFull, $"The database's disk is full. Nothing was changed, and the clusters keep running. "
+                + $"Free some space and try again.")
+            : PortalError.Of(Codes.DatabaseAway, $"The portal cannot reach its database. Nothing was changed; the clusters go on by themselves.");
+
+    /// <summary>True when the database cannot be reached or take writes for now, as opposed to having refused what was asked.</summary>
     public static bool IsAway(Exception? e) => e switch
     {
         null => false,
         // 57P01 to 57P03: shutting down, crashed, starting up; 53300: no connection left; class 08: connection lost.
-        PostgresException p => p.SqlState is "57P01" or "57P02" or "57P03" or "53300" || p.SqlState.StartsWith("08", StringComparison.Ordinal),
+        // 25006: a standby; 53100: its disk is full.
+        PostgresException p => p.SqlState is "57P01" or "57P02" or "57P03" or "53300" or "25006" or "53100"
+            || p.SqlState.StartsWith("08", StringComparison.Ordinal),
         NpgsqlException or SocketException => true,
         ObjectDisposedException or TimeoutException when e is not DbException => e.Source == "Npgsql",
         _ => IsAway(e.InnerException),

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Npgsql;
 
 namespace ClusterPortal.Server.Data;
@@ -30,7 +31,7 @@ public static class DatabaseDump
             throw new InvalidOperationException($"There is no file {file}.");
         await using var connection = new NpgsqlConnection(connectionString);
         await connection.OpenAsync(cancellationToken);
-        await using var holds = new NpgsqlCommand("SELECT to_regclass('public.clusters') IS NOT NULL", connection);
+        await using var holds = new NpgsqlCommand("SELECT coalesce(to_regclass('clusters'), to_regclass('public.clusters')) IS NOT NULL", connection);
         if ((bool)(await holds.ExecuteScalarAsync(cancellationToken))!)
             throw new InvalidOperationException("This database holds a portal already. Restore into an empty one: another DataDirectory, or a new database.");
         return await RunAsync(connectionString, "pg_restore", ["--exit-on-error", "--single-transaction", "--no-owner", "--dbname=" + connection.Database, Path.GetFullPath(file)], cancellationToken);
@@ -38,12 +39,35 @@ public static class DatabaseDump
 
     private static async Task<int> RunAsync(string connectionString, string program, string[] arguments, CancellationToken cancellationToken)
     {
-        var to = new NpgsqlConnectionStringBuilder(connectionString);
-        var start = new ProcessStartInfo(Path.Combine(PrivatePostgres.FindBin(), program), arguments);
-        (start.Environment["PGHOST"], start.Environment["PGPORT"], start.Environment["PGUSER"], start.Environment["PGPASSWORD"], start.Environment["PGDATABASE"]) =
-            (to.Host, to.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), to.Username, to.Password, to.Database);
-        using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode;
+        var start = new ProcessStartInfo(Find(program), arguments) { UseShellExecute = false };
+        var scratch = Directory.CreateTempSubdirectory("clusterportal-");
+        try
+        {
+            foreach (var (name, value) in LibpqEnvironment.Of(connectionString, scratch.FullName))
+                start.Environment[name] = value;
+            using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
+            await process.WaitForExitAsync(cancellationToken);
+            return process.ExitCode;
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>The newest version first: pg_dump refuses a newer server.</summary>
+    private static string Find(string program)
+    {
+        const string Debian = "/usr/lib/postgresql";
+        var versions = (Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [])
+            .OrderByDescending(d => double.TryParse(Path.GetFileName(d), CultureInfo.InvariantCulture, out var version) ? version : 0);
+        string?[] folders =
+        [
+            Environment.GetEnvironmentVariable("PG_BIN"),
+            .. versions.Select(d => Path.Combine(d, "bin")),
+            .. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [],
+        ];
+        return folders.Where(f => !string.IsNullOrEmpty(f)).Select(f => Path.Combine(f!, program)).FirstOrDefault(File.Exists)
+            ?? throw new InvalidOperationException($"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its folder.");
     }
 }

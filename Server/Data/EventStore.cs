@@ -12,10 +12,11 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
 
     private const string InsertText =
         """
-        INSERT INTO events (cluster_id, agent_id, node, sequence, "order", at, kind, severity, data, keyed_data)
-        SELECT $1, $2, $3, e.sequence, e.hlc, e.at, e.kind, e.severity, e.data::jsonb, e.keyed_data
-        FROM unnest($4::bigint[], $5::bigint[], $6::timestamptz[], $7::text[], $8::int[], $9::text[], $10::text[]) WITH ORDINALITY
-             AS e(sequence, hlc, at, kind, severity, data, keyed_data, n) ORDER BY e.n
+        INSERT INTO events (cluster_id, agent_id, node, sequence, "order", at, kind, severity, data, keyed_data, alert_due)
+        SELECT $1, $2, $3, e.sequence, e.hlc, e.at, e.kind, e.severity, e.data::jsonb, e.keyed_data,
+               CASE WHEN e.alert THEN now() + interval '3 seconds' END
+        FROM unnest($4::bigint[], $5::bigint[], $6::timestamptz[], $7::text[], $8::int[], $9::text[], $10::text[], $11::boolean[])
+             WITH ORDINALITY AS e(sequence, hlc, at, kind, severity, data, keyed_data, alert, n) ORDER BY e.n
         ON CONFLICT (agent_id, sequence) DO NOTHING
         RETURNING id, "order", at, kind, severity, data::text, keyed_data
         """;
@@ -26,6 +27,17 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
     {
         await using var connection = await source.OpenConnectionAsync(cancellationToken);
         await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
+        var stored = await AddAsync(transaction, (clusterId, cluster), agent, node, events, cancellationToken);
+        await transaction.CommitAsync(cancellationToken);
+        return stored;
+    }
+
+    /// <summary>The same in the caller's transaction.</summary>
+    public async Task<IReadOnlyList<ClusterEvent>> AddAsync(NpgsqlTransaction transaction, (Guid Id, string Name) of, Guid? agent,
+        string node, IReadOnlyList<NodeEvent> events, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        var ((clusterId, cluster), connection) = (of, transaction.Connection!);
 
         // One writer per cluster at a time: ids are committed in their order, so a reader that goes by id misses none.
         await using (var order = new NpgsqlCommand("SELECT pg_advisory_xact_lock($1)", connection, transaction))
@@ -50,7 +62,6 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             await notify.ExecuteNonQueryAsync(cancellationToken);
         }
 
-        await transaction.CommitAsync(cancellationToken);
         return stored;
     }
 
@@ -136,6 +147,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         insert.Parameters.Add(new() { Value = events.Select(e => (int)e.Severity).ToArray() });
         insert.Parameters.Add(new() { Value = events.Select(e => JsonSerializer.Serialize(e.Data)).ToArray() });
         insert.Parameters.Add(new() { Value = events.Select(e => e.KeyedData is { } keyed ? StoredJson.Write(keyed) : null).ToArray() });
+        insert.Parameters.Add(new() { Value = events.Select(AlertingEvents.IsDue).ToArray() });
         return insert;
     }
 
@@ -143,7 +155,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         new(reader.GetInt64(0), cluster, node, reader.GetInt64(1), reader.GetFieldValue<DateTimeOffset>(2), reader.GetString(3),
             (EventSeverity)reader.GetInt32(4), Particulars(reader.GetString(5), reader.IsDBNull(6) ? null : reader.GetString(6)));
 
-    private static ClusterEvent Shape(EventRow row, string cluster) =>
+    internal static ClusterEvent Shape(EventRow row, string cluster) =>
         new(row.Id, cluster, row.Node, row.Order, row.At, row.Kind, (EventSeverity)row.Severity, Particulars(row.Data, row.KeyedData));
 
     private static IReadOnlyDictionary<string, string> Particulars(string json, string? keyed) => KeyedText.Link(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Npgsql;
 
 namespace ClusterPortal.Server.Data;
@@ -6,8 +7,11 @@ namespace ClusterPortal.Server.Data;
 /// LISTEN on a connection of its own for as long as the server runs, and with it the watch over the database:
 /// when the connection is lost the database is away; when it is back, everything is read again before it counts as back.
 /// </summary>
-public sealed partial class NotificationListener(NpgsqlDataSource source, Database database, TimeProvider time, ILogger<NotificationListener> log)
+public sealed partial class NotificationListener(
+    DatabaseAddress address, NpgsqlDataSource source, Database database, TimeProvider time, ILogger<NotificationListener> log)
 {
+    private const string Probe = "probe";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(5);
 
@@ -39,8 +43,9 @@ public sealed partial class NotificationListener(NpgsqlDataSource source, Databa
 
     private async Task ListenAsync(Func<CancellationToken, Task> readAll, Func<string, CancellationToken, Task> heard, CancellationToken stoppingToken)
     {
-        await using var connection = await source.OpenConnectionAsync(stoppingToken);
-        var told = new Queue<string>();
+        await using var connection = new NpgsqlConnection(address.Direct);
+        await connection.OpenAsync(stoppingToken);
+        var told = new ConcurrentQueue<string>(); // a keepalive reads notifications too, on a thread of its own
         connection.Notification += (_, e) => told.Enqueue(e.Payload);
         await using (var listen = new NpgsqlCommand("LISTEN " + Notifications.Channel, connection))
             await listen.ExecuteNonQueryAsync(stoppingToken);
@@ -48,13 +53,41 @@ public sealed partial class NotificationListener(NpgsqlDataSource source, Databa
         if (database.Away)
             Found(log);
         database.Set(away: false);
+
+        // A pooler in transaction mode accepts LISTEN and delivers nothing. Reading everything again and again is all that is left then.
+        while (!await HearsAsync(connection, told, stoppingToken))
+        {
+            if (database.Trouble is null)
+                Deaf(log);
+            database.SetDeaf(deaf: true);
+            await readAll(stoppingToken);
+        }
+
+        database.SetDeaf(deaf: false);
         while (true)
         {
             while (told.TryDequeue(out var payload))
-                await heard(payload, stoppingToken);
+            {
+                if (payload != Probe)
+                    await heard(payload, stoppingToken);
+            }
+
             await connection.WaitAsync(stoppingToken); // Keepalive= in the connection string finds a dead peer
         }
     }
+
+    private async Task<bool> HearsAsync(NpgsqlConnection connection, ConcurrentQueue<string> told, CancellationToken cancellationToken)
+    {
+        await using (var notify = source.CreateCommand($"NOTIFY {Notifications.Channel}, '{Probe}'"))
+            await notify.ExecuteNonQueryAsync(cancellationToken);
+        if (told.IsEmpty)
+            await connection.WaitAsync(LongPause, cancellationToken);
+        return !told.IsEmpty;
+    }
+
+    [LoggerMessage(LogLevel.Error, "The database connection carries no notifications, as with PgBouncer in transaction mode. "
+        + "The portal is not ready: set ConnectionStrings:Direct to PostgreSQL itself or to a pool in session mode")]
+    private static partial void Deaf(ILogger log);
 
     [LoggerMessage(LogLevel.Warning, "The database is away: {Reason}. Agents stay connected and keep their events; trying again.")]
     private static partial void Lost(ILogger log, string reason);

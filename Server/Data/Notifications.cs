@@ -19,6 +19,9 @@ public static class Notifications
     /// <summary>Events were stored (cluster id, first id, last id, the replica that stored them).</summary>
     public const string Events = "events";
 
+    /// <summary>An alert was opened or resolved, or a delivery has moved on (cluster id).</summary>
+    public const string Alerts = "alerts";
+
     /// <summary>An operation has moved on (cluster id, operation id, the replica that says so).</summary>
     public const string Operation = "operation";
 

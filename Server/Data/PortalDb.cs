@@ -27,6 +27,10 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
 
     public DbSet<PictureRow> Pictures => Set<PictureRow>();
 
+    public DbSet<AlertRow> Alerts => Set<AlertRow>();
+
+    public DbSet<DeliveryRow> Deliveries => Set<DeliveryRow>();
+
     protected override void OnModelCreating(ModelBuilder builder)
     {
         base.OnModelCreating(builder);
@@ -83,6 +87,20 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
         builder.Entity<ReplicaRow>().ToTable("replicas").HasKey(x => x.Id);
         builder.Entity<SharedReportRow>().ToTable("shared_reports").HasKey(x => new { x.ClusterId, x.Node });
         builder.Entity<ForwardedCommandRow>().ToTable("forwarded_commands").HasKey(x => x.Id);
+        AddAlerts(builder);
         SnakeCase.Apply(builder.Model);
+    }
+
+    private static void AddAlerts(ModelBuilder builder)
+    {
+        builder.Entity<EventRow>().HasIndex(x => x.AlertDue).HasFilter("alert_due IS NOT NULL");
+        builder.Entity<AlertRow>().ToTable("alerts").HasKey(x => new { x.ClusterId, x.Kind, x.Subject });
+        builder.Entity<DeliveryRow>(d =>
+        {
+            d.ToTable("alert_deliveries").HasKey(x => x.Id);
+            d.Property(x => x.Id).UseIdentityByDefaultColumn();
+            d.HasIndex(x => new { x.ClusterId, x.Id });
+            d.HasIndex(x => new { x.ClusterId, x.RecipientKey }).HasFilter("state = 'pending'");
+        });
     }
 }

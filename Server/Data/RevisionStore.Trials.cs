@@ -29,7 +29,7 @@ public sealed partial class RevisionStore
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         if (await LockAsync(db, clusterId, cancellationToken) is not { } row || change(keys.OpenRing(row.SealedKeyRing)) is not { } ring)
             return null;
-        row.SealedKeyRing = keys.Seal(ring);
+        row.SealedKeyRing = keys.Seal(ring with { Generation = keys.OpenRing(row.SealedKeyRing).Generation + 1 });
         await audit.AppendAsync(db, by, OperationKind.RotateKeys, row.Name, detail, "ok", cancellationToken);
         return await ChangedAsync(db, row, transaction, cancellationToken);
     }

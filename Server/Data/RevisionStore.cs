@@ -84,6 +84,8 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         var head = await HeadRowAsync(db, row, cancellationToken);
         if (TopologyETag.Of(head.Number, head.Hash) != commit.ETag)
             return new CommitResult.Stale(Head(row, head));
+        if (UnknownOf(row) is { Count: > 0 } unknown)
+            return new CommitResult.Refused(Refusal(unknown.Values));
         if (row.TrialBase is not null && !(commit.EndsTrial is { } trial ? await IsOursAsync(db, trial, cancellationToken) : await IsLeftAsync(db, row.Id, cancellationToken)))
             return new CommitResult.OnTrial(head.Number);
         if (CanonicalJson.Write(commit.Topology) == head.Document)
@@ -146,6 +148,16 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             : null;
     }
 
+    /// <summary>The nearest stored revision after or before this number: a recovery leaves gaps. Null if there is none.</summary>
+    public async Task<long?> NeighbourAsync(Guid clusterId, long number, bool later, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var numbers = db.Revisions.Where(r => r.ClusterId == clusterId).Select(r => (long?)r.Number);
+        return later
+            ? await numbers.Where(n => n > number).MinAsync(cancellationToken)
+            : await numbers.Where(n => n < number).MaxAsync(cancellationToken);
+    }
+
     private async Task<CommitResult> AppendAsync(PortalDb db, ClusterRow row, RevisionRow? previous, Commit commit, CancellationToken cancellationToken)
     {
         using var key = keys.OpenSigningKey(row.SealedSigningKey);
@@ -197,7 +209,10 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         CanonicalJson.Read(revision.Document),
         keys.OpenRing(row.SealedKeyRing),
         row.PublicKey,
-        row.VotersSince);
+        row.VotersSince)
+    {
+        Unknown = UnknownOf(row),
+    };
 
     private static RevisionEnvelope Envelope(RevisionRow row) => new()
     {

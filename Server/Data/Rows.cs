@@ -22,6 +22,12 @@ public sealed class ClusterRow
     /// <value>The revision that last changed who votes, or how much.</value>
     public long VotersSince { get; set; }
 
+    /// <value>The highest revision of this database's history that an agent has reported.</value>
+    public long Applied { get; set; }
+
+    /// <value>JSON: each agent whose revision is missing here and could not be recovered, with that number. Null: none.</value>
+    public string? UnknownRevisions { get; set; }
+
     /// <value>The revision before the newest, while the newest is on trial; null: it is in force everywhere.</value>
     public long? TrialBase { get; set; }
 
@@ -116,7 +122,11 @@ public sealed class EnrollmentTokenRow
 {
     public Guid Id { get; init; }
 
+    /// <value>Empty in an adoption token: its cluster may not exist yet.</value>
     public Guid ClusterId { get; init; }
+
+    /// <value>In an adoption token: the cluster's name.</value>
+    public string? Adopts { get; init; }
 
     public string? Node { get; init; }
 
@@ -201,6 +211,9 @@ public sealed class EventRow
 
     /// <value>A JSON object with the key and arguments of each value that is a message; null if none is.</value>
     public string? KeyedData { get; init; }
+
+    /// <value>When it is to be sent as an alert, by the database's clock; null: never, or it is queued already.</value>
+    public DateTimeOffset? AlertDue { get; init; }
 }
 
 /// <summary>The answer to a POST that carried an Idempotency-Key, kept for a day.</summary>

@@ -38,17 +38,11 @@ public static class DataServices
 
     public static void Add(IServiceCollection services, string connectionString, int connectSeconds = 3)
     {
-        // Short waits: a request that meets a database that is away says so soon. Keepalive finds a peer that died without a word.
-        var builder = new NpgsqlConnectionStringBuilder(connectionString)
-        {
-            Timeout = connectSeconds,
-            CommandTimeout = 15,
-            KeepAlive = 10,
-            MaxPoolSize = 40,
-            ApplicationName = "ClusterPortal",
-        };
-        services.AddSingleton(_ => new NpgsqlDataSourceBuilder(builder.ConnectionString).Build());
-        services.AddDbContextFactory<PortalDb>((s, o) => o.UseNpgsql(s.GetRequiredService<NpgsqlDataSource>()));
+        services.AddSingleton(s =>
+            DatabaseAddress.Of(connectionString, s.GetRequiredService<IConfiguration>().GetConnectionString("Direct"), connectSeconds));
+        services.AddSingleton(s => new NpgsqlDataSourceBuilder(s.GetRequiredService<DatabaseAddress>().Pooled).Build());
+        services.AddDbContextFactory<PortalDb>((s, o) =>
+            o.UseNpgsql(s.GetRequiredService<NpgsqlDataSource>()).AddInterceptors(CommitWatch.Interceptor));
         services.AddDataProtection().SetApplicationName("ClusterPortal");
         services.AddSingleton<SealingKey>();
         services.AddSingleton<DataProtectionKeys>();
@@ -66,6 +60,8 @@ public static class DataServices
         services.AddSingleton<AuditHead>();
         services.AddHostedService(s => s.GetRequiredService<AuditHead>());
         services.AddSingleton<EventStore>();
+        services.AddSingleton<AlertStore>();
+        services.AddSingleton<DeliveryStore>();
         services.AddSingleton<RevisionStore>();
         services.AddSingleton<AgentStore>();
         services.AddSingleton<AccessStore>();

@@ -74,6 +74,9 @@ public static class PortalServices
         services.AddSingleton<AgentCommands>();
         services.AddSingleton<AgentCatalog>();
         services.AddSingleton<AgentNonces>();
+        services.AddSingleton<AgentReception>();
+        services.AddSingleton<ReturnBarrier>();
+        services.AddSingleton<Adoption>();
         services.AddSingleton<AgentEvents>();
     }
 
@@ -110,7 +113,10 @@ public static class PortalServices
     {
         services.AddSingleton<MailSender>();
         services.AddSingleton<WebhookSender>();
-        services.AddSingleton<AlertSender>();
+        services.AddSingleton<AlertLines>();
+        services.AddSingleton<AlertTest>();
+        services.AddHostedService<AlertWatch>();
+        services.AddHostedService<AlertSender>();
     }
 
     private static void AddJson(IServiceCollection services)

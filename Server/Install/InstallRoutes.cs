@@ -34,7 +34,9 @@ public static class InstallRoutes
             return "enrolled";
         if (enrolment.Refusal(found, node ?? "") is { } refusal)
             return $"refused {refusal}";
-        if (found!.Kind != AgentKinds.Agent)
+        if (found!.Kind == AgentKinds.Adopt)
+            return "refused This is an adoption token. Use it with clusterportal-agent adopt.";
+        if (found.Kind != AgentKinds.Agent)
             return "refused The token is for a probe. Use it with \"clusterportal-agent enroll --kind probe\".";
         return holder is null || replace == "yes" ? $"ready {found.ClusterId:D}"
             : $"refused Node \"{node}\" is enrolled on another machine. If this machine replaces it, shut that one down first, "

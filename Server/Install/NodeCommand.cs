@@ -27,7 +27,10 @@ public sealed class NodeCommand(PublicAddress address, AgentDownloads downloads)
     private static string Write(CreatedEnrollmentToken created, string url)
     {
         var token = $"echo {Quote(created.Secret)}";
-        var options = $"--portal {Quote(url)}{Option("--fingerprint", created.Fingerprint)}{Option("--node", created.Token.Node)}"
+        var portal = $"--portal {Quote(url)}{Option("--fingerprint", created.Fingerprint)}";
+        if (created.Token.Kind == AgentKinds.Adopt)
+            return $"{token} | clusterportal-agent adopt {portal} --token-file -";
+        var options = $"{portal}{Option("--node", created.Token.Node)}"
             + $"{Option("--kind", created.Token.Kind == AgentKinds.Agent ? null : created.Token.Kind)} --token-file -";
         if (!created.Installs)
             return $"{token} | clusterportal-agent enroll {options}";

@@ -37,6 +37,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private string? PortalTrouble { get; init; }
 
+    private ClusterAlerts Alerts { get; init; } = ClusterAlerts.None;
+
     private List<FailoverStory> Stories { get; init; } = [];
 
     public ClusterPicture WithHead(ClusterHead head) => this with { Head = head, Shown = Secrets.Hide(head.Topology) };
@@ -65,6 +67,12 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         return this with { Operations = [.. others.Add(operation).OrderByDescending(o => o.StartedAt).Take(ShownOperations)] };
     }
 
+    public ClusterPicture WithAlerts(ClusterAlerts alerts) => this with { Alerts = alerts };
+
+    /// <summary>A database that has lost writes uses event ids again, so what was held would hide new events.</summary>
+    public ClusterPicture WithOnlyEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now) =>
+        (this with { History = EventHistory.Empty }).WithEvents(events, now);
+
     public ClusterPicture WithTrouble(string? trouble) => trouble == PortalTrouble ? this : this with { PortalTrouble = trouble };
 
     public ClusterPicture WithEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now)
@@ -81,6 +89,9 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Version = version,
         At = now,
         Cluster = Head.Info,
+        RevisionHash = Head.Revision.Hash,
+        UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
+        Alerts = Alerts,
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         RecentEvents = History.Newest(ShownEvents),

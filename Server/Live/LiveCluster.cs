@@ -68,8 +68,13 @@ public sealed class LiveCluster : IAsyncDisposable
 
     public void Enrolled(IReadOnlySet<string> nodes) => Write(p => p.WithEnrolled(nodes));
 
-    /// <summary>History, new or read again after a time without the database: what is held already changes nothing.</summary>
+    /// <summary>New history: what is held already changes nothing.</summary>
     public void Happened(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithEvents(events, _time.GetUtcNow()));
+
+    /// <summary>The history as it was read at the start, or after a time without the database.</summary>
+    public void Reloaded(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithOnlyEvents(events, _time.GetUtcNow()));
+
+    public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 
     /// <summary>An operation has begun, or moved on.</summary>
     public void Operated(ClusterOperation operation) => Write(p => p.WithOperation(operation));

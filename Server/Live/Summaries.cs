@@ -24,6 +24,7 @@ public static class Summaries
         && a.Verdict.Data.OrderBy(d => d.Key, StringComparer.Ordinal).SequenceEqual(b.Verdict.Data.OrderBy(d => d.Key, StringComparer.Ordinal))
         && (a.NodesTotal, a.NodesUp, a.AgentsConnected, a.AgentsOnRevision) == (b.NodesTotal, b.NodesUp, b.AgentsConnected, b.AgentsOnRevision)
         && a.Addresses.SequenceEqual(b.Addresses)
+        && a.OpenAlerts.SequenceEqual(b.OpenAlerts)
         && ReferenceEquals(a.LastFailover, b.LastFailover)
         && a.NewestReport is null == b.NewestReport is null
         && (a.NewestReport - b.NewestReport ?? TimeSpan.Zero).Duration() < TimeSpan.FromSeconds(1);

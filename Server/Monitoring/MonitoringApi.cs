@@ -13,11 +13,11 @@ public static class MonitoringApi
         MetricsExport.Map(app);
     }
 
-    /// <summary>Ready: the database answers. A portal that is not ready serves all the same what it last knew.</summary>
+    /// <summary>Ready: the database answers and its notifications arrive. A portal that is not ready serves all the same what it last knew.</summary>
     private static async Task<IResult> Ready(Database database, NpgsqlDataSource source, CancellationToken cancellationToken)
     {
-        if (database.Away)
-            return Not();
+        if (database.Trouble is { } trouble)
+            return Not(trouble);
         try
         {
             await using var command = source.CreateCommand("SELECT 1");
@@ -26,9 +26,9 @@ public static class MonitoringApi
         }
         catch (Exception e) when (Database.IsAway(e))
         {
-            return Not();
+            return Not(Database.AwayCode);
         }
 
-        static IResult Not() => TypedResults.Text($"{Database.AwayCode}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
+        static IResult Not(string why) => TypedResults.Text($"{why}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }

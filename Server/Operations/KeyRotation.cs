@@ -26,6 +26,8 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Keys are changed by an admin.");
         if (cluster.Snapshots.Now.Operations.Any(o => o.Kind == Kind && o.State == OperationState.Running))
             return Answers.Not<ClusterOperation>(Codes.Conflict, $"The keys are being changed already.");
+        if (cluster.Head.Unknown.Count > 0)
+            return new(null, RevisionStore.Refusal(cluster.Head.Unknown.Values));
         var held = cluster.Head.Keys.Keys.Select(k => k.Id).ToHashSet();
         var fresh = Enumerable.Range(1, byte.MaxValue).Select(i => (byte)i).First(i => !held.Contains(i));
         var operation = new ClusterOperation

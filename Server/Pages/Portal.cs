@@ -1,6 +1,7 @@
 using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
@@ -23,7 +24,7 @@ public sealed partial class Portal(
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
-    NavigationManager navigation) : IPortal
+    AlertTest alertTest, NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 
@@ -75,6 +76,9 @@ public sealed partial class Portal(
     public Task<Answer<bool>> Delete(string cluster, string etag, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => topologies.DeleteAsync(actor, cluster, etag, force: true, cancellationToken));
 
+    public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, actor => alertTest.SendAsync(actor.Name, cluster, cancellationToken));
+
     public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, _ => Task.Run(() => ImportService.Preview(request), cancellationToken));
 
@@ -115,13 +119,14 @@ public sealed partial class Portal(
     {
         if (await ActorAsync() is not { } actor || !actor.Has(role))
             return Answers.Not<T>(Codes.Forbidden, $"This needs the role {role}.");
+        var commits = CommitWatch.Begin();
         try
         {
             return await act(actor);
         }
         catch (Exception e) when (Database.IsAway(e))
         {
-            return Answers.Not<T>(Codes.DatabaseAway, $"The portal cannot reach its database. Nothing was changed; the clusters go on by themselves.");
+            return new(default, Database.Explain(e, commits));
         }
     }
 

@@ -13,7 +13,8 @@ namespace ClusterPortal.Server.Replication;
 /// </summary>
 public sealed partial class LiveSync(
     NotificationListener listener, ClusterLoader loader, EventStore events, Database database, AgentDirectory agents, LiveClusters live,
-    AccessCache access, OperationRunner operations, ForwardedCommands commands, Replica self, ILogger<LiveSync> log) : BackgroundService
+    AccessCache access, OperationRunner operations, ForwardedCommands commands, AlertStore alerts, Replica self, ILogger<LiveSync> log)
+    : BackgroundService
 {
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -28,7 +29,8 @@ public sealed partial class LiveSync(
         await loader.ReadClustersAsync(only: null, cancellationToken);
         foreach (var cluster in live.All)
         {
-            cluster.Happened(await events.NewestAsync(cluster.Head.Id, cluster.Head.Name, ClusterPicture.HeldEvents, cancellationToken));
+            cluster.Reloaded(await events.NewestAsync(cluster.Head.Id, cluster.Head.Name, ClusterPicture.HeldEvents, cancellationToken));
+            cluster.Alerted(await alerts.ReadAsync(cluster.Head.Id, cancellationToken));
             await operations.ReadAsync(cluster, cancellationToken);
         }
 
@@ -46,6 +48,9 @@ public sealed partial class LiveSync(
         {
             case [Notifications.Cluster, var id] when Guid.TryParse(id, out var cluster):
                 await loader.ReadClustersAsync(cluster, cancellationToken);
+                break;
+            case [Notifications.Alerts, var id] when Guid.TryParse(id, out var cluster):
+                live.Find(cluster)?.Alerted(await alerts.ReadAsync(cluster, cancellationToken));
                 break;
             case [Notifications.Agents, _]:
                 await loader.ReadAgentsAsync(cancellationToken);

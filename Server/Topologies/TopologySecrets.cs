@@ -15,8 +15,9 @@ public static class TopologySecrets
     /// <param name="current">What is there; null for a new cluster.</param>
     public static (ClusterTopology Topology, IReadOnlyList<ValidationProblem> Problems) Restore(ClusterTopology edited, ClusterTopology? current)
     {
-        var document = JsonNode.Parse(CanonicalJson.Write(edited))!;
         var problems = new List<ValidationProblem>();
+        edited = WebhookSecrets.Restore(edited, current, problems);
+        var document = JsonNode.Parse(CanonicalJson.Write(edited))!;
         var restored = Restore("", document, current is null ? null : JsonNode.Parse(CanonicalJson.Write(current)), problems);
         return (restored && problems.Count == 0 ? CanonicalJson.Read(document.ToJsonString()) : edited, problems);
     }

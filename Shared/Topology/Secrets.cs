@@ -28,9 +28,18 @@ public static class Secrets
                 RealServers = [.. s.RealServers.Select(r => r.Check is { } check ? r with { Check = Hide(check) } : r)],
             })],
             Groups = [.. topology.Groups.Select(g => g with { Resources = [.. g.Resources.Select(r => r is OcfResource ocf ? ocf with { Parameters = Hide(ocf.Parameters) } : r)] })],
+            Alerts = topology.Alerts with { Webhooks = [.. topology.Alerts.Webhooks.Select(HideWebhook)] },
             FenceDevices = [.. topology.FenceDevices.Select(d => d with { Parameters = Hide(d.Parameters) })],
         };
     }
+
+    /// <summary>Only the scheme, host and port: the rest of a webhook's URL is its credential.</summary>
+    public static string HideWebhook(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Host.Length > 0
+        ? $"{parsed.Scheme}://{parsed.Authority}/{TopologyDiff.Blot}"
+        : TopologyDiff.Blot;
+
+    internal static JsonNode HideWebhooks(JsonNode urls) =>
+        urls is JsonArray list ? new JsonArray([.. list.Select(url => (JsonNode?)HideWebhook(url?.ToString() ?? ""))]) : urls;
 
     private static HealthCheck Hide(HealthCheck check) =>
         check with { Password = check.Password is null ? null : TopologyDiff.Blot, Secret = check.Secret is null ? null : TopologyDiff.Blot };
@@ -56,6 +65,8 @@ public static class Secrets
         {
             if (value is JsonValue && IsSecret(name))
                 members[name] = blot;
+            else if (value is JsonArray && name == "webhooks")
+                members[name] = HideWebhooks(value);
             else if (value is not null)
                 BlotAll(value, blot);
         }

@@ -95,6 +95,8 @@ public static class TopologyDiff
             return null;
         if (Secrets.IsSecret(pointer[(pointer.LastIndexOf('/') + 1)..]))
             return Blot;
+        if (pointer == "/alerts/webhooks")
+            node = Secrets.HideWebhooks(node);
         return node is JsonValue value && value.GetValueKind() is JsonValueKind.String ? value.ToString() : Blotted(node).ToJsonString(CanonicalJson.Model.Options);
     }
 

@@ -1,13 +1,12 @@
 using System.Text.Json;
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Time.Testing;
 
 namespace ClusterPortal.Server.Tests;
 
@@ -52,25 +51,17 @@ public sealed class AlertTests(PortalFixture portal)
     [Fact]
     public async Task A_receiver_that_hangs_holds_up_no_other_cluster()
     {
-        var (asked, told, end) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
-        await using var hanging = await ReceiverAsync(_ =>
+        var end = new TaskCompletionSource();
+        await using var hanging = await Receiver.StartAsync();
+        await using var good = await Receiver.StartAsync();
+        hanging.Hold = end.Task;
+        using var admin = portal.Admin();
+        foreach (var receiver in new[] { hanging, good })
         {
-            asked.TrySetResult();
-            return end.Task;
-        });
-        await using var good = await ReceiverAsync(_ =>
-        {
-            told.TrySetResult();
-            return Task.CompletedTask;
-        });
-        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow); // nothing is given up on while it stands
-        using var sender = ActivatorUtilities.CreateInstance<AlertSender>(portal.Services, clock);
-
-        foreach (var (receiver, heard) in new[] { (hanging, asked), (good, told) })
-        {
-            sender.Heard([new ClusterEvent(Id: 1, (await ToldOfAsync(receiver)).Name, "lb2", Order: 1, clock.GetUtcNow(), EventKind.QuorumLost, EventSeverity.Error, new Dictionary<string, string>())]);
-            clock.Advance(TimeSpan.FromSeconds(3));
-            await heard.Task.WaitAsync(TimeSpan.FromSeconds(90));
+            var topology = Samples.Topology(Samples.Name()) with { Alerts = new Shared.Topology.Alerts { Webhooks = [receiver.Url] } };
+            await portal.CreateAsync(topology);
+            (await admin.PostAsync($"/api/v1/clusters/{topology.Name}/alerts/test", content: null)).EnsureSuccessStatusCode();
+            await receiver.ToldAsync("Test alert");
         }
 
         end.SetResult();

@@ -30,6 +30,9 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
 
     private PortalFixture(PortalFixture first, string connectionString) => (_first, _over) = (first, connectionString);
 
+    /// <value>More settings; a portal over another's database inherits them.</value>
+    public Dictionary<string, string> Settings { get; } = new(StringComparer.Ordinal);
+
     public Uri Address => ClientOptions.BaseAddress;
 
     public LiveClusters Live => Services.GetRequiredService<LiveClusters>();
@@ -146,6 +149,26 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
         return await command.ExecuteNonQueryAsync();
     }
 
+    /// <summary>Changes the newest topology over REST, as it is read there.</summary>
+    public async Task<HttpResponseMessage> ChangeAsync(string cluster, Func<ClusterTopology, ClusterTopology> change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        using var admin = Admin();
+        using var read = await admin.GetAsync($"/api/v1/clusters/{cluster}/topology");
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{cluster}/topology");
+        request.Content = Json(change(CanonicalJson.Read(await read.Content.ReadAsStringAsync())));
+        request.Headers.IfMatch.Add(read.Headers.ETag!);
+        return await admin.SendAsync(request);
+    }
+
+    /// <summary>Saves a revision with this description.</summary>
+    public async Task<RevisionEnvelope> DescribeAsync(string cluster, string description)
+    {
+        using var answer = await ChangeAsync(cluster, t => t with { Description = description });
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+        return Live.Find(cluster)!.Head.Revision;
+    }
+
     /// <summary>Starts an action over REST.</summary>
     public async Task<ClusterOperation> ActAsync(string cluster, string kind, object body)
     {
@@ -180,6 +203,8 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
         builder.UseSetting("SealingKey", SealingKey);
         if (_first is null)
             builder.UseSetting("Bootstrap:TokenFile", Path.Combine(_directory, "token"));
+        foreach (var (name, value) in (_first ?? this).Settings)
+            builder.UseSetting(name, value);
         builder.UseSetting("Demonstration:Control", FifoPath);
         builder.UseSetting("Metrics:Token", "a-scrape-token-of-some-length");
         builder.UseSetting("Api:RequestsPerSecond", "10000"); // all tests are one admin

@@ -35,6 +35,7 @@ public static class AgentCommandLine
     {
         RunCommand.Build(time),
         EnrollCommand.Build(),
+        AdoptCommand.Build(time),
         ControlCommands.Status(),
         ControlCommands.Standby(),
         ControlCommands.Online(),

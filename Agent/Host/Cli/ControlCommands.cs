@@ -86,20 +86,23 @@ internal static class ControlCommands
         var command = new Command("restart", "Restart the agent, from a new program if there is one; everything runs on.") { directory };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var state = parsed.GetRequiredValue(directory);
-            var before = ControlClient.Ask(state, new ControlRequest("restart")).Text;
-            var began = time.GetTimestamp();
-            while (!IsAnother(state, before))
-            {
-                if (time.GetElapsedTime(began) > LongestRestart)
-                    throw new AgentException($"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. The agent's log says why.");
-                // Ever less often: on a slow machine the questions would take the processor from the new process.
-                await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);
-            }
-
+            await RestartAsync(parsed.GetRequiredValue(directory), time, cancellation);
             return ExitCodes.Ok;
         });
         return command;
+    }
+
+    public static async Task RestartAsync(string state, TimeProvider time, CancellationToken cancellation)
+    {
+        var before = ControlClient.Ask(state, new ControlRequest("restart")).Text;
+        var began = time.GetTimestamp();
+        while (!IsAnother(state, before))
+        {
+            if (time.GetElapsedTime(began) > LongestRestart)
+                throw new AgentException($"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. The agent's log says why.");
+            // Ever less often: on a slow machine the questions would take the processor from the new process.
+            await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);
+        }
     }
 
     private static bool IsAnother(string state, string? before)

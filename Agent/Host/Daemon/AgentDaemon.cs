@@ -98,7 +98,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, cluster.Answer);
         var cutOver = ComposeCutOver(parts, commands);
         Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director, cutOver);
-        Duties = new PortalDuties(status, _revisions, cutOver);
+        Duties = new PortalDuties(status, _revisions, cutOver) { Held = () => new(Memory.Revision, Memory.Keys) };
 
         Startup.Announce(state, parts.IncarnationText, Events, log);
         Startup.WarmUp(Memory.Topology, node, kernel);

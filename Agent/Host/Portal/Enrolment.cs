@@ -14,13 +14,26 @@ public static class Enrolment
 
     /// <summary>Writes key, key ring and, last of all, the identity: a half-done enrolment leaves none.</summary>
     /// <exception cref="AgentException">The portal refused or could not be reached; the state directory is as it was.</exception>
-    public static async Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal, string token, string node, string kind, CancellationToken cancellationToken)
+    public static Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal, string token, string node, string kind, CancellationToken cancellationToken) =>
+        EnrollAsync(state, portal, token, node, kind, mayChangeCluster: false, cancellationToken);
+
+    /// <param name="mayChangeCluster">Also if the node holds another cluster's revision. Its peers then no longer hear it.</param>
+    public static async Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal, string token, string node, string kind,
+        bool mayChangeCluster, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(state);
         ArgumentNullException.ThrowIfNull(portal);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new EnrollRequest(token, node, Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()));
         var answer = await AskAsync(portal, request, cancellationToken);
+        if (!mayChangeCluster && state.ReadIdentity() is { } old && old.ClusterId != answer.ClusterId
+            && state.ReadRevision()?.ClusterId == old.ClusterId)
+        {
+            throw new AgentException($"This node belongs to cluster {old.Cluster} ({old.ClusterId:D}), and the token was for another one. "
+                + "Nothing was changed here. If the portal was lost, use clusterportal-agent adopt, which keeps the cluster running. "
+                + "To leave the cluster, enrol with a new token and --replace.");
+        }
+
         var identity = new AgentIdentity
         {
             AgentId = answer.AgentId,
@@ -33,6 +46,33 @@ public static class Enrolment
         };
         state.WriteKey(key);
         state.WriteKeyRing(answer.Keys);
+        state.WriteFingerprint(portal.Trust.Fingerprint);
+        state.WriteIdentity(identity);
+        return identity;
+    }
+
+    /// <summary>Brings the node's cluster to a portal that does not have it. Only the identity changes, so a crash leaves the old or the new.</summary>
+    /// <exception cref="AgentException">The node holds no cluster, or the portal refused or could not be reached.</exception>
+    public static async Task<AgentIdentity> AdoptAsync(
+        StateDirectory state, PortalAddress portal, string token, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        ArgumentNullException.ThrowIfNull(portal);
+        using var key = state.ReadKey();
+        if (key is null || state.ReadIdentity() is not { } old || state.ReadKeyRing() is not { } keys
+            || state.ReadRevision() is not { } revision
+            || RevisionAcceptance.Judge(revision, held: null, old.SignerOf(revision)).Topology is null)
+        {
+            throw new AgentException($"{state.Path} holds no complete cluster to adopt. Adopt the other nodes, then enrol this one.");
+        }
+
+        var request = new EnrollRequest(token, old.Node, Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()))
+        {
+            AgentId = old.AgentId,
+            State = new HeldState(revision, keys).Pack(),
+        };
+        var answer = await AskAsync(portal, request, cancellationToken);
+        var identity = old with { Portal = portal.Text, PortalKey = answer.PortalKey, FormerPortalKey = old.SignerOf(revision).PortalKey };
         state.WriteFingerprint(portal.Trust.Fingerprint);
         state.WriteIdentity(identity);
         return identity;

@@ -3,7 +3,11 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Host.Portal;
 
 /// <summary>What the portal may ask of the agent or the probe that is connected to it.</summary>
-public sealed record PortalDuties(IStatusSource Status, IRevisionReceiver Revisions, ICommandExecutor Commands);
+public sealed record PortalDuties(IStatusSource Status, IRevisionReceiver Revisions, ICommandExecutor Commands)
+{
+    /// <value>For a portal that has lost it. A probe holds nothing.</value>
+    public Func<HeldState> Held { get; init; } = static () => new(Revision: null, Keys: null);
+}
 
 public interface IStatusSource
 {

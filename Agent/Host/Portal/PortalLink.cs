@@ -81,8 +81,7 @@ public sealed partial class PortalLink(
         connection.On<KeyRing>(nameof(IAgentClient.ApplyKeys), duties.Revisions.ApplyKeys);
         connection.On<AgentCommand, CommandResult>(nameof(IAgentClient.Execute), duties.Commands.ExecuteAsync);
         await connection.StartAsync(cancellationToken);
-        var welcome = await connection.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), duties.Status.Hello(), lost.Token)
-            .WaitAsync(AnswerTimeout, time, cancellationToken);
+        var welcome = await HelloAsync(connection, lost.Token);
         LogConnected(portal.Text, welcome.Cluster, welcome.Node);
         Welcome(welcome);
         connected();
@@ -90,6 +89,18 @@ public sealed partial class PortalLink(
         var first = await Task.WhenAny(ReportAsync(connection, lost.Token), SendEventsAsync(connection, lost.Token));
         await lost.CancelAsync();
         await first;
+    }
+
+    private async Task<AgentWelcome> HelloAsync(HubConnection connection, CancellationToken cancellationToken)
+    {
+        var hello = duties.Status.Hello() with { KeyGeneration = duties.Held().Keys?.Generation ?? 0 };
+        var welcome = await SayAsync(hello);
+        if (welcome.WantsState)
+            welcome = await SayAsync(hello with { State = duties.Held().Pack() });
+        return welcome.WantsState ? throw new HubException("It did not take this node's revision and keys.") : welcome;
+
+        Task<AgentWelcome> SayAsync(AgentHello said) => connection.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), said, cancellationToken)
+            .WaitAsync(AnswerTimeout, time, cancellationToken);
     }
 
     private void Welcome(AgentWelcome welcome)

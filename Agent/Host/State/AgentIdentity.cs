@@ -1,5 +1,7 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.State;
 
@@ -24,6 +26,15 @@ public sealed record AgentIdentity
 
     /// <value>The key that signs this cluster's revisions, SubjectPublicKeyInfo, base64.</value>
     public required string PortalKey { get; init; }
+
+    /// <value>After an adoption: the lost portal's key. It is good only for the revision that is already on disk.</value>
+    public string? FormerPortalKey { get; init; }
+
+    /// <summary>The identity by which to judge a revision from this node's own disk.</summary>
+    public AgentIdentity SignerOf(RevisionEnvelope stored) =>
+        FormerPortalKey is { } former && RevisionSigning.Verify(stored, former) == RevisionVerdict.Valid
+            ? this with { PortalKey = former }
+            : this;
 }
 
 /// <summary>What the core must not forget, never below the truth: core.json.</summary>

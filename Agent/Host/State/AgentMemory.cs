@@ -91,7 +91,10 @@ public sealed class AgentMemory
         ArgumentNullException.ThrowIfNull(keys);
         lock (_lock)
         {
-            if (_keysWritten && Keys is { } held && held.SendWith == keys.SendWith && held.Keys.SequenceEqual(keys.Keys))
+            if (keys.Generation > 0 && keys.Generation < Keys?.Generation)
+                return false; // retired keys never come back; a portal of the first release numbers none
+            if (_keysWritten && Keys is { } held && (held.SendWith, held.Generation) == (keys.SendWith, keys.Generation)
+                && held.Keys.SequenceEqual(keys.Keys))
                 return false;
             Keys = keys;
             try
@@ -127,7 +130,7 @@ public sealed class AgentMemory
 
     private bool Take(RevisionEnvelope revision, bool onDisk)
     {
-        var judged = RevisionAcceptance.Judge(revision, Revision, Identity);
+        var judged = RevisionAcceptance.Judge(revision, Revision, onDisk ? Identity.SignerOf(revision) : Identity);
         var refusal = judged.Refusal;
         if (refusal is null && judged.Topology is null)
             return false; // the one that is held

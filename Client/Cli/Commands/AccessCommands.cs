@@ -34,6 +34,7 @@ internal static class AccessCommands
                 })),
             ForNode("node-command", "Create the shell command that installs, enrols and starts a node's agent.", member: "command"),
             ForNode("enrollment-token", "Create a token for clusterportal-agent enroll.", member: "secret"),
+            Adoption(),
         };
     }
 
@@ -67,6 +68,21 @@ internal static class AccessCommands
             {
                 ["cluster"] = (await session.Portal.GetAsync(await session.ClusterAsync()))["name"]?.DeepClone(),
                 ["node"] = session.Args.GetValue(node),
+            }));
+    }
+
+    /// <summary>The cluster is named in full, because the portal does not know it yet.</summary>
+    private static Command Adoption()
+    {
+        var cluster = new Argument<string>("name") { Description = "The running cluster's name." };
+        var node = new Argument<string>("node") { Description = "The node that may use it, within an hour." };
+        const string Description = "Create the shell command by which a node brings its running cluster to this portal.";
+        return Session.Run(new Command("adoption-command", Description) { cluster, node, SecretFile }, session =>
+            CreateAsync(session, "enrollment-tokens", "command", new JsonObject
+            {
+                ["cluster"] = session.Args.GetValue(cluster),
+                ["node"] = session.Args.GetValue(node),
+                ["kind"] = "adopt",
             }));
     }
 

@@ -160,6 +160,9 @@ public sealed class FakePortal : IPortal
     public Task<Answer<UserInfo>> SaveUser(string name, string role, string? password, string? etag, CancellationToken cancellationToken = default) =>
         Give($"user {name} {role} {etag}", new UserInfo(name, role, Now, null, "\"c3\""));
 
+    public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
+        Give($"test alerts {cluster}", ClusterAlerts.None);
+
     public Task<Answer<bool>> DeleteUser(string name, string etag, CancellationToken cancellationToken = default) => Give($"delete user {name} {etag}", true);
 
     public Task<IReadOnlyList<TokenInfo>> Tokens(CancellationToken cancellationToken = default) =>

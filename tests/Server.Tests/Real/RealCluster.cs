@@ -63,6 +63,12 @@ public sealed class RealCluster : IAsyncDisposable
 
     public Lab Lab => _lab;
 
+    /// <value>As an admin, below /api/v1/.</value>
+    public HttpClient Api => _api!;
+
+    /// <value>Of the database that the portal uses from its next start on.</value>
+    public string ConnectionString { get; set; } = "";
+
     /// <value>An admin's token, until the portal's next start.</value>
     public string TokenFile => Path.Combine(_folder.FullName, "token");
 
@@ -71,6 +77,7 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task EnrolAllAsync()
     {
         _postgres = await PrivatePostgres.StartAsync(_database.FullName, durable: false);
+        ConnectionString = _postgres.ConnectionString;
         await StartPortalAsync();
         using (var created = await _api!.PostAsync("clusters", PortalFixture.Json(Topology)))
             Assert.True(created.IsSuccessStatusCode, await created.Content.ReadAsStringAsync());
@@ -102,7 +109,7 @@ public sealed class RealCluster : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment["ConnectionStrings__Portal"] = _postgres!.ConnectionString;
+        start.Environment["ConnectionStrings__Portal"] = ConnectionString;
         start.Environment["SealingKey"] = Path.Combine(_folder.FullName, "sealing.key");
         start.Environment["UnixSocket"] = Address.Text["unix:".Length..];
         start.Environment["Bootstrap__TokenFile"] = token;
@@ -253,7 +260,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     public string StateOf(int host) => Path.Combine(_folder.FullName, $"{"abc"[host - 1]}");
 
-    private async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "")
+    public async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "")
     {
         using var read = await _api!.GetAsync("clusters/" + Name);
         using var request = new HttpRequestMessage(HttpMethod.Put, $"clusters/{Name}/topology{query}") { Content = PortalFixture.Json(topology) };

@@ -25,6 +25,8 @@ internal static class Release
     /// <summary>Each value of a document on a line of its own, after its path. Added members only add lines.</summary>
     public static IEnumerable<string> Lines(JsonNode? node, string path = "") => node switch
     {
+        JsonValue url when path.Contains("/alerts/webhooks/", StringComparison.Ordinal) => // the release showed their secrets
+            [$"{path} = {Shared.Topology.Secrets.HideWebhook(url.ToString())}"],
         JsonObject members => members.SelectMany(m => Lines(m.Value, $"{path}/{m.Key}")),
         JsonArray items => items.SelectMany((item, i) => Lines(item, $"{path}/{i}")).Append($"{path} has {items.Count} items"),
         _ => [$"{path} = {node?.ToJsonString()}"],

@@ -1,0 +1,62 @@
+using System.CommandLine;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary>The options by which <c>enroll</c> and <c>adopt</c> reach a portal with a one-time token.</summary>
+internal sealed class PortalOptions
+{
+    private const int LongestToken = 1024;
+
+    private readonly Option<string> _portal = new("--portal") { Description = "https://portal.example, or unix:/path.", Required = true };
+    private readonly Option<string?> _token = new("--token") { Description = "The one-time token from the portal's Access page." };
+    private readonly Option<string?> _tokenFile = new("--token-file") { Description = "A file with the token, or - for standard input." };
+    private readonly Option<string?> _fingerprint = new("--fingerprint") { Description = "Trust the portal by its public key: sha256//BASE64." };
+    private readonly Option<string> _directory = AgentCommandLine.StateDirOption();
+    private readonly Option<string?> _config = SettingsOption.Create();
+
+    public Command Command(string name, string description) =>
+        new(name, description) { _portal, _token, _tokenFile, _fingerprint, _directory, _config };
+
+    /// <param name="join">Gets the state directory, the portal and the token.</param>
+    public async Task JoinAsync(ParseResult parsed, Func<StateDirectory, PortalAddress, string, Task> join)
+    {
+        var secret = (parsed.GetValue(_token), parsed.GetValue(_tokenFile)) switch
+        {
+            ({ } given, null) => given,
+            (null, { } file) => ReadToken(file),
+            _ => throw new AgentException("Give the token with either --token or --token-file.", ExitCodes.Usage),
+        };
+        var settings = SettingsOption.ReadAndReport(parsed.GetValue(_config), parsed.GetRequiredValue(_directory));
+        var trust = new PortalTrust(parsed.GetValue(_fingerprint), settings.CaFile);
+        var address = PortalAddress.Parse(parsed.GetRequiredValue(_portal), trust, settings.Proxy);
+        if (trust.Fingerprint is { } pin && !(PortalFingerprint.IsValid(pin) && address.Root.Scheme == Uri.UriSchemeHttps))
+        {
+            throw new AgentException(
+                "--fingerprint takes sha256// and 44 characters of base64, and needs an https URL. Copy both from the dashboard.",
+                ExitCodes.Usage);
+        }
+
+        await join(StateDirectory.Open(parsed.GetRequiredValue(_directory)), address, secret);
+        if (settings.Portal is { } other && PortalAddress.Parse(other).Root != address.Root)
+            await Console.Error.WriteLineAsync($"agent.conf makes the agent connect to {other}. If that is outdated, change it.");
+    }
+
+    private static string ReadToken(string file)
+    {
+        try
+        {
+            using var reader = file == "-" ? new StreamReader(Console.OpenStandardInput()) : new StreamReader(file);
+            var text = new char[LongestToken];
+            return new string(text, 0, reader.ReadBlock(text)).Trim() is { Length: > 0 } token ? token
+                : throw new AgentException($"--token-file {file} is empty. Put the token from the dashboard there.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new AgentException($"--token-file {file} cannot be read: {e.Message} Check the path and its permissions.", e);
+        }
+    }
+}

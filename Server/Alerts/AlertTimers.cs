@@ -1,0 +1,37 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Alerts;
+
+/// <summary>
+/// Decides when one cluster's faults have lasted, or have been gone, long enough. It counts the seconds in which the portal looked,
+/// so its own restart or stall is never taken for a fault.
+/// </summary>
+public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
+{
+    private const int MostSecondsToResolve = 5;
+
+    /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
+    private Dictionary<(string Kind, string Subject), int> _looks = [];
+
+    /// <summary>Called once a second. Repeats a change until the snapshot shows that it is stored.</summary>
+    public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now)
+    {
+        var (faults, heard) = AlertConditions.Of(status, now, silenceSeconds);
+        var open = status.Alerts.Open;
+        List<(ClusterAlert Alert, bool Open)> changes =
+        [
+            .. faults.ExceptBy(open.Select(Key), Key).Select(a => (a, true)),
+            .. open.ExceptBy(faults.Select(Key), Key).Where(a => IsOver(a, heard, status)).Select(a => (a, false)),
+        ];
+        _looks = changes.ToDictionary(c => Key(c.Alert), c => _looks.GetValueOrDefault(Key(c.Alert)) + 1);
+        return changes.FindAll(c => _looks[Key(c.Alert)] > SecondsFor(c.Alert, c.Open));
+    }
+
+    private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);
+
+    private static bool IsOver(ClusterAlert alert, bool heard, ClusterStatus status) =>
+        heard || alert.Kind == AlertConditions.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled);
+
+    private int SecondsFor(ClusterAlert alert, bool open) =>
+        !open ? Math.Min(holdSeconds, MostSecondsToResolve) : alert.Kind == AlertConditions.Silent ? silenceSeconds : holdSeconds;
+}

@@ -1,0 +1,30 @@
+using System.Collections.Frozen;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Data;
+
+/// <summary>Which events are sent as alerts. They are marked as they are stored, so that no restart loses one.</summary>
+public static class AlertingEvents
+{
+    /// <summary>What an agent kept through a long outage is history, not news.</summary>
+    private static readonly TimeSpan Oldest = TimeSpan.FromMinutes(10);
+
+    private static readonly FrozenSet<string> Kinds = FrozenSet.ToFrozenSet(
+        [
+            EventKind.NodeDead, EventKind.QuorumLost, EventKind.QuorumGained, EventKind.GroupStarted, EventKind.GroupBlocked,
+            EventKind.FallbackOn, EventKind.FallbackOff, EventKind.CheckFailed, EventKind.CheckRecovered, EventKind.PoolLow,
+            EventKind.PoolRestored, EventKind.CertificateEnding, EventKind.ConditionFailed, EventKind.ConditionRecovered,
+            EventKind.FenceDeviceDistrusted, EventKind.AlertOpened, EventKind.AlertResolved,
+        ],
+        StringComparer.Ordinal);
+
+    /// <summary>A retry that fails again is no news. A group that waits is, where only an operator can end the wait.</summary>
+    public static bool IsDue(NodeEvent e) => DateTimeOffset.UtcNow - e.At < Oldest && e.Kind switch
+    {
+        EventKind.GroupFailed => !e.Data.ContainsKey("retry"),
+        EventKind.GroupWaiting => NeedsOperator(e.Data.GetValueOrDefault("reason")),
+        _ => Kinds.Contains(e.Kind),
+    };
+
+    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance";
+}

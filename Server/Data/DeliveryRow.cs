@@ -1,0 +1,32 @@
+namespace ClusterPortal.Server.Data;
+
+/// <summary>One message to one recipient, from the moment it is queued.</summary>
+public sealed class DeliveryRow
+{
+    public const string Pending = "pending";
+    public const string Delivered = "delivered";
+    public const string Failed = "failed";
+
+    public long Id { get; init; }
+
+    public Guid ClusterId { get; init; }
+
+    /// <value>A hash of the address or URL. The URL is a secret, and is read from the topology for each attempt.</value>
+    public required string RecipientKey { get; init; }
+
+    /// <value>What may be shown of it.</value>
+    public required string Recipient { get; init; }
+
+    public DateTimeOffset At { get; init; }
+
+    public List<string> Lines { get; set; } = [];
+
+    public required string State { get; init; }
+
+    public int Attempts { get; init; }
+
+    /// <value>By the database's clock. During an attempt: when another replica may take it over.</value>
+    public DateTimeOffset NextAttempt { get; init; }
+
+    public string? Error { get; init; }
+}

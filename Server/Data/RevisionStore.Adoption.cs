@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+using Microsoft.EntityFrameworkCore;
+
+namespace ClusterPortal.Server.Data;
+
+/// <summary>Takes over a running cluster from one of its nodes. Its id and keys stay, because heartbeats depend on them.</summary>
+public sealed partial class RevisionStore
+{
+    /// <summary>Uses up the token, creates the cluster unless another node has, and enrols the agent, in one transaction.</summary>
+    /// <param name="held">With its agent, revision and keys.</param>
+    public async Task<Answer<ClusterHead>> AdoptAsync(
+        EnrollmentTokenRow token, Holding held, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(token);
+        ArgumentNullException.ThrowIfNull(held);
+        ArgumentNullException.ThrowIfNull(topology);
+        var (agent, now) = (held.Agent!, Microseconds.Truncate(time.GetUtcNow()));
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
+
+        // Nodes that come at once have no row to wait on yet.
+        await db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({topology.Name}), 1)", cancellationToken);
+        var row = await LockAsync(db, agent.ClusterId, cancellationToken);
+        if (await ObstacleAsync(db, row, agent, topology.Name, cancellationToken) is { } obstacle)
+            return Answers.Not<ClusterHead>(Codes.Conflict, obstacle);
+        if (!await AgentStore.UseAsync(db, token, agent.Node, now, cancellationToken))
+            return Answers.Not<ClusterHead>(Codes.Refused, AgentStore.TokenGone);
+        if (row is null)
+            row = await CreateAdoptedAsync(db, held, topology, now, cancellationToken);
+        await EnrolAdoptedAsync(db, agent, now, cancellationToken);
+        await ReconcileAsync(db, row, held, cancellationToken);
+        var by = Sentence.Text($"token of {token.CreatedBy}");
+        await audit.AppendAsync(db, by, AuditAction.Enroll, row.Name, $"{agent.Node}", "ok", cancellationToken);
+        await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
+        return Answers.Ok(await ChangedAsync(db, row, transaction, cancellationToken));
+    }
+
+    private static async Task<Sentence?> ObstacleAsync(
+        PortalDb db, ClusterRow? row, AgentRecord agent, string name, CancellationToken cancellationToken)
+    {
+        if (await db.Agents.AnyAsync(a => a.Id == agent.Id && (a.ClusterId != agent.ClusterId || a.Node != agent.Node), cancellationToken))
+            return (Sentence)$"The identity of {agent.Node} belongs to another node. Enrol this node instead.";
+        if (row is not null)
+            return row.Name == name ? null : (Sentence)$"The adoption token is for cluster \"{name}\", but this node belongs to \"{row.Name}\".";
+        if (await db.Clusters.AnyAsync(c => c.Id == agent.ClusterId, cancellationToken))
+            return (Sentence)$"The cluster \"{name}\" was deleted in this portal and cannot be adopted here again.";
+        return await db.Clusters.AnyAsync(c => c.Name == name && c.DeletedAt == null, cancellationToken)
+            ? (Sentence)$"This portal has a different cluster named \"{name}\". Delete it first; adoption creates the cluster."
+            : null;
+    }
+
+    private static async Task EnrolAdoptedAsync(PortalDb db, AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        await db.Agents.Where(a => a.ClusterId == agent.ClusterId && a.Node == agent.Node && a.RevokedAt == null)
+            .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, now), cancellationToken);
+        await db.Database.ExecuteSqlAsync(
+            $"""
+            INSERT INTO agents (id, cluster_id, node, kind, public_key, enrolled_at)
+            VALUES ({agent.Id}, {agent.ClusterId}, {agent.Node}, {agent.Kind}, {agent.PublicKey}, {now})
+            ON CONFLICT (id) DO UPDATE SET public_key = excluded.public_key, revoked_at = NULL
+            """,
+            cancellationToken);
+    }
+
+    private async Task<ClusterRow> CreateAdoptedAsync(
+        PortalDb db, Holding held, ClusterTopology topology, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var (revision, (sealedKey, publicKey)) = (held.Revision!, keys.NewSigningKey());
+        var row = new ClusterRow
+        {
+            Id = revision.ClusterId,
+            Name = topology.Name,
+            CreatedAt = now,
+            SealedSigningKey = sealedKey,
+            PublicKey = publicKey,
+            SealedKeyRing = keys.Seal(held.Keys!),
+            Applied = revision.Number,
+        };
+        db.Clusters.Add(row);
+
+        // The other nodes run and vote already, so key rotations and changes of voters must wait for them. Nobody has this key.
+        using var nobody = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        db.Agents.AddRange(topology.Nodes.Where(n => n.Name != held.Agent!.Node).Select(n => new AgentRow
+        {
+            Id = Guid.NewGuid(),
+            ClusterId = row.Id,
+            Node = n.Name,
+            Kind = AgentKinds.Agent,
+            PublicKey = Convert.ToBase64String(nobody.ExportSubjectPublicKeyInfo()),
+            EnrolledAt = now,
+        }));
+        Sentence why = $"revision {revision.Number} adopted from {held.Holder}; earlier revisions are not known";
+        await InsertAsync(db, row, before: null, (revision.Number, revision.PreviousHash, revision.Document), why, cancellationToken);
+        return row;
+    }
+}
