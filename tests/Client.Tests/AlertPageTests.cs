@@ -1,0 +1,37 @@
+using Bunit;
+using ClusterPortal.Client.Pages;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Client.Tests;
+
+public sealed class AlertPageTests : Circuit
+{
+    private static readonly ClusterAlerts Troubled = new(
+        [
+            new("group-down", "vip", Samples.Now,
+                new Dictionary<string, string> { ["reason"] = "group-down", ["subject"] = "vip", ["waiting"] = "quorum" }),
+        ],
+        [new(1, "https://chat.example.net/***", "failed", Samples.Now, "lb1 is dead", 6, "HTTP 200, code 310000")]);
+
+    [Fact]
+    public void The_overview_lists_open_alerts()
+    {
+        Portal.Clusters = [ClusterJudge.Summary(Portal.Status with { Alerts = Troubled }, Samples.Now)];
+
+        Assert.Contains("The group vip runs nowhere (no quorum", Render<Overview>().Find("ul[aria-label='Open alerts']").TextContent);
+    }
+
+    [Fact]
+    public void The_settings_show_why_a_delivery_failed_and_send_a_test()
+    {
+        var topology = Portal.Status.Topology with { Alerts = new() { Webhooks = ["https://chat.example.net/***"] } };
+        Portal.Status = Portal.Status with { Alerts = Troubled, Topology = topology };
+        var page = Render<Settings>(p => p.Add(s => s.Cluster, "web-pair"));
+
+        Assert.Contains("Attempt 6: HTTP 200, code 310000", page.Find("[aria-labelledby=alerts] tbody").TextContent);
+        page.Find("[aria-labelledby=alerts] button").Click();
+        Assert.Equal(["test alerts web-pair"], Portal.Calls);
+    }
+}
