@@ -24,6 +24,10 @@ public static class AlertConditions
         if (fresh.Count == 0)
             return (faults, false);
 
+        // Until the cut-over, the predecessor runs the groups and the agents form no cluster.
+        if (fresh.Exists(r => r.CutOver is { Observing: true }))
+            return (faults, true);
+
         var quorate = fresh.FindAll(r => r.Membership.Quorate);
         var members = (quorate.Count > 0 ? quorate : fresh).SelectMany(r => r.Membership.Partition).ToHashSet(StringComparer.Ordinal);
         var hearsAllMembers = members.IsSubsetOf(fresh.Select(r => r.Node));

@@ -24,6 +24,10 @@ public sealed class AlertConditionTests
         Faults(Healthy.With("lb1", r => r with { Groups = [], Placement = [new() { Group = "vip", WaitingFor = waitingFor }] })));
 
     [Fact]
+    public void Groups_that_a_predecessor_still_runs_are_not_down() =>
+        Assert.Empty(Faults(Healthy.With("lb1", r => r with { Groups = [], CutOver = new() { Observing = true } })));
+
+    [Fact]
     public void A_lone_survivor_without_quorum_reports_the_group_and_every_lost_node()
     {
         var alone = Silent.WithNode("lb2", n => n with { Connected = true }).With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
