@@ -1,11 +1,13 @@
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Recovery;
 
@@ -68,6 +70,20 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         Assert.Equal(_keys.Keys, node.ReadKeyRing()!.Keys);
         token = await TestAgent.TokenAsync(portal, _cluster, "lb1");
         Assert.NotEqual(_id, (await Enrolment.EnrollAsync(node, Address, token, "lb1", "agent", mayChangeCluster: true, default)).ClusterId);
+    }
+
+    [Fact]
+    public void An_agent_keeps_its_keys_when_it_is_offered_an_earlier_generation()
+    {
+        var (node, time) = (Node("lb1", revision: 1), TimeProvider.System);
+        using var events = new EventLog(() => EventSpool.Open(node.EventsFolder), new HybridClock(time), time, NullLogger.Instance);
+        var memory = new AgentMemory(node, node.ReadIdentity()!, events);
+        var rotated = ClusterKeys.NewRing() with { Generation = 4 };
+
+        Assert.True(memory.Accept(rotated));
+        Assert.False(memory.Accept(_keys with { Generation = 1 }));
+
+        Assert.Equal(rotated.Keys, node.ReadKeyRing()!.Keys);
     }
 
     [Theory]
