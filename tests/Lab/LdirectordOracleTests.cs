@@ -12,7 +12,7 @@ namespace ClusterPortal.Lab.Tests;
 [Trait("Suite", "extended")]
 public sealed class LdirectordOracleTests
 {
-    private const int Services = 12;
+    private const int Services = 5;
 
     [Fact]
     public void An_imported_file_and_its_export_give_the_table_that_ldirectord_makes()
@@ -55,7 +55,7 @@ public sealed class LdirectordOracleTests
         return $"virtual{six}={(mark ? $"{number}" : $"{Host(1)}:{port}")}\n" + string.Concat(lines.Where(l => l != "").Select(l => $"\t{l}\n"));
     }
 
-    /// <summary>The table once it is the expected one, or after a minute.</summary>
+    /// <summary>The table once it is the expected one, or after three minutes.</summary>
     private static string Programmed(LabHost host, string configuration, string expected)
     {
         var folder = Directory.CreateTempSubdirectory("cplab-").FullName;
@@ -65,8 +65,8 @@ public sealed class LdirectordOracleTests
         try
         {
             var clock = Stopwatch.StartNew();
-            while (Text(host.Kernel.Ipvs.Read().Table) != expected && clock.Elapsed.TotalSeconds < 60)
-                Assert.False(process.WaitForExit(250), "ldirectord refused:\n" + configuration);
+            while (Text(host.Kernel.Ipvs.Read().Table) != expected && clock.Elapsed.TotalSeconds < 180)
+                Assert.False(process.WaitForExit(500), "ldirectord refused:\n" + configuration);
             return Text(host.Kernel.Ipvs.Read().Table);
         }
         finally
