@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;
@@ -52,6 +53,17 @@ public sealed class StatusWordsTests : IDisposable
     [Fact]
     public void Without_the_setting_the_exit_code_decides_there() =>
         Assert.Equal(ResourceCondition.Running, Control("echo stopped", words: null).Ask(default)!.Condition);
+
+    [Theory]
+    [InlineData(0, "Warning: could not resolve host name\nfoo is running", "", ResourceCondition.Running)]
+    [InlineData(0, "", "RUNNING", ResourceCondition.Running)]
+    [InlineData(0, "foo is NOT running", "", ResourceCondition.Stopped)]
+    [InlineData(3, "Stopped", "", ResourceCondition.Stopped)]
+    [InlineData(1, "", "Permission denied", ResourceCondition.Unknown)]
+    [InlineData(0, "", "", ResourceCondition.Unknown)]
+    public void Without_the_setting_heartbeats_own_scripts_are_read_as_in_the_first_release(
+        int code, string output, string errors, ResourceCondition expected) =>
+        Assert.Equal(expected, InitScript.ReadWords(new ProgramEnd(code, output, errors, null), exactly: false)!.Condition);
 
     public void Dispose() => _folder.Dispose();
 

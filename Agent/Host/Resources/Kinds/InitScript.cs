@@ -43,7 +43,10 @@ internal static class InitScript
     /// The rule of heartbeat's ResourceManager: it runs if standard output has "running" or "OK", and no "not" before a "running". Null for
     /// a script without a status action, which heartbeat simply started and stopped.
     /// </summary>
-    /// <param name="exactly">False: standard error and capitals count too, as they did in the first release.</param>
+    /// <param name="exactly">
+    /// False: the first release's rule, which stored clusters rely on. Standard error and capitals count too, and only "not running" or
+    /// "stopped" proves a stop.
+    /// </param>
     public static ResourceWord? ReadWords(ProgramEnd end, bool exactly)
     {
         var said = exactly ? end.Output : (end.Output + end.Errors).Replace("running", "running", StringComparison.OrdinalIgnoreCase);
@@ -52,8 +55,10 @@ internal static class InitScript
             return ReadCode(end);
         var running = Math.Max(said.LastIndexOf("running", StringComparison.Ordinal),
             said.LastIndexOf("Running", StringComparison.Ordinal));
-        var denied = (running >= 0 && said.AsSpan(0, running).Contains("not ", StringComparison.OrdinalIgnoreCase))
-            || (!exactly && said.Contains("stopped", StringComparison.OrdinalIgnoreCase));
+        var denied = exactly
+            ? running >= 0 && said.AsSpan(0, running).Contains("not ", StringComparison.OrdinalIgnoreCase)
+            : said.Contains("not running", StringComparison.OrdinalIgnoreCase)
+                || said.Contains("stopped", StringComparison.OrdinalIgnoreCase);
         if (!denied && (running >= 0 || said.Contains("OK", StringComparison.Ordinal)))
             return ResourceWord.Running(Detail(end, $"it runs"));
         return end.ExitCode switch
@@ -63,7 +68,8 @@ internal static class InitScript
             126 or 127 => ResourceWord.NotInstalled(Detail(end, $"not installed")),
             > 128 and < 150 => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")),
             _ when (end.Output + end.Errors).TrimStart().StartsWith("usage:", StringComparison.OrdinalIgnoreCase) => null,
-            _ => ResourceWord.Stopped(Detail(end, $"it is stopped")),
+            _ when exactly => ResourceWord.Stopped(Detail(end, $"it is stopped")),
+            _ => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")),
         };
     }
 
