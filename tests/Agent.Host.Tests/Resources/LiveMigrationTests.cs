@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
@@ -25,6 +26,11 @@ public sealed class LiveMigrationTests : IDisposable
     {
         StartCluster(migrateTimeoutMs: null);
         RunsOnlyOn(1, Booted);
+
+        // The mark of a migration whose agent died must not stay on the guest.
+        Hosts.Run(1, $"virsh -c '{Hypervisor}' metadata guest --live --uri {Domain.MigrationMark} --key cp --set '<migrating/>'");
+        Hosts.Until(() => !Hosts.Run(1, $"virsh -c '{Hypervisor}' dumpxml guest").Contains(Domain.MigrationMark, StringComparison.Ordinal),
+            "the stale mark stays");
 
         Hosts.Ask(1, "standby");
         RunsOnlyOn(2, Migrated);
@@ -133,6 +139,7 @@ public sealed class LiveMigrationTests : IDisposable
             AllowMigrate = true,
             MigrationUri = "qemu+tcp://{node}/system",
             MigrateTimeoutMs = migrateTimeoutMs,
+            MonitorIntervalMs = 2_000,
             StartTimeoutMs = 120_000,
             StopTimeoutMs = 1_000, // it has no system that could shut down
         };

@@ -54,11 +54,20 @@ internal sealed class Domain
             _ => state switch
             {
                 "shut off" => new(ResourceWord.Stopped($"{state}")),
-                "running" or "idle" or "in shutdown" or "pmsuspended" => new(ResourceWord.Running($"{state}")),
+                "running" or "idle" or "in shutdown" or "pmsuspended" => new(ResourceWord.Running($"{state}")) { Executes = true },
                 "paused" => Paused(),
                 _ => new(ResourceWord.Unknown($"{state}")) { Defunct = state == "crashed" },
             },
         };
+    }
+
+    public void Unmark() => Do("metadata", "--live", "--uri", MigrationMark, "--remove");
+
+    /// <summary>An interrupted migration can leave its mark on the copy that runs, whose next pause would then look defunct.</summary>
+    public void DropStaleMark(DomainState state)
+    {
+        if (state.Executes && Do("dumpxml").Output.Contains(MigrationMark, StringComparison.Ordinal))
+            Unmark();
     }
 
     /// <summary>A command of virsh that takes the domain.</summary>

@@ -33,7 +33,7 @@ internal sealed class DomainMigration(VmResource resource)
         var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
         var refusal = Domain.Refusal(domain.Do("resume"));
         if (refusal is null)
-            Unmark(domain);
+            domain.Unmark();
         return refusal;
     }
 
@@ -49,10 +49,8 @@ internal sealed class DomainMigration(VmResource resource)
     {
         var domain = new Domain(resource, Brief);
         domain.Do("domjobabort");
-        Unmark(domain); // libvirt holds this back until the job has ended
+        domain.Unmark(); // libvirt holds this back until the job has ended
         if (domain.Do("domstate").Output.Trim() == "paused")
             domain.Do("resume");
     }
-
-    private static void Unmark(Domain domain) => domain.Do("metadata", "--live", "--uri", Domain.MigrationMark, "--remove");
 }

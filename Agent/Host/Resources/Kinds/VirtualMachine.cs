@@ -21,6 +21,7 @@ internal sealed class VirtualMachine(VmResource resource) : IResourceKind
         if (state.Word.Condition is ResourceCondition.Running)
         {
             domain.RememberName();
+            domain.DropStaleMark(state);
             return null;
         }
 
@@ -49,10 +50,14 @@ internal sealed class VirtualMachine(VmResource resource) : IResourceKind
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
         var domain = new Domain(resource, longest, cancellation);
-        var word = domain.State().Word;
-        if (interval > TimeSpan.Zero && word.Condition is ResourceCondition.Running)
+        var state = domain.State();
+        if (interval > TimeSpan.Zero && state.Word.Condition is ResourceCondition.Running)
+        {
             domain.RememberName(); // it may have been adopted
-        return word;
+            domain.DropStaleMark(state);
+        }
+
+        return state.Word;
     }
 
     private string? Boot(Domain domain)
