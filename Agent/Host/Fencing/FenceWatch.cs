@@ -24,6 +24,8 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
     private readonly Dictionary<(string Device, string Node), (string? Trouble, Instant Due)> _plugs = [];
     private List<FenceDevice> _devices = [];
     private IReadOnlyList<FenceReport> _reports = [];
+    private ClusterTopology? _topology;
+    private PlugCheck? _plugCheck;
     private int _round;
 
     public FenceDoubts? Doubts { get; init; }
@@ -38,6 +40,7 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
         Doubts?.Follow(topology);
         _worker.Post(() =>
         {
+            _topology = topology;
             // No node fences itself.
             var devices = topology.FenceDevices.Where(d => d.Nodes.Any(n => n != node)).ToList();
             if (_devices.Select(FenceDoubts.Text).SequenceEqual(devices.Select(FenceDoubts.Text), StringComparer.Ordinal))
@@ -80,14 +83,9 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
             if ((_plugs.TryGetValue((device.Name, other), out var last) && last.Due > LeaseClock.Now)
                 || Doubts?.Peer(other) is not { Up: true, Life: var life })
                 continue;
-            var agent = new FenceAgent(device, _end.Token);
-            string? trouble = null;
-            var on = agent.Abilities is { EndsTheNode: true, SingleAction: null } && agent.Abilities.Has("status")
-                ? agent.IsOn(other, out trouble)
-                : true;
-            if (on is { } known)
-                Doubts.Status(device, other, life, known);
-            var due = LeaseClock.Now + (on == true ? PlugInterval : AfterTrouble);
+            _plugCheck ??= new PlugCheck(Doubts, _end.Token);
+            var on = _plugCheck.Ask(_topology!, device, other, life, out var trouble);
+            var due = LeaseClock.Now + (on ? PlugInterval : AfterTrouble);
             _plugs[(device.Name, other)] = (trouble is null ? null : Sentence.Text($"{other}: {trouble}"), due);
             return;
         }

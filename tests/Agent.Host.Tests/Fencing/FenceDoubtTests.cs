@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;
 
@@ -65,6 +66,37 @@ public sealed class FenceDoubtTests : IDisposable
 
         _doubts.Status(dummy, "b", life: 1, on: true);
         Assert.True(watch.Reports[0].Ok);
+    }
+
+    [FoundFact("/usr/sbin/fence_dummy")]
+    public void An_outlet_that_was_switched_off_is_believed_while_its_level_covers_the_other_supply()
+    {
+        var (left, right) = (Outlet("left"), Outlet("right"));
+        var alone = Samples.Pair() with { FenceDevices = [left, right] };
+        var together = alone with { FenceLevels = [new FenceLevel { Name = "both", Nodes = ["b"], Devices = ["left", "right"] }] };
+        var (check, uptime) = (new PlugCheck(_doubts, CancellationToken.None), 0L);
+        string? trouble = null;
+        Hear(uptime, life: 1);
+
+        Assert.False(Believed(together, "off", "on")); // it never said on, as with a wrong plug
+        Assert.True(Believed(together, "on", "on"));
+        Assert.True(Believed(together, "off", "on"));
+        Assert.EndsWith("Switch the outlet on.", trouble, StringComparison.Ordinal);
+        Assert.False(Believed(together, "off", "off"));
+        Assert.True(Believed(together, "off", "on"));
+        Assert.False(Believed(alone, "off", "on"));
+
+        FenceDevice Outlet(string name) =>
+            new StandInDevice(_folder, name: name).With(("status_file", _folder[name + ".power"])) with { Agent = "fence_dummy" };
+
+        bool Believed(ClusterTopology topology, string leftSays, string rightSays)
+        {
+            File.WriteAllText(_folder["left.power"], leftSays);
+            File.WriteAllText(_folder["right.power"], rightSays);
+            check.Ask(topology, left, "b", life: 1, out trouble);
+            Hear(uptime += Hour, life: 1);
+            return _doubts.Of(left, "b") is null;
+        }
     }
 
     public void Dispose() => _folder.Dispose();
