@@ -30,6 +30,7 @@ groups:
         device: "192.0.2.30:/html"
         directory: /var/www/html
         fsType: nfs
+        mustAnswer: true
         startTimeoutMs: 60000
         stopTimeoutMs: 30000
       - { kind: systemd, name: apache, clone: true, unit: apache2, startTimeoutMs: 60000, stopTimeoutMs: 120000 }

@@ -26,6 +26,7 @@ groups:
         device: "192.0.2.30:/html"
         directory: /var/www/html
         fsType: nfs
+        mustAnswer: true
         exclusive: false
         startTimeoutMs: 60000
         stopTimeoutMs: 30000

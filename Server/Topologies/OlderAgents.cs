@@ -3,17 +3,37 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Topologies;
 
-/// <summary>An agent of the first release cannot read heartbeats with more than 64 groups, and would declare their senders dead.</summary>
+/// <summary>
+/// An agent of the first release refuses a topology with anything that it does not know, and goes on acting on the old one. It also cannot
+/// read heartbeats with more than 64 groups, and would declare their senders dead.
+/// </summary>
 public static class OlderAgents
 {
     private const int FirstLimit = 64;
 
-    /// <summary>Why the cluster may not grow to so many groups yet; null: it may.</summary>
+    /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(after);
         ArgumentNullException.ThrowIfNull(status);
+        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status);
+    }
+
+    /// <summary>A node without a report does not count: a dead one must not block the changes that deal with its loss.</summary>
+    private static PortalError? Unreadable(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    {
+        var older = status.Nodes.Where(n => n is { Enrolled: true, Report.MaxGroups: null }).Select(n => n.Name).ToList();
+        if (older.Count == 0)
+            return null;
+        var added = FirstReleaseModel.Unknown(after).Except(FirstReleaseModel.Unknown(before), StringComparer.Ordinal).ToList();
+        return added.Count == 0 ? null : PortalError.Of(
+            Codes.Conflict,
+            $"Agents of the first release cannot read {string.Join(", ", added)}. Upgrade {string.Join(", ", older)} first.");
+    }
+
+    private static PortalError? TooManyGroups(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    {
         if (before.Groups.Count > FirstLimit || after.Groups.Count <= FirstLimit)
             return null;
         var older = status.Nodes.Where(n => n.Enrolled && (n.Report?.MaxGroups ?? FirstLimit) < after.Groups.Count)

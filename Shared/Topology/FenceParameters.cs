@@ -18,6 +18,9 @@ public static class FenceParameters
     /// <summary>Whether the agent is known to cut a node off its storage or network, so that <c>on</c> would undo the fencing.</summary>
     internal static bool IsFabric(string agent) => Fabric.Contains(agent, StringComparer.Ordinal);
 
+    /// <summary>Whether the agent keeps out every node that has not registered a key with the disk.</summary>
+    internal static bool NeedsUnfencing(string agent) => agent is "fence_scsi" or "fence_mpath";
+
     /// <summary>Whether the agent switches nothing, and only lets the rest of its level go ahead or not.</summary>
     public static bool OnlyDecides(string agent) => Path.GetFileName(agent).StartsWith("fence_heuristics_", StringComparison.Ordinal);
 

@@ -194,6 +194,9 @@ public sealed record FilesystemResource : Resource
     /// <value>True by default: at a stop, processes that keep it busy are ended (OCF Filesystem: force_unmount). False: the stop fails and names them.</value>
     public bool ForceUnmount { get; set; } = true;
 
+    /// <value>True: a network file system that is silent or unusable fails its monitor. Otherwise only the status says so.</value>
+    public bool? MustAnswer { get; init; }
+
     [JsonIgnore]
     public override string Identity => "device " + Device;
 }

@@ -23,8 +23,6 @@ internal sealed class FenceAbilities(FenceDevice device, AgentMetadata? metadata
     /// <value>Each node has to register itself. Until it has, "off" is only the absence of a key and keeps nobody out.</value>
     public bool NeedsRegistration => On?.OnTarget == true;
 
-    public bool Unfences => device.Unfence ?? NeedsRegistration;
-
     public string? HealthCheck => Has("monitor") ? "monitor" : Has("status") ? "status" : Has("list") ? "list" : null;
 
     private bool IsFabric => device.Unfence == true || (On is { } on && (on.Automatic || on.OnTarget || !Has("reboot")));

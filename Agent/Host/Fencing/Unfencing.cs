@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Fencing;
 
 /// <summary>
-/// Switches this node's own access on at the devices that need it, and keeps groups from starting here until that is done. It does so only
+/// Switches this node's own access on at the devices that want it, and keeps groups from starting here until that is done. It does so only
 /// after the node has joined a cluster, and only while it holds nothing that could write: a mount from before the fencing would
 /// damage what another node has written since. Safe from any thread.
 /// </summary>
@@ -45,7 +45,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         if (!changes)
             return;
         _joins++;
-        if (_devices.Exists(d => d.Needed != false))
+        if (_devices.Count > 0)
         {
             changed();
             _worker.Post(Work);
@@ -61,7 +61,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
             if (!ReferenceEquals(topology, _topology))
                 Follow(topology);
             var shut = _devices.Find(d => d.Trouble is not null);
-            if ((shut ?? _devices.Find(d => d.Needed != false && d.CheckedAt != _joins)) is not { } access)
+            if ((shut ?? _devices.Find(d => d.CheckedAt != _joins)) is not { } access)
                 return [];
             var detail = shut?.Trouble ?? Sentence.Text($"waiting to be unfenced at {access.Device.Name}");
             return
@@ -97,7 +97,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         _topology = topology;
         _devices =
         [
-            .. topology.FenceDevices.Where(d => d.Unfence != false && d.Nodes.Contains(node, StringComparer.Ordinal))
+            .. topology.FenceDevices.Where(d => d.Unfence == true && d.Nodes.Contains(node, StringComparer.Ordinal))
                 .Select(d => _devices.Find(known => FenceDoubts.Text(known.Device) == FenceDoubts.Text(d)) ?? new Access(d)),
         ];
         if (_devices.Count == 0)
@@ -114,23 +114,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
     private void Work()
     {
-        foreach (var access in _devices.Where(d => d.Needed != false || d.Due <= LeaseClock.Now))
-        {
-            if (access.Needed == true)
-                Keep(access);
-            else
-                Decide(access);
-        }
-    }
-
-    /// <summary>Again from time to time, because the agent may be installed later.</summary>
-    private void Decide(Access access)
-    {
-        var needed = new FenceAgent(access.Device, _end.Token).Abilities.Unfences;
-        lock (_lock)
-            (access.Needed, access.Due) = (needed, needed ? Instant.Past : LeaseClock.Now + Interval);
-        changed();
-        if (needed)
+        foreach (var access in _devices)
             Keep(access);
     }
 
@@ -187,9 +171,6 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     private sealed class Access(FenceDevice device)
     {
         public FenceDevice Device => device;
-
-        /// <value>Null until the metadata is read.</value>
-        public bool? Needed { get; set; }
 
         /// <value>The number of joins when the device was last asked.</value>
         public int CheckedAt { get; set; } = -1;

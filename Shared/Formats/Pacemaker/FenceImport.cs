@@ -128,7 +128,7 @@ internal sealed class FenceImport(ImportContext context, ClusterOptions options,
     private FenceDevice WithAction(FenceDevice device, Primitive primitive)
     {
         var values = primitive.Parameters;
-        var unfence = (primitive.Meta["provides"] ?? values["provides"]) is "unfencing";
+        var unfence = (primitive.Meta["provides"] ?? values["provides"]) is "unfencing" || FenceParameters.NeedsUnfencing(device.Agent);
         var asked = values.Names.Where(FenceParameters.OverridesAction).ToDictionary(n => n, n => values[n]!, StringComparer.Ordinal);
         var reboot = values["pcmk_reboot_action"] is { } given ? FenceParameters.Plain(given)
             : FenceParameters.AskToStayOff(asked) ? "off" : "reboot";
@@ -146,7 +146,7 @@ internal sealed class FenceImport(ImportContext context, ClusterOptions options,
             special = null;
         }
 
-        if (FenceParameters.IsFabric(device.Agent) && !unfence && device.Agent is not ("fence_scsi" or "fence_mpath"))
+        if (FenceParameters.IsFabric(device.Agent) && !unfence)
             primitive.Element.Translated($"A fenced node stays cut off until an operator runs the fence agent's on action.");
         return device with
         {

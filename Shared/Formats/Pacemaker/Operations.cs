@@ -35,6 +35,13 @@ internal sealed class Operations(Cib cib, ClusterOptions options, Primitive prim
         };
         if (resource is VmResource { AllowMigrate: true } machine)
             resource = machine with { MigrateTimeoutMs = Math.Max(Timeout(Settings("migrate_to")), Timeout(Settings("migrate_from"))) };
+        if (resource is FilesystemResource { FsType: "nfs" or "nfs4" or "cifs" or "smb3" or "ceph" or "glusterfs" or "lustre" } share
+            && monitor.Pair("OCF_CHECK_LEVEL") is { Value: "10" or "20" } level)
+        {
+            level.Translated($"The monitor fails if the server does not answer. It does not read or write a file.");
+            resource = share with { MustAnswer = true };
+        }
+
         return resource;
     }
 

@@ -54,6 +54,9 @@ internal static class FenceRules
     {
         if (AgentSupport.OfFence(device) is { } unsupported)
             findings.Warning(at + "/agent", "agent-unsupported", unsupported);
+        if (device.Unfence is null && FenceParameters.NeedsUnfencing(device.Agent))
+            findings.Warning(at + "/unfence", "unfence-unset",
+                $"{device.Agent} works only if each node has registered its key. Set unfence to true, or to false if you register them.");
         findings.Range(at + "/randomDelayMs", device.RandomDelayMs ?? 0, 0, LongestDelayMs, " ms");
         foreach (var (node, delay) in device.NodeDelaysMs?.AsEnumerable() ?? [])
         {

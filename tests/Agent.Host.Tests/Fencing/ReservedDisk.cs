@@ -25,6 +25,7 @@ internal sealed class ReservedDisk
             Name = "disk",
             Agent = "fence_mpath",
             Action = FenceAction.Off,
+            Unfence = true,
             Nodes = ["a", "b"],
             Plugs = new Dictionary<string, string> { ["a"] = "a1", ["b"] = "b2" },
             Parameters = new Dictionary<string, string>

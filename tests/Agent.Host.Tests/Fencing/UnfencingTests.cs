@@ -60,6 +60,15 @@ public sealed class UnfencingTests : IDisposable
         Assert.Empty(_switch.Switched);
     }
 
+    [Fact]
+    public void A_disk_is_left_alone_unless_unfence_is_set()
+    {
+        var disk = new FenceDevice { Name = "disk", Agent = "fence_mpath", Nodes = ["a", "b"] };
+        using var unfencing = new Unfencing("b", () => { }, _ => { });
+        Assert.Empty(unfencing.Look(_topology with { FenceDevices = [disk] }, Groups));
+        Assert.Single(unfencing.Look(_topology with { FenceDevices = [disk with { Unfence = true }] }, Groups));
+    }
+
     public void Dispose()
     {
         _unfencing.Dispose();

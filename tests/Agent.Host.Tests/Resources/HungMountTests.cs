@@ -29,11 +29,14 @@ public sealed class HungMountTests : IDisposable
         Lab.Signal(server, "STOP");
         for (var i = 0; i < 3; i++)
             Assert.Contains("does not answer", share.Ask(Short, Long, default)!.Detail, StringComparison.Ordinal);
+        Assert.Equal(ResourceCondition.Running, share.Ask(Short, Long, default)!.Condition);
+        var strict = new MountedFilesystem(Declared("lower", "share") with { MustAnswer = true });
+        Assert.Equal(ResourceCondition.Unknown, strict.Ask(Short, Long, default)!.Condition);
         Assert.InRange(Processes("stat", "share").Count, 0, 1);
         Assert.Equal(ResourceCondition.Running, share.Ask(Long, TimeSpan.Zero, default)!.Condition); // no proof of a stop
 
         Lab.Signal(server, "CONT");
-        Scripts.Until(() => share.Ask(Long, Long, default)!.Condition == ResourceCondition.Running);
+        Scripts.Until(() => strict.Ask(Long, Long, default)!.Condition == ResourceCondition.Running);
         Assert.Empty(Processes("stat", "share"));
     }
 

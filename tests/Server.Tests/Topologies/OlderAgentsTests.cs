@@ -18,4 +18,46 @@ public sealed class OlderAgentsTests
         ClusterTopology With(int groups) =>
             before with { Groups = [.. Enumerable.Range(0, groups).Select(i => new Group { Name = $"g{i}" })] };
     }
+
+    [Fact]
+    public void A_new_field_or_kind_waits_for_the_last_agent_of_the_first_release()
+    {
+        var before = Samples.Topology("c");
+        var mixed = before.Nodes.Where(n => n.Name != "web1")
+            .Aggregate(Pictures.Healthy(before, "lb1"), (status, n) => status.With(n.Name, report => report with { MaxGroups = 255 }));
+        Resource[] resources =
+            [new RuleResource { Name = "r", Priority = 1 }, new LsbResource { Name = "s", Script = "s", Disabled = true }];
+        var after = before with { Groups = [new Group { Name = "g", Unmanaged = false, Resources = resources }] };
+        Assert.Equal(
+            "Agents of the first release cannot read groups.resources.disabled, groups.resources.kind=rule, groups.unmanaged. "
+                + "Upgrade web1 first.",
+            OlderAgents.Refusal(before, after, mixed)?.Message);
+        Assert.Null(OlderAgents.Refusal(before, before with { FenceLevels = [], Description = "changed" }, mixed));
+        Assert.Null(OlderAgents.Refusal(after, after with { Description = "changed" }, mixed));
+        Assert.Null(OlderAgents.Refusal(after, before, mixed));
+        Assert.Null(OlderAgents.Refusal(before, after, mixed.With("web1", report => report with { MaxGroups = 255 })));
+        Assert.Null(OlderAgents.Refusal(before, after, mixed.WithNode("web1", node => node with { Report = null })));
+    }
+
+    [Fact]
+    public void Every_resource_kind_of_the_first_release_is_readable()
+    {
+        Resource[] resources =
+        [
+            new IpResource { Name = "a", Address = "192.0.2.1", PrefixLength = 24, Interface = "eth0" },
+            new SystemdResource { Name = "b", Unit = "b", OnEveryMember = true },
+            new LsbResource { Name = "c", Script = "c" },
+            new OcfResource { Name = "d", Type = "Dummy" },
+            new FilesystemResource { Name = "e", Device = "/dev/sdb", Directory = "/e", FsType = "xfs", Options = "ro" },
+            new VmResource { Name = "f", Config = "/f.xml" },
+            new RouteResource { Name = "g", Destination = "192.0.2.0/24" },
+            new CommandResource { Name = "h", Start = ["true"], Stop = ["true"] },
+            new DirectorResource { Name = "i" },
+        ];
+        Assert.Empty(FirstReleaseModel.Unknown(Samples.Topology("c") with
+        {
+            Groups = [new Group { Name = "g", Resources = resources, Constraints = [new(ConstraintKind.After, "other")] }],
+            FenceDevices = [new FenceDevice { Name = "pdu", Agent = "fence_apc", Nodes = ["lb1"] }],
+        }));
+    }
 }

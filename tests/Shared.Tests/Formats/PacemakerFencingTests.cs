@@ -37,6 +37,13 @@ public class PacemakerFencingTests
         Assert.Equal(("outlet", true, ""), (device.PlugParameter, device.Unfence, import.Warnings));
     }
 
+    [Theory]
+    [InlineData("fence_scsi", true)]
+    [InlineData("fence_mpath", true)]
+    [InlineData("fence_brocade", null)]
+    public void Disk_reservations_are_unfenced_without_being_asked(string agent, bool? expected) =>
+        Assert.Equal(expected, Assert.Single(Import($"primitive f stonith:{agent} pcmk_host_list=a").Topology!.FenceDevices).Unfence);
+
     [Fact]
     public void A_level_keeps_all_its_devices_or_its_nodes_are_not_fenced()
     {

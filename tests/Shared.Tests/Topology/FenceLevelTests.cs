@@ -51,7 +51,9 @@ public sealed class FenceLevelTests
         Assert.Equal(["not-a-fence-action /fenceDevices/0/agentAction"], With(Device("x") with { AgentAction = "Monitor" }));
         Assert.Equal(["name-form /fenceDevices/0/plugParameter"], With(Device("x") with { PlugParameter = "action" }));
         Assert.Contains("fences-nothing /fenceDevices/0/agent", With(Device("x") with { Agent = "fence_heuristics_ping" }));
-        var scsi = Device("x") with { Agent = "fence_scsi", Action = FenceAction.Off };
+        var scsi = Device("x") with { Agent = "fence_scsi", Action = FenceAction.Off, Unfence = true };
+        Assert.Contains("unfence-unset /fenceDevices/0/unfence", With(scsi with { Unfence = null }));
+        Assert.DoesNotContain("unfence-unset /fenceDevices/0/unfence", With(scsi with { Unfence = false }));
         Assert.Equal(["agent-unsupported /fenceDevices/0/agent"], With(scsi));
         Assert.Empty(With(scsi with { PlugParameter = "key", Plugs = new Dictionary<string, string> { ["a"] = "1", ["b"] = "2" } }));
     }

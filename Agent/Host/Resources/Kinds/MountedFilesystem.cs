@@ -103,9 +103,14 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
     }
 
     /// <summary>Only the monitor touches it: to everybody else a hung mount is still a mount.</summary>
-    private static ResourceWord Mounted(Mount mount, TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
-        (interval > TimeSpan.Zero && NetworkMount.Is(mount.Type) ? NetworkMount.Trouble(mount, longest, cancellation) : null)
-        ?? ResourceWord.Running($"mounted on {mount.Directory}");
+    private ResourceWord Mounted(Mount mount, TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
+    {
+        var trouble = interval > TimeSpan.Zero && NetworkMount.Is(mount.Type) ? NetworkMount.Trouble(mount, longest, cancellation) : null;
+        if (trouble is null)
+            return ResourceWord.Running($"mounted on {mount.Directory}");
+        // A restart kills the users of a mount whose server may only be rebooting, so it has to be asked for.
+        return resource.MustAnswer is true ? trouble : trouble with { Condition = ResourceCondition.Running };
+    }
 
     /// <summary>Resolving the path would touch the file system.</summary>
     private static ProgramEnd Unmount(Mount mount, string[] options, TimeSpan left, CancellationToken cancellation) =>
