@@ -67,6 +67,8 @@ internal sealed class Dependencies(Cib cib, List<Unit> units, IReadOnlyList<stri
         var other = link.Other;
         if (link.Optional && (unit.IsClone || other.IsClone || other.Resources[0] is PrimaryResource))
             link.Source.Warn($"Each node starts its clones by itself, so {unit.Name} may start before {other.Name}.");
+        else if (unit.IsClone && IsInterleaved(unit) && other.Resources[0] is PrimaryResource)
+            link.Source.Warn($"{unit.Name} runs on every allowed node, not only on that of {other.Name}. Add a colocation if it must.");
         else if (other.IsClone && !link.Optional && !(unit.IsClone && IsInterleaved(unit)))
             link.Source.Warn($"{unit.Name} runs only on nodes where {other.Name} runs. For Pacemaker, a copy on any node was enough.");
         else if (!other.IsClone && !link.Optional && !unit.IsClone && unit.Stickiness > 0 && IsRanked(unit))
