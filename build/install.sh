@@ -90,6 +90,7 @@ install_for_test() {
     "nftables|looks at gates from outside|have nft" \
     "ipvsadm|checks tables against the original tool|have ipvsadm" \
     "resource-agents|OCF agents, run as they are|test -e /usr/lib/ocf/resource.d/heartbeat/Dummy" \
+    "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate" \
     "fence-agents|fence agents, run as they are|have fence_dummy" \
     "shellcheck|checks these scripts|have shellcheck"
   install_for_checks
