@@ -99,7 +99,7 @@ machines_fence() { # guest
 
 switch_runs() { [ -f "$folder/switch.pid" ] && grep -qsazxF "$disks" "/proc/$(<"$folder/switch.pid")/cmdline"; }
 
-guest_is_on() { [ -f "$folder/$1.pid" ] && grep -qsaF "$disks/$1.disk" "/proc/$(<"$folder/$1.pid")/cmdline"; }
+guest_is_on() { [ -f "$folder/$1.pid" ] && grep -qsaF "$disks/$1." "/proc/$(<"$folder/$1.pid")/cmdline"; }
 guest_is_off() { ! guest_is_on "$1"; }
 
 machines_status() { if guest_is_on "$1"; then say on; else say off; fi; }
