@@ -27,7 +27,7 @@ public class TopologySchemaTests
     {
         var kinds = Schema["properties"]!["groups"]!["items"]!["properties"]!["resources"]!["items"]!["anyOf"]!.AsArray();
         Assert.Equal(
-            ["ip", "director", "systemd", "lsb", "ocf", "primary", "filesystem", "vm", "route", "command"],
+            ["ip", "director", "systemd", "lsb", "ocf", "primary", "filesystem", "vm", "route", "command", "rule"],
             kinds.Select(k => (string?)k!["properties"]!["kind"]!["const"]));
     }
 }
