@@ -150,7 +150,8 @@ public sealed record NetworkRoute(IPNetwork Destination, IPAddress? Gateway, str
             && (Metric == 0 || Metric == other.Metric) && (Source is null || Source.Equals(other.Source));
     }
 
-    public override string ToString() => $"{Destination}{(Gateway is null ? "" : " via " + Gateway)}{(Interface is null ? "" : " dev " + Interface)}";
+    public override string ToString() =>
+        $"{Destination}{(Gateway is null ? "" : " via " + Gateway)}{(Interface is null ? "" : " dev " + Interface)}";
 }
 
 /// <summary>The IPVS table (generic netlink family IPVS).</summary>

@@ -45,16 +45,21 @@ public sealed class ReleasedMessages
         return SeveralSentences(text) ?? Framed(text);
     }
 
-    /// <summary>What fills a gap may be a sentence itself. A single word is a name, whatever it means in English, unless it stands where something is said.</summary>
+    /// <summary>
+    /// What fills a gap may be a sentence itself. A single word is a name, whatever it means in English, unless it stands where something
+    /// is said.
+    /// </summary>
     private string[] Fillers(Phrase phrase, string[] filled) =>
-        [.. filled.Select((text, gap) => text.Contains(' ', StringComparison.Ordinal) || phrase.Says(gap) ? Translate(text) ?? text : text)];
+        [.. filled.Select((text, gap) =>
+            text.Contains(' ', StringComparison.Ordinal) || phrase.Says(gap) ? Translate(text) ?? text : text)];
 
     /// <summary>Signs without a word around what has words, e.g. <c>{0}: {1}</c>.</summary>
     private string? Framed(string text)
     {
         foreach (var frame in _frames)
         {
-            if (frame.Match(text) is { } filled && Fillers(frame, filled) is var told && !told.SequenceEqual(filled, StringComparer.Ordinal))
+            if (frame.Match(text) is { } filled && Fillers(frame, filled) is var told
+                && !told.SequenceEqual(filled, StringComparer.Ordinal))
                 return Sentence.Fill(frame.Translation, told);
         }
 
@@ -102,14 +107,18 @@ public sealed class ReleasedMessages
         /// <summary>After a colon.</summary>
         public bool Says(int gap) => _between[gap].EndsWith(": ", StringComparison.Ordinal);
 
-        /// <summary>What fills the gaps of <paramref name="text"/>, each as short as it can be but the last; null: it is another sentence.</summary>
+        /// <summary>
+        /// What fills the gaps of <paramref name="text"/>, each as short as it can be but the last; null: it is another sentence.
+        /// </summary>
         public string[]? Match(string text) =>
-            Cut(text) is { } filled && !filled.Where((f, gap) => !Says(gap) && (f.Contains(": ", StringComparison.Ordinal) || f.Contains(". ", StringComparison.Ordinal))).Any() ? filled : null;
+            Cut(text) is { } filled && !filled.Where((f, gap) => !Says(gap)
+                && (f.Contains(": ", StringComparison.Ordinal) || f.Contains(". ", StringComparison.Ordinal))).Any() ? filled : null;
 
         private string[]? Cut(string text)
         {
             var (first, last) = (_between[0], _between[^1]);
-            if (text.Length < first.Length + last.Length || !text.StartsWith(first, StringComparison.Ordinal) || !text.EndsWith(last, StringComparison.Ordinal))
+            if (text.Length < first.Length + last.Length || !text.StartsWith(first, StringComparison.Ordinal)
+                || !text.EndsWith(last, StringComparison.Ordinal))
                 return null;
             var filled = new string[_between.Length - 1];
             var (at, end) = (first.Length, text.Length - last.Length);

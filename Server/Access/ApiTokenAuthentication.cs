@@ -17,7 +17,8 @@ public sealed class ApiTokenAuthentication(IOptionsMonitor<AuthenticationSchemeO
         var header = Request.Headers.Authorization.ToString();
         if (!header.StartsWith("Bearer ", StringComparison.Ordinal) || !ApiTokenText.TryParse(header["Bearer ".Length..], out var id, out var secret))
             return AuthenticateResult.Fail("This is no API token.");
-        if (await access.TokenAsync(id, Context.RequestAborted) is not { } token || !TokenSecrets.Same(token.Hash, TokenSecrets.Hash(secret)))
+        if (await access.TokenAsync(id, Context.RequestAborted) is not { } token
+            || !TokenSecrets.Same(token.Hash, TokenSecrets.Hash(secret)))
             return AuthenticateResult.Fail("The token is unknown, revoked or expired.");
         return AuthenticateResult.Success(new(new ClaimsPrincipal(new ClaimsIdentity(
             [new(ClaimTypes.NameIdentifier, id.ToString("D")), new(ClaimTypes.Name, "token " + token.Name), new(ClaimTypes.Role, token.Role)], SchemeName)), SchemeName));

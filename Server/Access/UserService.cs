@@ -40,7 +40,8 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
         if (RoleOrder.Rank(role) == 0)
             return UnknownRole<CreatedToken>(role);
         if (days is < 0 or > MaxTokenDays)
-            return Answers.Invalid<CreatedToken>("/days", "out-of-range", $"A token lives for 1 to {MaxTokenDays} days, or for ever with 0.");
+            return Answers.Invalid<CreatedToken>("/days", "out-of-range",
+                $"A token lives for 1 to {MaxTokenDays} days, or for ever with 0.");
         return Answers.Ok(await access.CreateTokenAsync(actor.Name, name, role, days == 0 ? null : time.GetUtcNow().AddDays(days), replace: false, cancellationToken));
     }
 

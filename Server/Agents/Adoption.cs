@@ -20,13 +20,16 @@ public sealed class Adoption(RevisionStore revisions, ClusterLoader loader)
             return Refused($"This is an adoption token. Use it with clusterportal-agent adopt.");
         if (HeldState.Unpack(packed) is not { Revision: { } revision, Keys: { } keys }
             || revision.ClusterId == Guid.Empty || revision.Hash != TopologyHash.Compute(revision.PreviousHash, revision.Document))
-            return Refused($"The revision or the heartbeat keys of {request.Node} are damaged. Adopt the other nodes, then enrol this one.");
+            return Refused(
+                $"The revision or the heartbeat keys of {request.Node} are damaged. Adopt the other nodes, then enrol this one.");
         if (CanonicalJson.Parse(revision.Document).Topology is not { } topology)
             return Refused($"This portal cannot read the revision of {request.Node}. Upgrade the portal.");
         if (topology.Name != token.Adopts)
             return Refused($"The adoption token is for cluster \"{token.Adopts}\", but this node belongs to \"{topology.Name}\".");
         if (topology.Nodes.All(n => n.Name != request.Node))
-            return Refused($"Cluster \"{topology.Name}\" has no node \"{request.Node}\". It has: {string.Join(", ", topology.Nodes.Select(n => n.Name))}.");
+            return Refused(
+                $"Cluster \"{topology.Name}\" has no node \"{request.Node}\". It has: "
+                + $"{string.Join(", ", topology.Nodes.Select(n => n.Name))}.");
 
         var held = new Holding(request.Node, revision.Number, revision.Hash)
         {

@@ -22,7 +22,9 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <value>The newest; null: none yet.</value>
     public NodeReport? Report { get; set; }
 
-    /// <summary>Nothing is pushed before this: the agent may be ahead of the portal. Returns the head that the welcome is made of.</summary>
+    /// <summary>
+    /// Nothing is pushed before this: the agent may be ahead of the portal. Returns the head that the welcome is made of.
+    /// </summary>
     /// <param name="newest">Read under the lock, so that no change falls between the welcome and the first push.</param>
     public ClusterHead Welcome(AgentHello hello, Func<ClusterHead> newest)
     {

@@ -47,7 +47,8 @@ public sealed class AgentHub(
         {
             live.Find(connection.Agent.ClusterId)?.Connected(connection.Agent.Node, connected: false);
             if (!IsTurnedAway(connection.Agent))
-                portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected, EventSeverity.Warning, ("node", connection.Agent.Node));
+                portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected,
+                    EventSeverity.Warning, ("node", connection.Agent.Node));
         }
 
         return Task.CompletedTask;

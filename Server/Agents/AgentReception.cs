@@ -9,7 +9,8 @@ namespace ClusterPortal.Server.Agents;
 
 /// <summary>Makes sure that the portal is not behind an agent before that agent is given a revision or keys.</summary>
 public sealed partial class AgentReception(
-    RevisionStore revisions, LiveClusters live, ClusterLoader loader, ReturnBarrier barrier, Database database, ILogger<AgentReception> log)
+    RevisionStore revisions, LiveClusters live, ClusterLoader loader, ReturnBarrier barrier,
+        Database database, ILogger<AgentReception> log)
 {
     /// <summary>What this replica has written as <see cref="ClusterRow.Applied"/>.</summary>
     private readonly ConcurrentDictionary<Guid, long> _applied = new();

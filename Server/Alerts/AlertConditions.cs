@@ -35,7 +35,8 @@ public static class AlertConditions
             .Select(g => OfGroup(g.Name, fresh, hearsAllMembers || quorate.Count == 0)).OfType<ClusterAlert>());
         faults.AddRange(status.Nodes.Where(n => n.Enrolled && !members.Contains(n.Name)).Select(n => Fault("node-lost", n.Name)));
         faults.AddRange(fresh
-            .SelectMany(r => r.Peers.Where(p => p.Up).SelectMany(p => p.Paths).Where(p => p.State is PathState.Down or PathState.ReceiveOnly)
+            .SelectMany(r =>
+            r.Peers.Where(p => p.Up).SelectMany(p => p.Paths).Where(p => p.State is PathState.Down or PathState.ReceiveOnly)
                 .Select(p => (p.Path, r.Node)))
             .Where(p => status.Topology.Paths.Any(declared => declared.Name == p.Path))
             .GroupBy(p => p.Path, p => p.Node, StringComparer.Ordinal).Select(p => Fault("path-down", p.Key, ("nodes", Names(p)))));

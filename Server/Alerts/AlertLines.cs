@@ -12,7 +12,8 @@ public sealed class AlertLines(IEventWording words)
     /// <param name="earlier">Events that were dealt with before these.</param>
     public IReadOnlyList<string> Of(IReadOnlyList<ClusterEvent> events, IReadOnlyList<ClusterEvent> earlier)
     {
-        var said = earlier.GroupBy(Topic, StringComparer.Ordinal).ToDictionary(g => g.Key, g => g.MaxBy(e => e.Order)!, StringComparer.Ordinal);
+        var said = earlier.GroupBy(Topic, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => g.MaxBy(e => e.Order)!, StringComparer.Ordinal);
         var lines = new List<string>();
         foreach (var e in events.OrderBy(e => e.Order))
         {
@@ -27,7 +28,8 @@ public sealed class AlertLines(IEventWording words)
 
     /// <summary>A group's state and a condition are facts about the node that reports them.</summary>
     private static string Topic(ClusterEvent e) => string.Join('\n', e.Kind,
-        e.Kind is EventKind.GroupStarted or EventKind.GroupFailed or EventKind.GroupBlocked || e.Data.ContainsKey("condition") ? e.Node : "",
+        e.Kind is EventKind.GroupStarted or EventKind.GroupFailed or EventKind.GroupBlocked
+            || e.Data.ContainsKey("condition") ? e.Node : "",
         e.Data.GetValueOrDefault("peer"), e.Data.GetValueOrDefault("group"), e.Data.GetValueOrDefault("service"),
         e.Data.GetValueOrDefault("server"), e.Data.GetValueOrDefault("device"));
 }

@@ -3,7 +3,9 @@ using ClusterPortal.Server.Live;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>Queues the events that are due as alerts, and delivers what is queued. Every replica does; the database hands out the work.</summary>
+/// <summary>
+/// Queues the events that are due as alerts, and delivers what is queued. Every replica does; the database hands out the work.
+/// </summary>
 public sealed partial class AlertSender(
     DeliveryStore store, LiveClusters live, AlertLines lines, MailSender mail, WebhookSender webhooks, Database database,
     TimeProvider time, ILogger<AlertSender> log) : BackgroundService
@@ -89,11 +91,13 @@ public sealed partial class AlertSender(
     {
         var head = live.Find(delivery.ClusterId)?.Head;
         if (Recipient.Of(head?.Topology).FirstOrDefault(r => r.Key == delivery.RecipientKey) is not { } to)
-            return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null); // or not yet here
+            // or not yet here
+            return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null);
         try
         {
             var alert = new Alert(head!.Name, delivery.At, delivery.Lines);
-            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken) : webhooks.SendAsync(to.Address, alert, cancellationToken));
+            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken)
+                : webhooks.SendAsync(to.Address, alert, cancellationToken));
             return (null, null);
         }
         catch (AlertException e)

@@ -4,7 +4,9 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>Opens and resolves alerts for faults that last: <c>Alerts:SilenceSeconds</c> (45) and <c>Alerts:HoldSeconds</c> (15).</summary>
+/// <summary>
+/// Opens and resolves alerts for faults that last: <c>Alerts:SilenceSeconds</c> (45) and <c>Alerts:HoldSeconds</c> (15).
+/// </summary>
 public sealed partial class AlertWatch(
     AlertStore store, LiveClusters live, Database database, IConfiguration configuration, TimeProvider time, ILogger<AlertWatch> log)
     : BackgroundService

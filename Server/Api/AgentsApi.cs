@@ -41,12 +41,14 @@ public static class AgentsApi
     private static async Task<Results<Created<CreatedEnrollmentToken>, ProblemHttpResult>> CreateToken(
         NewEnrollmentToken body, HttpContext http, Enrolment enrolment, NodeCommand command)
     {
-        var created = await enrolment.CreateTokenAsync(http.Actor(), body.Cluster, body.Node, body.Kind, body.Minutes, http.RequestAborted);
+        var created =
+            await enrolment.CreateTokenAsync(http.Actor(), body.Cluster, body.Node, body.Kind, body.Minutes, http.RequestAborted);
         created = command.AddTo(created, $"{http.Request.Scheme}://{http.Request.Host}{http.Request.PathBase}");
         return created.Error is { } error ? Problems.Of(error) : TypedResults.Created((string?)null, created.Value);
     }
 
-    private static async Task<Results<NoContent, ProblemHttpResult>> Revoke(string cluster, string node, HttpContext http, AgentStore store, LiveClusters live, ClusterLoader loader)
+    private static async Task<Results<NoContent, ProblemHttpResult>> Revoke(string cluster, string node,
+        HttpContext http, AgentStore store, LiveClusters live, ClusterLoader loader)
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Problems.NoCluster(cluster);
@@ -57,7 +59,8 @@ public static class AgentsApi
     }
 
     /// <param name="Node">Only this node may use it; null: any node of the topology.</param>
-    /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is lost.</param>
+    /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is
+    /// lost.</param>
     /// <param name="Minutes">How long it is good.</param>
     public sealed record NewEnrollmentToken(string Cluster, string? Node = null, string Kind = AgentKinds.Agent, int Minutes = DefaultMinutes);
 }

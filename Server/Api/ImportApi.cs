@@ -10,7 +10,10 @@ public static class ImportApi
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapPost("/import", Import).WithTags("Import").WithSummary("Import the files of a predecessor").RequireAuthorization(Roles.Admin)
-            .WithDescription("dryRun=true accounts for every line of every file and creates nothing. JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and the files.")
+            .WithDescription(
+            "dryRun=true accounts for every line of every file and creates nothing. "
+            + "JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and "
+            + "the files.")
             .Accepts<ImportRequest>("application/json", "multipart/form-data").DisableAntiforgery()
             .WithMetadata(new BodyExample(Examples.Import));
 

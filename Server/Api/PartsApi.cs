@@ -42,15 +42,21 @@ public static class PartsApi
     {
         parts.MapGet("/{name}", (string cluster, string name, LiveClusters live, HttpContext http) => One(cluster, at(name, http.Request.RouteValues), live, http))
             .WithSummary($"One {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
-        parts.MapPut("/{name}", (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, body) => Put(document, at(name, http.Request.RouteValues), body!)))
+        parts.MapPut("/{name}",
+            (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
+                ChangeAsync(cluster, http, live, loader, topologies, (document, body) =>
+                    Put(document, at(name, http.Request.RouteValues), body!)))
             .WithSummary($"Add or replace a {what}").RequireAuthorization(Roles.Admin).Accepts<T>("application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
-        parts.MapPatch("/{name}", (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, body) => document.Merge(at(name, http.Request.RouteValues), body!) ? null : NotThere(at(name, http.Request.RouteValues))))
+        parts.MapPatch("/{name}",
+            (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
+                ChangeAsync(cluster, http, live, loader, topologies, (document, body) =>
+                    document.Merge(at(name, http.Request.RouteValues), body!) ? null : NotThere(at(name, http.Request.RouteValues))))
             .WithSummary($"Change fields of a {what}").WithDescription("JSON merge patch (RFC 7396).")
             .RequireAuthorization(Roles.Admin).Accepts<T>("application/merge-patch+json", "application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
-        parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies, bool force = false) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, _) => Remove(document, at(name, http.Request.RouteValues), force ? null : live.Find(cluster)?.Snapshots.Now)))
+        parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, LiveClusters live,
+            ClusterLoader loader, TopologyService topologies, bool force = false) =>
+                ChangeAsync(cluster, http, live, loader, topologies, (document, _) =>
+                    Remove(document, at(name, http.Request.RouteValues), force ? null : live.Find(cluster)?.Snapshots.Now)))
             .WithSummary($"Remove a {what}").WithDescription("Refused while it holds addresses, with what would become of them, unless force=true.").RequireAuthorization(Roles.Admin).Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
     }
 
@@ -74,7 +80,8 @@ public static class PartsApi
             : Problems.Of(NotThere(address));
     }
 
-    private static async Task<IResult> ChangeAsync(string cluster, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies, Func<DocumentParts, JsonObject?, PortalError?> change)
+    private static async Task<IResult> ChangeAsync(string cluster, HttpContext http, LiveClusters live,
+        ClusterLoader loader, TopologyService topologies, Func<DocumentParts, JsonObject?, PortalError?> change)
     {
         if (live.Find(cluster) is null)
             return Problems.NoCluster(cluster);

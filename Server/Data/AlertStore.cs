@@ -15,7 +15,8 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return !await db.Set<ReplicaRow>()
-            .FromSql($"SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'").AnyAsync(cancellationToken);
+            .FromSql($"SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'")
+            .AnyAsync(cancellationToken);
     }
 
     /// <returns>The event; none if the alert was open or resolved already.</returns>
@@ -48,7 +49,8 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
             Data = open ? alert.Data : alert.Data.Where(d => d.Key is "reason" or "subject").ToDictionary(StringComparer.Ordinal),
         };
         var stored = await events.AddAsync(
-            (NpgsqlTransaction)transaction.GetDbTransaction(), (cluster.Id, cluster.Name), agent: null, "portal", [said], cancellationToken);
+            (NpgsqlTransaction)transaction.GetDbTransaction(), (cluster.Id, cluster.Name), agent: null,
+                "portal", [said], cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return stored;
@@ -57,9 +59,11 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
     public async Task<ClusterAlerts> ReadAsync(Guid clusterId, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var open = await db.Alerts.AsNoTracking().Where(a => a.ClusterId == clusterId).OrderBy(a => a.OpenedAt).ToListAsync(cancellationToken);
+        var open = await db.Alerts.AsNoTracking().Where(a => a.ClusterId == clusterId).OrderBy(a => a.OpenedAt)
+            .ToListAsync(cancellationToken);
         var deliveries = await db.Deliveries.Where(d => d.ClusterId == clusterId).OrderByDescending(d => d.Id).Take(ShownDeliveries)
-            .Select(d => new AlertDelivery(d.Id, d.Recipient, d.State, d.At, d.Lines[0], d.Attempts, d.Error)).ToListAsync(cancellationToken);
+            .Select(d => new AlertDelivery(d.Id, d.Recipient, d.State, d.At, d.Lines[0], d.Attempts, d.Error))
+            .ToListAsync(cancellationToken);
         return new(
             [.. open.Select(a => new ClusterAlert(a.Kind, a.Subject, a.OpenedAt, StoredJson.Read<Dictionary<string, string>>(a.Data)))],
             deliveries);

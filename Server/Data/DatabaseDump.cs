@@ -31,7 +31,8 @@ public static class DatabaseDump
             throw new InvalidOperationException($"There is no file {file}.");
         await using var connection = new NpgsqlConnection(connectionString);
         await connection.OpenAsync(cancellationToken);
-        await using var holds = new NpgsqlCommand("SELECT coalesce(to_regclass('clusters'), to_regclass('public.clusters')) IS NOT NULL", connection);
+        await using var holds =
+            new NpgsqlCommand("SELECT coalesce(to_regclass('clusters'), to_regclass('public.clusters')) IS NOT NULL", connection);
         if ((bool)(await holds.ExecuteScalarAsync(cancellationToken))!)
             throw new InvalidOperationException("This database holds a portal already. Restore into an empty one: another DataDirectory, or a new database.");
         return await RunAsync(connectionString, "pg_restore", ["--exit-on-error", "--single-transaction", "--no-owner", "--dbname=" + connection.Database, Path.GetFullPath(file)], cancellationToken);
@@ -68,6 +69,7 @@ public static class DatabaseDump
             .. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [],
         ];
         return folders.Where(f => !string.IsNullOrEmpty(f)).Select(f => Path.Combine(f!, program)).FirstOrDefault(File.Exists)
-            ?? throw new InvalidOperationException($"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its folder.");
+            ?? throw new InvalidOperationException(
+            $"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its folder.");
     }
 }

@@ -4,7 +4,9 @@ using Npgsql;
 
 namespace ClusterPortal.Server.Data;
 
-/// <summary>Translates a connection string for PostgreSQL's own programs. The environment keeps passwords out of the process list.</summary>
+/// <summary>
+/// Translates a connection string for PostgreSQL's own programs. The environment keeps passwords out of the process list.
+/// </summary>
 public static class LibpqEnvironment
 {
     private static readonly string[] SystemAuthorities = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"];
@@ -27,7 +29,8 @@ public static class LibpqEnvironment
             ["PGCONNECT_TIMEOUT"] = to.Timeout.ToString(CultureInfo.InvariantCulture),
             ["PGTARGETSESSIONATTRS"] = to.TargetSessionAttributes is "prefer-primary" ? "primary" : to.TargetSessionAttributes,
             ["PGKRBSRVNAME"] = to.KerberosServiceName,
-            ["PGCHANNELBINDING"] = to.ChannelBinding switch { ChannelBinding.Require => "require", ChannelBinding.Disable => "disable", _ => null },
+            ["PGCHANNELBINDING"] =
+                to.ChannelBinding switch { ChannelBinding.Require => "require", ChannelBinding.Disable => "disable", _ => null },
             ["PGSSLMODE"] = Mode(to.SslMode),
             ["PGSSLROOTCERT"] = to.SslMode is SslMode.VerifyCA or SslMode.VerifyFull ? to.RootCertificate ?? DefaultAuthorities() : null,
             ["PGSSLCERT"] = certificate,
@@ -39,7 +42,8 @@ public static class LibpqEnvironment
     private static (string Host, string Port) Split(string host, int defaultPort)
     {
         var colon = host.LastIndexOf(':');
-        var hasPort = colon > 0 && !host.StartsWith('/') && (host[colon - 1] == ']' || host.IndexOf(':', StringComparison.Ordinal) == colon);
+        var hasPort = colon > 0 && !host.StartsWith('/')
+            && (host[colon - 1] == ']' || host.IndexOf(':', StringComparison.Ordinal) == colon);
         return hasPort
             ? (host[..colon].Trim('[', ']'), host[(colon + 1)..])
             : (host.Trim('[', ']'), defaultPort.ToString(CultureInfo.InvariantCulture));
@@ -75,7 +79,8 @@ public static class LibpqEnvironment
         using var rsa = loaded.GetRSAPrivateKey();
         using var ecdsa = loaded.GetECDsaPrivateKey();
         var pem = Path.Combine(scratch, "client.pem");
-        File.WriteAllText(pem, $"{loaded.ExportCertificatePem()}\n{rsa?.ExportPkcs8PrivateKeyPem() ?? ecdsa?.ExportPkcs8PrivateKeyPem()}\n");
+        File.WriteAllText(pem,
+            $"{loaded.ExportCertificatePem()}\n{rsa?.ExportPkcs8PrivateKeyPem() ?? ecdsa?.ExportPkcs8PrivateKeyPem()}\n");
         File.SetUnixFileMode(pem, UnixFileMode.UserRead);
         return (isPem ? file : pem, pem);
     }

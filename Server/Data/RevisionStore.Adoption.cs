@@ -43,7 +43,8 @@ public sealed partial class RevisionStore
         if (await db.Agents.AnyAsync(a => a.Id == agent.Id && (a.ClusterId != agent.ClusterId || a.Node != agent.Node), cancellationToken))
             return (Sentence)$"The identity of {agent.Node} belongs to another node. Enrol this node instead.";
         if (row is not null)
-            return row.Name == name ? null : (Sentence)$"The adoption token is for cluster \"{name}\", but this node belongs to \"{row.Name}\".";
+            return row.Name == name ? null
+                : (Sentence)$"The adoption token is for cluster \"{name}\", but this node belongs to \"{row.Name}\".";
         if (await db.Clusters.AnyAsync(c => c.Id == agent.ClusterId, cancellationToken))
             return (Sentence)$"The cluster \"{name}\" was deleted in this portal and cannot be adopted here again.";
         return await db.Clusters.AnyAsync(c => c.Name == name && c.DeletedAt == null, cancellationToken)

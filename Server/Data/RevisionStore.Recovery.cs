@@ -72,7 +72,8 @@ public sealed partial class RevisionStore
 
         // Once agents run a revision at least as high, the holder is a straggler and follows them.
         var isLost = held.Number > row.Applied
-            && !await db.Revisions.AnyAsync(r => r.ClusterId == row.Id && r.Number == held.Number && r.Hash == held.Hash, cancellationToken)
+            && !await db.Revisions.AnyAsync(r =>
+            r.ClusterId == row.Id && r.Number == held.Number && r.Hash == held.Hash, cancellationToken)
             && (held.Number + 1, held.Hash) != (head.Number, head.PreviousHash);
         if (isLost && held.Revision is { } revision)
         {
@@ -101,10 +102,12 @@ public sealed partial class RevisionStore
         var isFork = theirs.Number <= head.Number || (theirs.Number == head.Number + 1 && theirs.PreviousHash != head.Hash);
         var number = isFork ? Math.Max(head.Number, theirs.Number) + 1 : theirs.Number;
         Sentence why = isFork
-            ? (Sentence)$"revision {theirs.Number} recovered from {held.Holder} as {number}; it replaces revision {head.Number}, which was saved without it"
+            ? (Sentence)($"revision {theirs.Number} recovered from {held.Holder} as {number}; it replaces revision {head.Number}, which "
+            + $"was saved without it")
             : theirs.Number == head.Number + 1
                 ? (Sentence)$"revision {number} recovered from {held.Holder}; the database ended at {head.Number}"
-                : $"revision {number} recovered from {held.Holder}; the database ended at {head.Number}, and the revisions between them are lost";
+                : $"revision {number} recovered from {held.Holder}; the database ended at {head.Number}, and the revisions between them "
+                + $"are lost";
         await InsertAsync(db, row, head, (number, isFork ? theirs.Hash : theirs.PreviousHash, theirs.Document), why, cancellationToken);
         row.Applied = theirs.Number;
 

@@ -195,7 +195,8 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
     private static Task<RevisionRow> HeadRowAsync(PortalDb db, ClusterRow row, CancellationToken cancellationToken) =>
         db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == row.Head, cancellationToken);
 
-    private static RevisionInfo Info(RevisionRow row) => new(row.Number, row.At, row.By, Why(row.Why, row.KeyedWhy), row.Hash, row.Changes);
+    private static RevisionInfo Info(RevisionRow row) =>
+        new(row.Number, row.At, row.By, Why(row.Why, row.KeyedWhy), row.Hash, row.Changes);
 
     private static string Why(string text, string? keyed) =>
         keyed is null ? text : KeyedText.Link(text, StoredJson.Read<KeyedMessage>(keyed));

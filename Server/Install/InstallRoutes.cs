@@ -48,7 +48,8 @@ public static class InstallRoutes
         Guid cluster, Guid nonce, PublicAddress address, ClusterSigner signer, CancellationToken cancellationToken)
     {
         var fingerprint = address.Fingerprint ?? PortalFingerprint.None;
-        return await signer.SignAsync(cluster, PortalFingerprint.Statement(cluster, nonce, fingerprint), cancellationToken) is { } signature
+        return await signer.SignAsync(cluster, PortalFingerprint.Statement(cluster, nonce, fingerprint),
+            cancellationToken) is { } signature
             ? Results.Text($"{fingerprint}\n{Convert.ToBase64String(signature)}")
             : Results.NotFound();
     }

@@ -13,7 +13,9 @@ public static class MonitoringApi
         MetricsExport.Map(app);
     }
 
-    /// <summary>Ready: the database answers and its notifications arrive. A portal that is not ready serves all the same what it last knew.</summary>
+    /// <summary>
+    /// Ready: the database answers and its notifications arrive. A portal that is not ready serves all the same what it last knew.
+    /// </summary>
     private static async Task<IResult> Ready(Database database, NpgsqlDataSource source, CancellationToken cancellationToken)
     {
         if (database.Trouble is { } trouble)

@@ -12,7 +12,8 @@ namespace ClusterPortal.Server.Operations;
 /// then the old ones are taken away. Who is away holds up only the last step: until then the old key is understood, and the new one waits for it
 /// in the portal. Cancelled, the ring stays as it is, and works.
 /// </summary>
-public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
+public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner, LiveClusters live,
+    ClusterLoader loader, TimeProvider time) : IResumable
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 

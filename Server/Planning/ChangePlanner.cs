@@ -100,14 +100,17 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
 
     /// <summary>The node to which the change migrates this virtual machine live; null if it does not.</summary>
     private string? MigratesTo(Resource resource) =>
-        resource is VmResource && after.Groups.FirstOrDefault(g => LiveMigration.MachineOf(g.Resources)?.Name == resource.Name) is { } group
+        resource is VmResource
+            && after.Groups.FirstOrDefault(g => LiveMigration.MachineOf(g.Resources)?.Name == resource.Name) is { } group
         && before.Groups.FirstOrDefault(g => g.Name == group.Name) is { } was && Holding.Kept(was.Resources, group.Resources) > 0
         && RunnerOf(group.Name) is { } source && predicted.FirstOrDefault(p => p.Group == group.Name)?.After is { } target
             && target != source
             ? target
             : null;
 
-    /// <summary>A group that only gains or loses resources at its end keeps the others, unless a dependent group may use what goes.</summary>
+    /// <summary>
+    /// A group that only gains or loses resources at its end keeps the others, unless a dependent group may use what goes.
+    /// </summary>
     private int Untouched(string group, IReadOnlyList<Resource> was, IReadOnlyList<Resource> now)
     {
         if (was.Count <= now.Count)

@@ -46,12 +46,14 @@ internal static class ResourceSteps
 
     /// <summary>The agent looks for a script in heartbeat's folder first.</summary>
     private static string Script(LsbResource script, string verb) =>
-        (script.Script.StartsWith('/') ? "" : "PATH=/etc/ha.d/resource.d:/etc/init.d:$PATH ") + Line([script.Script, .. script.Arguments, verb]);
+        (script.Script.StartsWith('/') ? ""
+            : "PATH=/etc/ha.d/resource.d:/etc/init.d:$PATH ") + Line([script.Script, .. script.Arguments, verb]);
 
     private static string Line(IEnumerable<string> words) => string.Join(' ', words.Select(Word));
 
     /// <summary>Quoted so that a shell passes it on unchanged.</summary>
-    private static string Word(string text) => text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:=,+@%".Contains(c, StringComparison.Ordinal))
+    private static string Word(string text) =>
+        text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:=,+@%".Contains(c, StringComparison.Ordinal))
         ? text
         : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 

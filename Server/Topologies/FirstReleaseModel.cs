@@ -5,7 +5,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Topologies;
 
-/// <summary>What an agent of the first release can read. The list never changes, so every later addition to the model is noticed.</summary>
+/// <summary>
+/// What an agent of the first release can read. The list never changes, so every later addition to the model is noticed.
+/// </summary>
 public static class FirstReleaseModel
 {
     private static readonly FrozenDictionary<string, FrozenSet<string>> Members = new Dictionary<string, string>(StringComparer.Ordinal)

@@ -40,7 +40,8 @@ public sealed class ImportService(TopologyService topologies)
         var problems = ProblemLimits.First([.. report.Problems, .. WrongLines(report)]);
         if (report.Topology is not { } topology || problems.Any(p => p.Severity == "error"))
             return Answers.Not<ClusterInfo>(Codes.Invalid, $"The files cannot be imported as they are; dryRun=true lists every line.", problems);
-        return await topologies.CreateAsync(actor, topology, Sentence.Text($"imported from {string.Join(", ", request.Files.Take(32).Select(f => f.Name))}"), cancellationToken);
+        return await topologies.CreateAsync(actor, topology,
+            Sentence.Text($"imported from {string.Join(", ", request.Files.Take(32).Select(f => f.Name))}"), cancellationToken);
     }
 
     private static IReadOnlyList<ValidationProblem> WrongLines(ImportReport report) => ProblemLimits.First(report.Lines
@@ -50,6 +51,7 @@ public sealed class ImportService(TopologyService topologies)
     /// <summary>One large file among others, such as a log in a folder, is a line of the report instead.</summary>
     private static ValidationProblem? Mistake(ImportRequest request) => ImportLimits.Check(request)
         ?? (request.Files is [{ Content.Length: > Importer.MaxFileBytes } file]
-            ? ValidationProblem.Of("/files/0", "too-long", $"{file.Name} has {file.Content.Length} bytes; at most {Importer.MaxFileBytes} are read.")
+            ? ValidationProblem.Of("/files/0", "too-long",
+            $"{file.Name} has {file.Content.Length} bytes; at most {Importer.MaxFileBytes} are read.")
             : null);
 }

@@ -130,12 +130,14 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     public async Task<(RevisionInfo Info, ClusterTopology Topology)?> RevisionAsync(string cluster, long number, CancellationToken cancellationToken) =>
         live.Find(cluster)?.Head is { } head && await store.FindAsync(head.Id, number, cancellationToken) is { } found ? (found.Info, Secrets.Hide(found.Topology)) : null;
 
-    public async Task<Answer<IReadOnlyList<TopologyChange>>> DiffAsync(string cluster, long? from, long to, CancellationToken cancellationToken)
+    public async Task<Answer<IReadOnlyList<TopologyChange>>> DiffAsync(string cluster, long? from,
+        long to, CancellationToken cancellationToken)
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<IReadOnlyList<TopologyChange>>(cluster);
         from ??= await store.NeighbourAsync(head.Id, to, later: false, cancellationToken) ?? to;
-        if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before || await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
+        if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before
+            || await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
             return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revisions {from} and {to}.");
         return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology));
     }

@@ -17,7 +17,8 @@ public static class TrialJudge
         ArgumentNullException.ThrowIfNull(now);
         var there = now.Nodes.Where(n => released.Contains(n.Name) && before.Peers.ContainsKey(n.Name)).ToList();
         return there.Select(n => Refusal(before, now, n.Name)).FirstOrDefault(r => r is not null)
-            ?? there.Where(n => !n.Connected || n.Report is null || at - n.ReportedAt > Silence).Select(n => (Sentence)$"{n.Name} disconnected from the portal").FirstOrDefault()
+            ?? there.Where(n => !n.Connected || n.Report is null || at - n.ReportedAt > Silence)
+            .Select(n => (Sentence)$"{n.Name} disconnected from the portal").FirstOrDefault()
             ?? there.Select(n => OfNode(before, n)).FirstOrDefault(h => h is not null)
             ?? OfCluster(before, now, there);
     }

@@ -14,7 +14,8 @@ namespace ClusterPortal.Server.Trials;
 /// How far it is stands in the database, so another replica goes on where this one has left it; only the one that owns the operation
 /// gives the revision to more nodes.
 /// </summary>
-public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations, OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
+public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations,
+    OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
 {
     /// <summary>How long a node may take to report a revision that it was given.</summary>
     private static readonly TimeSpan TakeTimeout = TimeSpan.FromSeconds(30);
@@ -154,7 +155,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     private static void Tell(OperationRun run, IReadOnlySet<string> released, IReadOnlyList<string> without, Sentence? harm)
     {
         foreach (var node in released.Where(n => harm is not null || run.Now.Steps.FirstOrDefault(s => s.Name == n)?.State != OperationState.Done))
-            run.Step(node, OperationState.Running, harm ?? (without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health"));
+            run.Step(node, OperationState.Running, harm
+                ?? (without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health"));
     }
 
     /// <summary>Commits what was before as a new revision, for everybody at once. As long as the database is away it is tried again.</summary>
@@ -168,9 +170,13 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                 if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before)
                     throw new OperationFailedException($"There is no revision {baseline.Revision - 1} to go back to.");
                 var saved = await topologies.SaveAsync(
-                    new(new Actor("portal", Roles.Admin), head.Name, before.Topology, head.ETag, Sentence.Text($"revision {baseline.Revision} rolled back: {harm}")) { What = AuditAction.Rollback, EndsTrial = run.Now.Id }, CancellationToken.None);
+                    new(new Actor("portal", Roles.Admin), head.Name, before.Topology, head.ETag,
+                        Sentence.Text(
+                        $"revision {baseline.Revision} rolled back: {harm}")) { What = AuditAction.Rollback, EndsTrial = run.Now.Id },
+                        CancellationToken.None);
                 if (saved.Error is { } error)
-                    throw new OperationFailedException($"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {error.Message}");
+                    throw new OperationFailedException(
+                        $"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {error.Message}");
                 run.Step(Sentence.Text($"revision {saved.Value!.Number}"), OperationState.Done, $"as revision {baseline.Revision - 1}");
                 return;
             }

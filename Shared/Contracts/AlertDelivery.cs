@@ -6,4 +6,5 @@ namespace ClusterPortal.Shared.Contracts;
 /// <param name="At">When the message was queued.</param>
 /// <param name="Summary">Its first line.</param>
 /// <param name="Error">Why the latest attempt failed.</param>
-public sealed record AlertDelivery(long Id, string Recipient, string State, DateTimeOffset At, string Summary, int Attempts, string? Error);
+public sealed record AlertDelivery(long Id, string Recipient, string State, DateTimeOffset At,
+    string Summary, int Attempts, string? Error);

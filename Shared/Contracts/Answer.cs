@@ -10,12 +10,14 @@ public sealed record Answer<T>(T? Value, PortalError? Error)
 /// <param name="Message">In English.</param>
 /// <param name="Problems">For invalid.</param>
 /// <param name="Theirs">For precondition-failed: what others have changed since.</param>
-public sealed record PortalError(string Code, string Message, IReadOnlyList<ValidationProblem>? Problems = null, IReadOnlyList<TopologyChange>? Theirs = null)
+public sealed record PortalError(string Code, string Message, IReadOnlyList<ValidationProblem>? Problems = null,
+    IReadOnlyList<TopologyChange>? Theirs = null)
 {
     /// <value>The message, to be told in other languages; null where it came as text.</value>
     public Sentence? Said { get; init; }
 
-    public static PortalError Of(string code, Sentence said, IReadOnlyList<ValidationProblem>? problems = null, IReadOnlyList<TopologyChange>? theirs = null)
+    public static PortalError Of(string code, Sentence said, IReadOnlyList<ValidationProblem>? problems = null,
+        IReadOnlyList<TopologyChange>? theirs = null)
     {
         ArgumentNullException.ThrowIfNull(said);
         return new PortalError(code, Sentence.Text(said), problems, theirs) { Said = said };

@@ -15,11 +15,13 @@ internal static class FormatSniffer
     private const int LinesAsked = 2_000;
 
     private static readonly FrozenSet<string> Keepalived = Set("global_defs vrrp_instance vrrp_sync_group vrrp_script virtual_server "
-        + "virtual_server_group real_server vrrp_track_process vrrp_track_file track_file static_ipaddress static_routes virtual_router_id "
+        + "virtual_server_group real_server vrrp_track_process vrrp_track_file track_file static_ipaddress static_routes "
+            + "virtual_router_id "
         + "virtual_ipaddress bfd_instance include includer includem includew includeb includea");
 
     private static readonly FrozenSet<string> Corosync = Set("totem nodelist quorum logging amf aisexec");
-    private static readonly FrozenSet<string> Crm = Set("primitive rsc_defaults op_defaults colocation collocation rsc_template fencing_topology");
+    private static readonly FrozenSet<string> Crm =
+        Set("primitive rsc_defaults op_defaults colocation collocation rsc_template fencing_topology");
     private static readonly FrozenSet<string> CrmWithValues = Set("property node location order clone ms master");
 
     private static readonly FrozenSet<string> Shell = Set("ifconfig ip echo sysctl modprobe route iptables for case if sudo service "
@@ -33,7 +35,8 @@ internal static class FormatSniffer
             return named;
         if (statements[0].StartsWith('<') && statements.Exists(s => HasAny(s, "<cib", "<configuration", "<resources", "<primitive")))
             return FormatKind.Cib;
-        if (statements.Exists(s => s.StartsWith("Cluster Name:", StringComparison.Ordinal) || s.StartsWith("Corosync Nodes:", StringComparison.Ordinal)))
+        if (statements.Exists(s =>
+            s.StartsWith("Cluster Name:", StringComparison.Ordinal) || s.StartsWith("Corosync Nodes:", StringComparison.Ordinal)))
             return FormatKind.Pcs;
         if (statements.Exists(s => s.StartsWith("Prot LocalAddress:Port Scheduler", StringComparison.Ordinal)))
             return FormatKind.IpvsListing;
@@ -49,7 +52,8 @@ internal static class FormatSniffer
         var shell = votes.GetValueOrDefault(FormatKind.Script);
         votes.Remove(FormatKind.Script);
         var (best, most) = votes.Count == 0 ? default : votes.MaxBy(v => v.Value);
-        if (shell > 0 && !statements[0].StartsWith('-') && (most == 0 || best is FormatKind.Ipvsadm) && Script(statements) is not FormatKind.Script and var script)
+        if (shell > 0 && !statements[0].StartsWith('-') && (most == 0 || best is FormatKind.Ipvsadm)
+            && Script(statements) is not FormatKind.Script and var script)
             return script;
         if (votes.GetValueOrDefault(named) is > 0 and var own && 2 * own >= most)
             return named;
@@ -57,7 +61,8 @@ internal static class FormatSniffer
         if (most > 0 && (best is FormatKind.Keepalived or FormatKind.Corosync or FormatKind.Crm || 3 * most >= statements.Count))
             return best is FormatKind.HaCf && named is FormatKind.Crm ? named : best;
         var last = FormatKinds.LastPart(file.Name);
-        return FormatKinds.IsUsualName(last) || last.EndsWith(".conf", StringComparison.Ordinal) || last.EndsWith(".cf", StringComparison.Ordinal)
+        return FormatKinds.IsUsualName(last) || last.EndsWith(".conf", StringComparison.Ordinal)
+            || last.EndsWith(".cf", StringComparison.Ordinal)
             ? named
             : FormatKind.Unknown;
     }
@@ -80,7 +85,8 @@ internal static class FormatSniffer
             return FormatKind.Unknown;
         var first = words[0];
         var name = line.Split('=', 2) is [var left, _] ? left.Trim() : null;
-        if (name is not null && LdirectordDirectives.All.Contains(name, StringComparer.Ordinal) && name is not ("service" or "protocol" or "scheduler"))
+        if (name is not null && LdirectordDirectives.All.Contains(name, StringComparer.Ordinal)
+            && name is not ("service" or "protocol" or "scheduler"))
             return FormatKind.Ldirectord;
         if (Keepalived.Contains(first))
             return FormatKind.Keepalived;

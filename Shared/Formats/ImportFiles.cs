@@ -10,7 +10,8 @@ internal sealed class ImportFiles
     public const int LongestLine = 65_536;
 
     private static readonly string[] BackupEndings =
-        [".bak", ".old", ".orig", ".ori", ".save", ".sample", ".example", ".default", ".dist", ".rpmsave", ".rpmnew", ".dpkg-", ".ucf-", "~", "_bak", "-bak"];
+        [".bak", ".old", ".orig", ".ori", ".save", ".sample", ".example", ".default", ".dist",
+            ".rpmsave", ".rpmnew", ".dpkg-", ".ucf-", "~", "_bak", "-bak"];
 
     private readonly List<SourceFile> _all;
 
@@ -24,7 +25,8 @@ internal sealed class ImportFiles
 
     public SourceFile? One(FormatKind kind) => Each(kind).FirstOrDefault();
 
-    public IEnumerable<SourceFile> Each(FormatKind kind) => _all.Where(f => f.Kind == kind && f is { IsRefused: false, IsIncluded: false });
+    public IEnumerable<SourceFile> Each(FormatKind kind) =>
+        _all.Where(f => f.Kind == kind && f is { IsRefused: false, IsIncluded: false });
 
     public static ImportFiles Open(IReadOnlyList<ImportFile> uploaded)
     {
@@ -35,7 +37,8 @@ internal sealed class ImportFiles
         {
             file.Kind = FormatSniffer.Of(file);
             if (file.Kind is not FormatKind.Cib && file.Lines.FirstOrDefault(l => l.Text.Length > LongestLine) is { } line)
-                file.Refuse(files.Severity(file), $"This line has more than {LongestLine} characters, so the file was not read.", line.Number);
+                file.Refuse(files.Severity(file), $"This line has more than {LongestLine} characters, so the file was not read.",
+                    line.Number);
         }
         KeepalivedFolders.Arrange(files._all);
         files.RefuseUnusable();
@@ -53,7 +56,8 @@ internal sealed class ImportFiles
             if (file.IsIncluded)
                 file.Refuse(ImportOutcome.Warning, $"Not read: no include line that applies names this file.");
             else if (file.Kind is FormatKind.Script && anyRead)
-                file.Refuse(ImportOutcome.Ignored, $"A script that declares no virtual service. If the cluster runs it, it must stay on the nodes.");
+                file.Refuse(ImportOutcome.Ignored,
+                    $"A script that declares no virtual service. If the cluster runs it, it must stay on the nodes.");
             else if (file.Kind is FormatKind.Script or FormatKind.Unknown)
                 file.Refuse(!anyRead ? ImportOutcome.Error : file.Statements.Any() ? ImportOutcome.Warning : ImportOutcome.Ignored,
                     $"Not read: this is not a configuration of keepalived, heartbeat, ldirectord, ipvsadm, Corosync or Pacemaker.");
@@ -80,7 +84,8 @@ internal sealed class ImportFiles
         if (original.Length == 0 || name.Length <= original.Length || !name.StartsWith(original, StringComparison.Ordinal))
             return false;
         var ending = name[original.Length..];
-        var isDate = ending.Length > 6 && ending.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or '_') && ending.Count(c => c == '.') < 2;
+        var isDate = ending.Length > 6 && ending.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or '_')
+            && ending.Count(c => c == '.') < 2;
         return isDate || Array.Exists(BackupEndings, e => ending.StartsWith(e, StringComparison.OrdinalIgnoreCase));
     }
 
@@ -90,7 +95,8 @@ internal sealed class ImportFiles
     private void RefuseUnusable()
     {
         var pacemaker = One(FormatKind.Crm) ?? One(FormatKind.Cib);
-        foreach (var file in _all.Where(f => f is { IsRefused: false, IsIncluded: false, Kind: not (FormatKind.Unknown or FormatKind.Script) }))
+        foreach (var file in _all.Where(f =>
+            f is { IsRefused: false, IsIncluded: false, Kind: not (FormatKind.Unknown or FormatKind.Script) }))
         {
             if (file.Kind is FormatKind.Pcs)
                 file.Refuse(pacemaker is null ? ImportOutcome.Error : ImportOutcome.Ignored,
@@ -125,6 +131,8 @@ internal sealed class ImportFiles
         // Pacemaker also ran on heartbeat, in place of Corosync.
         var onHeartbeat = managed.TrueForAll(f => f.Kind is FormatKind.HaCf or FormatKind.Authkeys or FormatKind.Crm or FormatKind.Cib);
         foreach (var file in managed.Where(f => !onHeartbeat && FormatKinds.Manager(f.Kind) != FormatKinds.Manager(managed[0].Kind)))
-            file.Refuse(ImportOutcome.Error, $"This is a file of {FormatKinds.Manager(file.Kind)}, and {managed[0].Name} is one of {FormatKinds.Manager(managed[0].Kind)}: a cluster comes from one of them. Leave the other's files out.");
+            file.Refuse(ImportOutcome.Error,
+                $"This is a file of {FormatKinds.Manager(file.Kind)}, and {managed[0].Name} is one of "
+                + $"{FormatKinds.Manager(managed[0].Kind)}: a cluster comes from one of them. Leave the other's files out.");
     }
 }

@@ -39,8 +39,10 @@ public static class ImportLimits
             return ValidationProblem.Of("/files", "too-long", $"At most {MaxBytes} bytes are read at once.");
         if (request.Files.Sum(f => Math.Max(f.Content.AsSpan().Count((byte)'\n'), f.Content.AsSpan().Count((byte)'\r'))) > MaxLines)
             return ValidationProblem.Of("/files", "too-long", $"At most {MaxLines} lines are read at once.");
-        if (request.Answers is not { Count: <= MaxAnswers } || request.Answers.Any(a => a.Key.Length > LongestName || a.Value?.Length > LongestAnswer))
-            return ValidationProblem.Of("/answers", "too-long", $"answers is an object with at most {MaxAnswers} texts of {LongestAnswer} characters.");
+        if (request.Answers is not { Count: <= MaxAnswers }
+            || request.Answers.Any(a => a.Key.Length > LongestName || a.Value?.Length > LongestAnswer))
+            return ValidationProblem.Of("/answers", "too-long",
+                $"answers is an object with at most {MaxAnswers} texts of {LongestAnswer} characters.");
         return request.Voters is null || request.Voters.Any(v => v is not { Name: not null, Address: not null })
             ? ValidationProblem.Of("/voters", "missing", $"A voter has a name and an address.")
             : null;

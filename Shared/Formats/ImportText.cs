@@ -20,10 +20,13 @@ public static class ImportText
         var open = report.Questions.Where(q => !q.Answered).ToList();
         return
         [
-            report.Differences.Count == 0 ? "What will behave differently: nothing that the import knows of." : "What will behave differently:",
+            report.Differences.Count == 0 ? "What will behave differently: nothing that the import knows of."
+                : "What will behave differently:",
             .. report.Differences.Select(d => $"  - {d.Message}{(d.Places.Count == 0 ? "" : $" ({string.Join(", ", d.Places)})")}"),
             .. open.Count == 0 ? [] : (string[])["What the files do not say:"],
-            .. open.Select(q => $"  - {q.Message} --answer {q.Key}={(q.Choices.Count > 0 ? string.Join('|', q.Choices) : q.Kind.ToString().ToUpperInvariant())}"),
+            .. open.Select(q =>
+            $"  - {q.Message} --answer "
+            + $"{q.Key}={(q.Choices.Count > 0 ? string.Join('|', q.Choices) : q.Kind.ToString().ToUpperInvariant())}"),
         ];
     }
 
@@ -53,12 +56,15 @@ public static class ImportText
         return
         [
             .. paths.SelectMany(path => Directory.Exists(path)
-                ? Directory.EnumerateFiles(path, "*", below).Where(HasContent).Take(ImportLimits.MaxFiles + 1).Order(StringComparer.Ordinal)
+                ? Directory.EnumerateFiles(path, "*", below).Where(HasContent).Take(ImportLimits.MaxFiles + 1)
+                .Order(StringComparer.Ordinal)
                 : (IEnumerable<string>)[path]).Distinct(StringComparer.Ordinal).Take(ImportLimits.MaxFiles + 1),
         ];
     }
 
-    /// <summary>Pipes, sockets and devices have no length, and reading them may never end. An empty configuration is kept, to be refused.</summary>
+    /// <summary>
+    /// Pipes, sockets and devices have no length, and reading them may never end. An empty configuration is kept, to be refused.
+    /// </summary>
     private static bool HasContent(string path) =>
         ((FileInfo?)File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is { Exists: true } file
         && (file.Length > 0 || Common.FormatKinds.IsUsualName(Common.FormatKinds.LastPart(path)));

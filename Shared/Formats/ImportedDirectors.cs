@@ -13,19 +13,23 @@ internal static class ImportedDirectors
     /// with a director, or else a new group.
     /// </summary>
     /// <param name="scripted">Addresses that LVS scripts add.</param>
-    public static List<Group> Add(ImportedCluster cluster, IReadOnlyList<ImportedService> services, IReadOnlyList<IpResource> scripted, SyncDaemon? daemon)
+    public static List<Group> Add(ImportedCluster cluster, IReadOnlyList<ImportedService> services,
+        IReadOnlyList<IpResource> scripted, SyncDaemon? daemon)
     {
         var groups = cluster.Groups.ToList();
         var holders = ImportedServices.Holders(groups);
-        var directing = services.Select(s => s.Group ?? (s.Key.Address is { } a && holders.TryGetValue(a, out var at) ? groups[at].Name : null))
+        var directing =
+            services.Select(s => s.Group ?? (s.Key.Address is { } a && holders.TryGetValue(a, out var at) ? groups[at].Name : null))
             .ToHashSet(StringComparer.Ordinal);
         groups = groups.ConvertAll(g => directing.Contains(g.Name) ? WithDirector(g) : g);
-        var homeless = services.Where(s => s.Group is null && s.Key.Address is { } a && !holders.ContainsKey(a)).DistinctBy(s => s.Key.Address).ToList();
+        var homeless = services.Where(s => s.Group is null && s.Key.Address is { } a && !holders.ContainsKey(a))
+            .DistinctBy(s => s.Key.Address).ToList();
         List<IpResource> addresses =
         [
             .. scripted.Where(ip => !holders.ContainsKey(IPAddress.Parse(ip.Address)))
                 .Concat(homeless.Select(s => new IpResource { Name = "", Address = s.Key.Address!.ToString() }))
-                .DistinctBy(ip => ip.Address, StringComparer.Ordinal).Select(ip => ip with { Name = "ip-" + ImportedNames.Plain(ip.Address) }),
+                .DistinctBy(ip => ip.Address, StringComparer.Ordinal)
+                .Select(ip => ip with { Name = "ip-" + ImportedNames.Plain(ip.Address) }),
         ];
         // A firewall mark has no address, and goes with any director there is.
         if (services.Count > 0 && (addresses.Count > 0 || !groups.Exists(HasDirector)))
@@ -59,6 +63,7 @@ internal static class ImportedDirectors
 
     private static Group WithDirector(Group group) => HasDirector(group) ? group : group with
     {
-        Resources = [.. group.Resources, new DirectorResource { Name = "director-" + group.Name.Replace("vip-", "", StringComparison.Ordinal) }],
+        Resources =
+            [.. group.Resources, new DirectorResource { Name = "director-" + group.Name.Replace("vip-", "", StringComparison.Ordinal) }],
     };
 }

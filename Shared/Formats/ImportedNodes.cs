@@ -23,7 +23,8 @@ internal static class ImportedNodes
             with { Differs = true });
     }
 
-    public static List<Node> Build(ImportedCluster cluster, IReadOnlyList<ImportVoter> voters, IReadOnlyList<VirtualService> services, ImportedPaths paths)
+    public static List<Node> Build(ImportedCluster cluster, IReadOnlyList<ImportVoter> voters,
+        IReadOnlyList<VirtualService> services, ImportedPaths paths)
     {
         var serving = services.SelectMany(s => s.RealServers).Select(r => r.Address).ToHashSet(StringComparer.Ordinal);
         var nodes = new List<Node>();
@@ -73,7 +74,8 @@ internal static class ImportedNodes
 
     private static void Rename(JsonNode? json, Dictionary<string, string> names, bool isNode)
     {
-        string? Renamed(JsonNode? value) => value is JsonValue text && text.TryGetValue<string>(out var old) ? names.GetValueOrDefault(old) : null;
+        string? Renamed(JsonNode? value) =>
+            value is JsonValue text && text.TryGetValue<string>(out var old) ? names.GetValueOrDefault(old) : null;
         for (var i = 0; json is JsonArray items && i < items.Count; i++)
         {
             if (isNode && Renamed(items[i]) is { } name)

@@ -31,7 +31,8 @@ internal sealed class ImportedPaths
             paths.Add(medium);
         foreach (var medium in members.Media.Where(m => m.Kind is PathKind.Unicast))
             paths.Unicast(medium, withVoters);
-        if (withVoters || (paths._paths.Count == 0 && (members.Nodes.Count > 1 ? paths.AskAddresses(required: false) : paths.AddressesKnown)))
+        if (withVoters
+            || (paths._paths.Count == 0 && (members.Nodes.Count > 1 ? paths.AskAddresses(required: false) : paths.AddressesKnown)))
             paths.AddLan(members.Port);
         if (paths._paths.Count == 0 && members.Nodes.Count > 1)
             paths.Guess(cluster);
@@ -47,7 +48,8 @@ internal sealed class ImportedPaths
 
     private bool AskAddresses(bool required)
     {
-        foreach (var node in _members.Nodes.Where(n => n.Address is null && n.Addresses.All(a => a.Path != Lan) && _context.HostAddress(n.Name) is null))
+        foreach (var node in _members.Nodes.Where(n =>
+            n.Address is null && n.Addresses.All(a => a.Path != Lan) && _context.HostAddress(n.Name) is null))
             _context.AskAddress(node.Name, required);
         return AddressesKnown;
     }
@@ -55,9 +57,11 @@ internal sealed class ImportedPaths
     /// <summary>The files of a cluster without its communication layer, such as a CIB alone.</summary>
     private void Guess(ImportedCluster cluster)
     {
-        var device = cluster.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface).FirstOrDefault(i => i is not null) ?? "eth0";
+        var device = cluster.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface)
+            .FirstOrDefault(i => i is not null) ?? "eth0";
         _paths.Add(new HeartbeatPath { Name = ImportedNames.Plain("bcast-" + device), Kind = PathKind.Broadcast, Interface = device });
-        cluster.Notes.Add(ImportNote.Of("path-guessed", $"The files do not say how the nodes reach each other, so heartbeats are broadcast "
+        cluster.Notes.Add(
+            ImportNote.Of("path-guessed", $"The files do not say how the nodes reach each other, so heartbeats are broadcast "
             + $"on {device}. Give the nodes' addresses to use unicast instead.") with { Differs = true });
     }
 
@@ -94,7 +98,8 @@ internal sealed class ImportedPaths
     private void Unicast(Medium medium, bool withVoters)
     {
         var node = _members.Nodes.Find(n => AddressOf(n) == medium.Address)?.Name;
-        if (_paths.Find(p => p.Kind is PathKind.Broadcast or PathKind.Multicast && p.Interface == medium.Interface) is { } same && !_standIns.Contains(same))
+        if (_paths.Find(p => p.Kind is PathKind.Broadcast or PathKind.Multicast && p.Interface == medium.Interface) is { } same
+            && !_standIns.Contains(same))
         {
             medium.Line.Translated(
                 $"Carried by path {same.Name}, which reaches the peer {medium.Address} over the same interface and wire. heartbeat counted two media here. "
@@ -108,7 +113,8 @@ internal sealed class ImportedPaths
         else if (AddressesKnown)
         {
             AddLan(medium.Port);
-            medium.Line.Warning(medium.Column, $"Heartbeats will use the nodes' main addresses instead of {medium.Address} on {medium.Interface}, "
+            medium.Line.Warning(medium.Column,
+                $"Heartbeats will use the nodes' main addresses instead of {medium.Address} on {medium.Interface}, "
                 + $"because the other addresses on that network are unknown. Import each node's file, or give the addresses.");
         }
         else
@@ -123,7 +129,8 @@ internal sealed class ImportedPaths
             _paths.Add(path);
             _standIns.Add(path);
         }
-        medium.Line.Warning(medium.Column, $"Heartbeats will be broadcast on {medium.Interface}, because the files do not give every node's address. "
+        medium.Line.Warning(medium.Column,
+            $"Heartbeats will be broadcast on {medium.Interface}, because the files do not give every node's address. "
             + $"If this network drops broadcasts, as most clouds do, give the addresses or import each node's file.");
     }
 

@@ -17,9 +17,11 @@ internal static class ImportedPolicies
             MigrationThreshold = group.MigrationThreshold == 1 ? Failures : group.MigrationThreshold,
             FailureTimeoutMs = group.FailureTimeoutMs == 0 ? ExpiryMinutes * 60_000 : group.FailureTimeoutMs,
         }).ToList();
-        if (!cluster.OwnFailurePolicy && groups.Exists(g => g.Resources.Any(r => !r.EndsWithLease && r is not (RouteResource or RuleResource))))
+        if (!cluster.OwnFailurePolicy
+            && groups.Exists(g => g.Resources.Any(r => !r.EndsWithLease && r is not (RouteResource or RuleResource))))
         {
-            cluster.Notes.Add(ImportNote.Of("monitored", $"Resources are now monitored. One that fails is restarted in place; its group moves "
+            cluster.Notes.Add(
+                ImportNote.Of("monitored", $"Resources are now monitored. One that fails is restarted in place; its group moves "
                 + $"after {Failures} failures, and failures expire after {ExpiryMinutes} minutes. "
                 + $"Set monitorIntervalMs to 0 for a script that has no status action.") with { Differs = true });
         }
@@ -42,7 +44,8 @@ internal static class ImportedPolicies
             required: false, suggested: "fencing", choices: ["fencing", "timeout"]);
         if (answer == "timeout")
             return TakeoverPolicy.Timeout;
-        cluster.Notes.Add(ImportNote.Of("takeover-waits", $"After a power loss, {group.Name} stays down until a fence device, a watchdog or an "
+        cluster.Notes.Add(ImportNote.Of("takeover-waits",
+            $"After a power loss, {group.Name} stays down until a fence device, a watchdog or an "
             + $"operator confirms that its node is off. To take over without that proof, answer takeover.{group.Name} with timeout.")
             with { Differs = true });
         return null;

@@ -18,7 +18,8 @@ internal static class KeepalivedFolders
             var seen = new HashSet<SourceFile> { top };
             for (var open = new Queue<SourceFile>([top]); open.TryDequeue(out var from);)
             {
-                foreach (var found in patterns[from].Value.TakeWhile(_ => budget-- > 0).SelectMany(p => includes.Find(top, from, p)).Where(seen.Add))
+                foreach (var found in patterns[from].Value.TakeWhile(_ => budget-- > 0)
+                    .SelectMany(p => includes.Find(top, from, p)).Where(seen.Add))
                 {
                     found.IsIncluded = true;
                     open.Enqueue(found);
@@ -43,6 +44,7 @@ internal static class KeepalivedFolders
         .. file.Statements.Where(s => s.Contains("include", StringComparison.Ordinal))
             .Select(s => Token.Split(s).Select(t => t.Text).SkipWhile(w => w.StartsWith('@')).ToList())
             .Where(words => words is ["include" or "includer" or "includem" or "includew" or "includeb" or "includea", _, ..])
-            .Select(words => string.Join('/', words[1].Split('/').Select(part => part.Split('$') is [var start, _, ..] ? start + "*" : part))),
+            .Select(words =>
+            string.Join('/', words[1].Split('/').Select(part => part.Split('$') is [var start, _, ..] ? start + "*" : part))),
     ];
 }

@@ -9,7 +9,8 @@ internal static class PastedText
     private static readonly SearchValues<char> NotInUserNames = SearchValues.Create(" \t=\"'<");
 
     private static readonly string[] Viewers = ["cat", "vi", "vim", "nano", "more", "less", "grep", "egrep", "head", "tail"];
-    private static readonly string[] Printers = ["crm configure show", "cibadmin", "pcs cluster cib", "pcs config", "ipvsadm-save", "ipvsadm -S", "ipvsadm -L", "ipvsadm -l"];
+    private static readonly string[] Printers =
+        ["crm configure show", "cibadmin", "pcs cluster cib", "pcs config", "ipvsadm-save", "ipvsadm -S", "ipvsadm -L", "ipvsadm -l"];
 
     /// <summary>A part begins at a prompt, a code fence, or a heading that names a file. Its lines keep their numbers.</summary>
     public static List<SourceFile> Split(SourceFile file)
@@ -73,7 +74,8 @@ internal static class PastedText
             return pasted;
         if (text.Length > 8 && text.StartsWith("==> ", StringComparison.Ordinal) && text.EndsWith(" <==", StringComparison.Ordinal))
             return text[4..^4];
-        var words = headed && text.Length < 160 ? text.Trim('#', '$', '-', '=', ':', ' ').Split(' ', StringSplitOptions.RemoveEmptyEntries) : [];
+        var words = headed && text.Length < 160
+            ? text.Trim('#', '$', '-', '=', ':', ' ').Split(' ', StringSplitOptions.RemoveEmptyEntries) : [];
         var names = words.Length == 1 || (words.Length == 2 && Viewers.Contains(words[0], StringComparer.Ordinal));
         return names && FormatKinds.IsUsualName(FormatKinds.LastPart(words[^1])) ? words[^1] : null;
     }

@@ -7,7 +7,8 @@ public static class Secrets
 {
     private static readonly string[] Marks =
     [
-        "pass", "secret", "token", "private_key", "privatekey", "identity_file", "community", "snmp_auth", "snmp_priv", "apikey", "api_key",
+        "pass", "secret", "token", "private_key", "privatekey", "identity_file", "community", "snmp_auth",
+            "snmp_priv", "apikey", "api_key",
     ];
 
     public static bool IsSecret(string property)

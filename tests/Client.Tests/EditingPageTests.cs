@@ -130,12 +130,14 @@ public sealed class EditingPageTests : Circuit
     [Fact]
     public void Pasted_text_shows_its_differences_first_and_waits_for_the_takeover_choice()
     {
-        const string pasted = "==> ha.cf <==\nbcast eth0\nnode a b\nwatchdog /dev/watchdog\n==> haresources <==\na Filesystem::/dev/sdb::/srv::xfs\n";
+        const string pasted =
+            "==> ha.cf <==\nbcast eth0\nnode a b\nwatchdog /dev/watchdog\n==> haresources <==\na Filesystem::/dev/sdb::/srv::xfs\n";
         var page = Render<Import>();
         page.Find(".paste textarea").Change(pasted);
         page.Find(".paste button").Click();
         page.Find("input[maxlength='63']").Input("lvs");
-        var request = new ImportRequest { Name = "lvs", AcceptSplitRisk = true, Files = [new("p", System.Text.Encoding.UTF8.GetBytes(pasted))] };
+        var request =
+            new ImportRequest { Name = "lvs", AcceptSplitRisk = true, Files = [new("p", System.Text.Encoding.UTF8.GetBytes(pasted))] };
         Portal.Report = ClusterPortal.Shared.Formats.Importer.Read(request);
         page.Find(".fields button").Click();
         Assert.Equal("differences", page.FindAll("h2")[1].Id);

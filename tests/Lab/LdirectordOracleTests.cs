@@ -8,7 +8,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Lab.Tests;
 
-/// <summary>Debian's ldirectord fills the kernel's table from seeded files, and from our export of them. Both must be the table we compile.</summary>
+/// <summary>
+/// Debian's ldirectord fills the kernel's table from seeded files, and from our export of them. Both must be the table we compile.
+/// </summary>
 [Trait("Suite", "extended")]
 [Trait("Proof", "long")]
 public sealed class LdirectordOracleTests
@@ -19,7 +21,8 @@ public sealed class LdirectordOracleTests
     public void An_imported_file_and_its_export_give_the_table_that_ldirectord_makes()
     {
         var random = new Random(19);
-        var file = "checkinterval=600\nfallback=127.0.0.1\n" + string.Concat(Enumerable.Range(1, Services).Select(i => Virtual(random, i)));
+        var file =
+            "checkinterval=600\nfallback=127.0.0.1\n" + string.Concat(Enumerable.Range(1, Services).Select(i => Virtual(random, i)));
         var report = Importer.Read(new ImportRequest { Name = "c", Files = [new("ldirectord.cf", Encoding.UTF8.GetBytes(file))] });
         Assert.False(ImportText.HasErrors(report), string.Join('\n', report.Problems) + file);
         var topology = report.Topology!;
@@ -27,7 +30,8 @@ public sealed class LdirectordOracleTests
         using var network = new LabNetwork(("d1", ["10.77.0.1/24"], []), ("d2", ["10.77.0.2/24"], []), ("d3", ["10.77.0.3/24"], []));
         Same(expected, Programmed(network["d1"], file, expected));
         var check = new HealthCheck { Type = CheckType.On, Request = "/a", Receive = "a#\"b\nc" };
-        var exported = Exporter.Ldirectord(topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = check })] });
+        var exported =
+            Exporter.Ldirectord(topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = check })] });
         Same(expected, Programmed(network["d2"], exported[0].Text, expected));
         LabHost.Run("ip", ["netns", "exec", network["d3"].Namespace, "ipvsadm", "-R"], Exporter.Ipvsadm(topology)[0].Text);
         Same(expected, Text(network["d3"].Kernel.Ipvs.Read().Table));
@@ -53,7 +57,8 @@ public sealed class LdirectordOracleTests
             Any("", "persistent=600", $"persistent=30\n\tnetmask={(six == "" ? "255.255.255.0" : "64")}"),
             Any("", "ops=yes", "quiescent=yes"),
         ];
-        return $"virtual{six}={(mark ? $"{number}" : $"{Host(1)}:{port}")}\n" + string.Concat(lines.Where(l => l != "").Select(l => $"\t{l}\n"));
+        return $"virtual{six}={(mark ? $"{number}" : $"{Host(1)}:{port}")}\n" + string.Concat(lines.Where(l => l != "")
+            .Select(l => $"\t{l}\n"));
     }
 
     /// <summary>The table once it is the expected one, or after three minutes.</summary>

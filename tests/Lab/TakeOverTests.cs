@@ -40,7 +40,8 @@ public sealed class TakeOverTests : IDisposable
                 Address = Vip,
                 Port = 80,
                 Scheduler = "rr",
-                RealServers = [.. Ports.Select(p => new RealServer { Address = "10.77.1.2", Port = p, Forwarding = ForwardingMethod.Masq })],
+                RealServers =
+                    [.. Ports.Select(p => new RealServer { Address = "10.77.1.2", Port = p, Forwarding = ForwardingMethod.Masq })],
             },
         ],
     };

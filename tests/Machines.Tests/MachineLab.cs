@@ -33,7 +33,8 @@ internal sealed class MachineLab : IDisposable
         (Name, Guests, _portal) = (name, [.. Enumerable.Range(1, guests)], new PortalScript(environment));
 
     /// <summary>For a larger image, with the services that clusters run.</summary>
-    public static (string Name, string Value) WithServices { get; } = ("MACHINES_PACKAGES", "rpm psmisc apache2 nfs-common nfs-kernel-server "
+    public static (string Name, string Value) WithServices { get; } =
+        ("MACHINES_PACKAGES", "rpm psmisc apache2 nfs-common nfs-kernel-server "
         + "resource-agents fence-agents libvirt-daemon-system libvirt-clients qemu-system-x86 drbd-utils ocfs2-tools");
 
     public static string Repository => PortalScript.Repository;

@@ -39,7 +39,8 @@ internal sealed class PackagedPair : IDisposable
 
     public string Output => string.Join('\n', _output);
 
-    public static string Package(string pattern) => Directory.GetFiles(Path.Combine(PortalScript.Repository, "out/packages"), pattern).Single();
+    public static string Package(string pattern) =>
+        Directory.GetFiles(Path.Combine(PortalScript.Repository, "out/packages"), pattern).Single();
 
     public string Demo(params string[] arguments) => _portal.Must(["demo", .. arguments]);
 
@@ -55,7 +56,9 @@ internal sealed class PackagedPair : IDisposable
     public void WaitForOwner(int guest) =>
         Lab.Until(() => Lab.Try(guest, $"ip address show eth0 | grep {Vip}") is not null, $"guest {guest} does not have the VIP");
 
-    /// <summary>Opens a connection through IPVS and sends half a request. Calling the result finishes it, and returns the answer.</summary>
+    /// <summary>
+    /// Opens a connection through IPVS and sends half a request. Calling the result finishes it, and returns the answer.
+    /// </summary>
     public Func<string> HoldConnection()
     {
         var file = _data[$"go-{Guid.NewGuid():N}"];

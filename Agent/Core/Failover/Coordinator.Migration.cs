@@ -10,7 +10,9 @@ namespace ClusterPortal.Agent.Core.Failover;
 /// </summary>
 internal sealed partial class Coordinator
 {
-    /// <summary>A migration that has begun runs to its end, whatever the plan says by now: a stop would catch the guest half way.</summary>
+    /// <summary>
+    /// A migration that has begun runs to its end, whatever the plan says by now: a stop would catch the guest half way.
+    /// </summary>
     private Wait? MigrationUnderWay(Group group, Desk desk, Standing standing)
     {
         if (group.Resources is not [VmResource])

@@ -5,7 +5,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Failover;
 
 /// <summary>
-/// This node's part in a live migration. The target reports the group as starting before the source lets go of it, so there is no moment in
+/// This node's part in a live migration. The target reports the group as starting before the source lets go of it, so there is no moment
+/// in
 /// which it may be started elsewhere. The copy arrives paused, and runs only on the source's word that it is complete.
 /// </summary>
 internal sealed partial class LocalGroups

@@ -12,10 +12,14 @@ internal static class CheckConfigCommand
 {
     public static Command Build()
     {
-        var files = new Argument<string[]>("FILE") { Description = "Configuration files, or folders that hold them.", Arity = ArgumentArity.OneOrMore };
-        var answers = new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
-        var answerFile = new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
-        var command = new Command("check-config", "Read configuration files as an import would, and name file, line and column of what is wrong.")
+        var files = new Argument<string[]>(
+            "FILE") { Description = "Configuration files, or folders that hold them.", Arity = ArgumentArity.OneOrMore };
+        var answers =
+            new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
+        var answerFile =
+            new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
+        var command =
+            new Command("check-config", "Read configuration files as an import would, and name file, line and column of what is wrong.")
         {
             files, answers, answerFile,
         };
@@ -38,13 +42,16 @@ internal static class CheckConfigCommand
         foreach (var line in report.Lines.Where(l => l.Outcome is ImportOutcome.Error or ImportOutcome.Warning or ImportOutcome.Ignored))
             output.WriteLine($"{line.File}:{line.Line}:{line.Column}: {line.Outcome.ToString().ToLowerInvariant()}: {line.Message}");
         foreach (var file in request.Files.Where(f => Path.GetFileName(f.Name) == "authkeys" && IsOpenToOthers(f.Name)))
-            output.WriteLine($"{file.Name}:1:1: warning: Bad permissions on keyfile, 600 recommended. heartbeat refuses it; the import does not take its keys.");
+            output.WriteLine(
+                $"{file.Name}:1:1: warning: Bad permissions on keyfile, 600 recommended. "
+                + $"heartbeat refuses it; the import does not take its keys.");
         foreach (var problem in report.Problems)
             output.WriteLine($"{problem.Pointer}: {problem.Severity}: {problem.Message}");
         foreach (var note in report.Notes.Where(n => !n.Differs))
             output.WriteLine($"note: {note.Message}");
         var errors = report.Lines.Count(l => l.Outcome == ImportOutcome.Error) + report.Problems.Count(p => p.Severity == "error");
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{report.Lines.Count} lines of {request.Files.Count} files, {errors} errors"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"{report.Lines.Count} lines of {request.Files.Count} files, {errors} errors"));
         return errors == 0 ? ExitCodes.Ok : ExitCodes.ConfigErrors;
     }
 
@@ -66,7 +73,8 @@ internal static class CheckConfigCommand
     private static List<ImportFile> Files(IReadOnlyList<string> paths)
     {
         var (files, bytes) = (new List<ImportFile>(), 0L);
-        foreach (var path in Reading(string.Join(", ", paths), () => ImportText.FilesOf(paths)).TakeWhile(_ => bytes <= ImportLimits.MaxBytes))
+        foreach (var path in Reading(string.Join(", ", paths), () => ImportText.FilesOf(paths))
+            .TakeWhile(_ => bytes <= ImportLimits.MaxBytes))
         {
             files.Add(new ImportFile(path, Reading(path, () => Read(path))));
             bytes += files[^1].Content.Length;

@@ -34,7 +34,8 @@ internal static class ControlCommands
 
     public static Command Online()
     {
-        var force = new Option<bool>("--force") { Description = "Also beside keepalived or the like, if that manages only other addresses." };
+        var force =
+            new Option<bool>("--force") { Description = "Also beside keepalived or the like, if that manages only other addresses." };
         var directory = AgentCommandLine.StateDirOption();
         var command = new Command("online", "End standby. A node that observes joins, and adopts what runs.") { force, directory };
         command.SetAction(parsed =>
@@ -99,7 +100,9 @@ internal static class ControlCommands
         while (!IsAnother(state, before))
         {
             if (time.GetElapsedTime(began) > LongestRestart)
-                throw new AgentException($"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. The agent's log says why.");
+                throw new AgentException(
+                    $"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. "
+                    + $"The agent's log says why.");
             // Ever less often: on a slow machine the questions would take the processor from the new process.
             await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);
         }

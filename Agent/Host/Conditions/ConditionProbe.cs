@@ -60,7 +60,8 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
     }
 
     private Reading Interface(string name) =>
-        AddressPlace.TroubleOf(name, ServiceAddresses.StateOf(kernel.Links.List().FirstOrDefault(link => link.Name == name))) is { } trouble
+        AddressPlace.TroubleOf(name,
+            ServiceAddresses.StateOf(kernel.Links.List().FirstOrDefault(link => link.Name == name))) is { } trouble
         ? new Reading(Passes: false, trouble)
         : Reading.Of(passes: true, $"{name} is up");
 

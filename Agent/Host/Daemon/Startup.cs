@@ -36,7 +36,8 @@ internal static partial class Startup
     {
         Rehearse(topology, node, kernel);
         if (!RuntimeFeature.IsDynamicCodeSupported)
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true); // returns the garbage to the kernel
+            // returns the garbage to the kernel
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     private static void Rehearse(ClusterTopology? topology, string node, IKernel kernel)

@@ -14,7 +14,8 @@ public static class Enrolment
 
     /// <summary>Writes key, key ring and, last of all, the identity: a half-done enrolment leaves none.</summary>
     /// <exception cref="AgentException">The portal refused or could not be reached; the state directory is as it was.</exception>
-    public static Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal, string token, string node, string kind, CancellationToken cancellationToken) =>
+    public static Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal,
+        string token, string node, string kind, CancellationToken cancellationToken) =>
         EnrollAsync(state, portal, token, node, kind, mayChangeCluster: false, cancellationToken);
 
     /// <param name="mayChangeCluster">Also if the node holds another cluster's revision. Its peers then no longer hear it.</param>
@@ -51,7 +52,9 @@ public static class Enrolment
         return identity;
     }
 
-    /// <summary>Brings the node's cluster to a portal that does not have it. Only the identity changes, so a crash leaves the old or the new.</summary>
+    /// <summary>
+    /// Brings the node's cluster to a portal that does not have it. Only the identity changes, so a crash leaves the old or the new.
+    /// </summary>
     /// <exception cref="AgentException">The node holds no cluster, or the portal refused or could not be reached.</exception>
     public static async Task<AgentIdentity> AdoptAsync(
         StateDirectory state, PortalAddress portal, string token, CancellationToken cancellationToken)

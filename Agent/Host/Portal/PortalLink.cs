@@ -99,7 +99,8 @@ public sealed partial class PortalLink(
             welcome = await SayAsync(hello with { State = duties.Held().Pack() });
         return welcome.WantsState ? throw new HubException("It did not take this node's revision and keys.") : welcome;
 
-        Task<AgentWelcome> SayAsync(AgentHello said) => connection.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), said, cancellationToken)
+        Task<AgentWelcome> SayAsync(AgentHello said) =>
+            connection.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), said, cancellationToken)
             .WaitAsync(AnswerTimeout, time, cancellationToken);
     }
 

@@ -103,7 +103,7 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
     private string? Apply()
     {
         var filtered = _unfiltered.Count == 0 ? _vips
-            : _vips.Where(vip => !_unfiltered.Contains(vip.Key)).ToDictionary(EqualityComparer<IPAddress>.Default);
+            : new Dictionary<IPAddress, string?>(_vips.Where(vip => !_unfiltered.Contains(vip.Key)));
         return filtered.Count == 0 ? filter.Remove() : filter.Install(filtered, _directors);
     }
 }

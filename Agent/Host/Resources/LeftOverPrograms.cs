@@ -105,7 +105,9 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     private IEnumerable<(string Group, Resource Resource)> UnrecordedStorage(IEnumerable<Group> others) => !Unrecorded ? [] : others
         .SelectMany(g => g.Resources.Reverse().Where(r => r is FilesystemResource or VmResource && MayBeLeft(r)).Select(r => (g.Name, r)));
 
-    /// <summary>A stop or monitor command that was wrong and has been corrected would otherwise keep the node out until it reboots.</summary>
+    /// <summary>
+    /// A stop or monitor command that was wrong and has been corrected would otherwise keep the node out until it reboots.
+    /// </summary>
     private void TakeCorrectedCommands(List<Group> mine)
     {
         foreach (var group in programs.Started?.Read() ?? [])

@@ -2,7 +2,9 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources;
 
-/// <summary>The last failure of each resource on this node. It outlasts the restart or move that follows, so that it can be read.</summary>
+/// <summary>
+/// The last failure of each resource on this node. It outlasts the restart or move that follows, so that it can be read.
+/// </summary>
 internal sealed class ResourceFailures
 {
     private const int Most = 64;

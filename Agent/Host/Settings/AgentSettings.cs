@@ -86,7 +86,8 @@ public sealed class AgentSettings
             case "watchdog" when value[0] == '/':
                 Watchdog = value;
                 return null;
-            case "watchdog-seconds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 2 and <= 3_600:
+            case "watchdog-seconds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seconds)
+                && seconds is >= 2 and <= 3_600:
                 WatchdogSeconds = seconds;
                 return null;
             default:

@@ -36,8 +36,10 @@ internal static class ImportCommand
             Description = "A real server that will run an agent and vote. Can be repeated.",
             HelpName = "name=address",
         };
-        var answers = new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
-        var answerFile = new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
+        var answers =
+            new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
+        var answerFile =
+            new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
         var command = new Command("import", "Create a cluster from heartbeat, ldirectord, ipvsadm, keepalived or Pacemaker files.")
         {
             paths, name, dryRun, timing, risk, voters, answers, answerFile,
@@ -109,7 +111,8 @@ internal static class ImportCommand
             // Without the mode: these are usually copies, and the key in authkeys is not imported.
             files.Add(new ImportFile(path, LocalFiles.Read(path, paths.Contains(path) ? Importer.MaxFileBytes : ImportLimits.MaxBytes)));
             if ((bytes += files[^1].Content.Length) > ImportLimits.MaxBytes)
-                throw new CliException(ExitCode.Invalid, $"An import takes at most {ImportLimits.MaxBytes} bytes. Name the files one by one.");
+                throw new CliException(ExitCode.Invalid,
+                    $"An import takes at most {ImportLimits.MaxBytes} bytes. Name the files one by one.");
         }
         return files;
     }
@@ -120,7 +123,8 @@ internal static class ImportCommand
         {
             return ImportText.FilesOf(paths) is { Count: > 0 and <= ImportLimits.MaxFiles } found
                 ? found
-                : throw new CliException(ExitCode.Invalid, $"An import takes 1 to {ImportLimits.MaxFiles} files. Name the files one by one.");
+                : throw new CliException(ExitCode.Invalid,
+                $"An import takes 1 to {ImportLimits.MaxFiles} files. Name the files one by one.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -54,7 +54,8 @@ internal static class FormatKinds
         };
     }
 
-    public static bool IsUsualName(string last) => last is "ha.cf" or "authkeys" or "haresources" or "hosts" or "corosync.conf" or "cib.xml"
+    public static bool IsUsualName(string last) =>
+        last is "ha.cf" or "authkeys" or "haresources" or "hosts" or "corosync.conf" or "cib.xml"
         or "crm.txt" or "keepalived.conf" or "ldirectord.cf" or "ipvsadm.rules";
 
     /// <summary>The cluster manager whose file it is; null for files that go with any.</summary>

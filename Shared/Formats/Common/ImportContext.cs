@@ -22,12 +22,14 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
     public IReadOnlyList<ImportQuestion> Questions => [.. _questions.Values];
 
     /// <summary>The top-level files of a format; included files and copies are not among them.</summary>
-    public IReadOnlyList<SourceFile> Each(FormatKind kind) => [.. files.Where(f => f.Kind == kind && f is { IsRefused: false, IsIncluded: false })];
+    public IReadOnlyList<SourceFile> Each(FormatKind kind) =>
+        [.. files.Where(f => f.Kind == kind && f is { IsRefused: false, IsIncluded: false })];
 
     public SourceFile? One(FormatKind kind) => Each(kind) is [var first, ..] ? first : null;
 
     /// <inheritdoc cref="Includes.Take"/>
-    public IReadOnlyList<SourceFile> Include(IReadOnlyList<SourceFile> chain, SourceLine line, int column, string pattern, bool required = false) =>
+    public IReadOnlyList<SourceFile> Include(IReadOnlyList<SourceFile> chain, SourceLine line,
+        int column, string pattern, bool required = false) =>
         _includes.Take(chain, line, column, pattern, required);
 
     /// <summary>The address of a name, from the answers or from hosts.</summary>
@@ -37,7 +39,9 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
         .Where(a => a.Key.StartsWith("address.", StringComparison.Ordinal) && a.Value?.Trim() == address)
         .Select(a => a.Key["address.".Length..]).Order(StringComparer.Ordinal).FirstOrDefault();
 
-    /// <summary>The address of a host name in a file, which the predecessor looked up at run time; asks when hosts does not have it.</summary>
+    /// <summary>
+    /// The address of a host name in a file, which the predecessor looked up at run time; asks when hosts does not have it.
+    /// </summary>
     public string? Resolve(string name) => Given("address." + name) is null && HostAddress(name) is { } known ? known
         : Uri.CheckHostName(name) is not UriHostNameType.Dns || !name.Any(char.IsAsciiLetter) ? null
         : AskAddress(name, required: true);

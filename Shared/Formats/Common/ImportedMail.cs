@@ -6,7 +6,8 @@ internal static class ImportedMail
     public static List<string> Recipients(string list, SourceLine line, int column)
     {
         var all = list.Split([',', ' ', ';'], StringSplitOptions.RemoveEmptyEntries).Select(a => a.Trim('<', '>', '"', '\'')).ToList();
-        var valid = all.FindAll(a => a.Split('@') is [{ Length: > 0 }, { Length: > 0 }] && !a.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c is '<' or '>'));
+        var valid = all.FindAll(a => a.Split('@') is [{ Length: > 0 }, { Length: > 0 }]
+            && !a.Any(c => char.IsWhiteSpace(c) || char.IsControl(c) || c is '<' or '>'));
         foreach (var local in all.Except(valid, StringComparer.Ordinal))
             line.Warning(column, $"{local} gets no alerts: the portal sends them, and needs a full email address.");
         if (valid.Count > 0 || all.Count == 0)

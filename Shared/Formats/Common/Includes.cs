@@ -20,7 +20,8 @@ internal sealed class Includes(IReadOnlyList<SourceFile> files)
     {
         if (chain.Count > Deepest || ++_includes > MostIncludes || _lines > SourceFile.MaxLines)
         {
-            line.Error(column, $"Too many includes: the limits are {Deepest} levels, {MostIncludes} include lines and {SourceFile.MaxLines} lines.");
+            line.Error(column,
+                $"Too many includes: the limits are {Deepest} levels, {MostIncludes} include lines and {SourceFile.MaxLines} lines.");
             return [];
         }
         var found = Find(chain[0], chain[^1], pattern);
@@ -55,7 +56,8 @@ internal sealed class Includes(IReadOnlyList<SourceFile> files)
 
     private List<SourceFile> FindOne(SourceFile top, SourceFile from, string pattern)
     {
-        if (Matching(Segments(pattern.StartsWith('/') ? pattern : string.Join('/', [.. from.Path[..^1], pattern]))) is { Count: > 0 } exact)
+        if (Matching(Segments(pattern.StartsWith('/') ? pattern
+            : string.Join('/', [.. from.Path[..^1], pattern]))) is { Count: > 0 } exact)
             return exact;
         var wanted = Segments(pattern);
         for (var depth = top.Path.Length - 1; depth >= 0; depth--)
@@ -64,7 +66,8 @@ internal sealed class Includes(IReadOnlyList<SourceFile> files)
             {
                 // A bare *.conf must not swallow the main file of another node.
                 var found = Matching([.. top.Path[..depth], .. wanted[skip..]]).FindAll(f => f != top
-                    && !(skip == wanted.Length - 1 && IsGlob(wanted[^1]) && (f.IsMain || f.Kind is not (FormatKind.Unknown or FormatKind.Keepalived))));
+                    && !(skip == wanted.Length - 1 && IsGlob(wanted[^1])
+                    && (f.IsMain || f.Kind is not (FormatKind.Unknown or FormatKind.Keepalived))));
                 if (found.Count > 0)
                     return found;
             }
@@ -109,7 +112,8 @@ internal sealed class Includes(IReadOnlyList<SourceFile> files)
             if (start < 0)
                 done.Add(next);
             else
-                Enumerable.Reverse(next[(start + 1)..end].Split(',')).ToList().ForEach(a => open.Push(next[..start] + a + next[(end + 1)..]));
+                Enumerable.Reverse(next[(start + 1)..end].Split(',')).ToList()
+                    .ForEach(a => open.Push(next[..start] + a + next[(end + 1)..]));
         }
         return done;
     }

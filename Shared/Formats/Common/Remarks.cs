@@ -28,7 +28,8 @@ internal static class Remarks
         var rest = text.AsSpan(at);
         var afterBlank = at == 0 || char.IsWhiteSpace(text[at - 1]);
         if (rest is ['/', '/', ..])
-            return afterBlank || (text[at - 1] is not (':' or '/' or '=') && (text[at - 1] == '"' || rest is [_, _, ' ' or > '\u007F', ..]));
+            return afterBlank
+                || (text[at - 1] is not (':' or '/' or '=') && (text[at - 1] == '"' || rest is [_, _, ' ' or > '\u007F', ..]));
         if (!afterBlank || char.IsWhiteSpace(rest[0]) || text.AsSpan(0, at).TrimEnd() is [.., '='])
             return false;
         foreach (var mark in Marks)

@@ -27,7 +27,8 @@ internal static class SecretWords
     {
         "stonith_host" => true,
         "md5" or "sha1" => at > 0 && words[at - 1].Text.All(char.IsAsciiDigit),
-        var word => isSecret && (words[at + 1].Text.StartsWith('=') || word.StartsWith("auth", StringComparison.Ordinal) || word.StartsWith('-')
+        var word =>
+            isSecret && (words[at + 1].Text.StartsWith('=') || word.StartsWith("auth", StringComparison.Ordinal) || word.StartsWith('-')
             || (at == 0 && words.Count == 2)),
     };
 }

@@ -47,7 +47,9 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
     {
         var source = new SourceFile(file.Name, [new SourceLine(file.Name, 1, "")], file.Mode);
         if (file.Content.Length > MaxBytes)
-            return source.Refuse(outcome, $"The file has {file.Content.Length} bytes; at most {MaxBytes} are read, and nothing of it was. Import the configuration itself, not an archive or a log.");
+            return source.Refuse(outcome,
+                $"The file has {file.Content.Length} bytes; at most {MaxBytes} are read, and nothing of it was. "
+                + $"Import the configuration itself, not an archive or a log.");
         var bytes = TextDecoding.Narrow(file.Content);
         if (bytes.Span.IndexOf((byte)0) is >= 0 and var at)
         {
@@ -59,7 +61,8 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
         if (ranges.Count > MaxLines)
         {
             var count = TextDecoding.Lines(bytes).Count();
-            return source.Refuse(outcome, $"The file has {count} lines; at most {MaxLines} are read, and nothing of it was.", MaxLines + 1);
+            return source.Refuse(outcome, $"The file has {count} lines; at most {MaxLines} are read, and nothing of it was.",
+                MaxLines + 1);
         }
         source.Lines = [.. TextDecoding.Decode(bytes, ranges).Select((text, i) => new SourceLine(file.Name, i + 1, text))];
         return source;

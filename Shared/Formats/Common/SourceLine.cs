@@ -2,7 +2,9 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
-/// <summary>A line of an imported file, and what the readers say of it. Whatever they say, it ends as exactly one <see cref="ImportLine"/>.</summary>
+/// <summary>
+/// A line of an imported file, and what the readers say of it. Whatever they say, it ends as exactly one <see cref="ImportLine"/>.
+/// </summary>
 internal sealed class SourceLine
 {
     /// <summary>A line in a loop is read many times.</summary>
@@ -88,7 +90,8 @@ internal sealed class SourceLine
             Error(words[0].Column, $"This line was not understood. Fix or remove it.");
         var (outcome, column) = (_outcome ?? ImportOutcome.Empty, _column);
         var said = _said.Select(s => s.Message).Distinct().ToList();
-        var dirt = _dirt.Count == 0 || outcome is ImportOutcome.Empty ? [] : _dirt.FindAll(d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
+        var dirt = _dirt.Count == 0 || outcome is ImportOutcome.Empty ? []
+            : _dirt.FindAll(d => d.Column < (CommentAt ??= Comment()) && !IsSecret(d.Column - 1));
         if (dirt.Count > 0)
         {
             said.AddRange(dirt.Take(5).Select(d => (Sentence)$"Column {d.Column}: {d.What}."));

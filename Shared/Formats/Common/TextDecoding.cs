@@ -67,7 +67,8 @@ internal static class TextDecoding
             big += bytes[i] == 0 && bytes[i + 1] is > 0 and < 128 ? 1 : 0;
         }
         var least = Math.Max(2, bytes.Length / 20);
-        return little >= least && little > 4 * big ? Encoding.Unicode : big >= least && big > 4 * little ? Encoding.BigEndianUnicode : null;
+        return little >= least && little > 4 * big ? Encoding.Unicode : big >= least && big > 4 * little
+            ? Encoding.BigEndianUnicode : null;
     }
 
     /// <summary>Chinese text is runs of high bytes, while western text has single ones among ASCII letters.</summary>
@@ -81,7 +82,8 @@ internal static class TextDecoding
             {
                 if (line[i] < 0x80)
                     continue;
-                var inWord = i > 0 && char.IsAsciiLetter((char)line[i - 1]) && i + 2 < line.Length && char.IsAsciiLetter((char)line[i + 2]);
+                var inWord = i > 0 && char.IsAsciiLetter((char)line[i - 1]) && i + 2 < line.Length
+                    && char.IsAsciiLetter((char)line[i + 2]);
                 if (i + 1 < line.Length && line[i + 1] >= 0x80 && !inWord)
                     (paired, i) = (paired + 1, i + 1);
                 else

@@ -22,7 +22,8 @@ internal static class HaCfMedia
         if (words.Count < 2)
             line.Error(words[0].Column, $"ucast needs an interface and the peer's address: ucast eth1 192.168.1.251.");
         else if ((Addresses.Parse(words[1].Text.Split('%')[0])?.ToString() ?? resolve(words[1].Text)) is not { } address)
-            line.Error(words[1].Column, $"{words[1].Text} is not an IP address. Write the address, or import the hosts file that defines the name.");
+            line.Error(words[1].Column,
+                $"{words[1].Text} is not an IP address. Write the address, or import the hosts file that defines the name.");
         else
             return [new Medium(PathKind.Unicast, line, words[0].Column) { Interface = words[0].Text, Address = address, Port = port }];
         return [];

@@ -232,7 +232,8 @@ internal sealed class HaCfReader(ImportContext context)
         }
         var known = context.HostAddress(host.Text) ?? context.AskAddress(host.Text, required: false);
         if (known is null)
-            line.Warning(host.Column, $"{host.Text} is not pinged until you give its address, because a name may not resolve during an outage.");
+            line.Warning(host.Column,
+                $"{host.Text} is not pinged until you give its address, because a name may not resolve during an outage.");
         return known;
     }
 
@@ -270,13 +271,17 @@ internal sealed class HaCfReader(ImportContext context)
                 line.Translated($"ipfail is built in: the ping groups do its work.");
                 break;
             case "dopd":
-                line.Warning(1, $"dopd needs heartbeat, so DRBD can no longer outdate its peer. Remove the fence-peer handler from DRBD and add a fence device.");
+                line.Warning(1,
+                    $"dopd needs heartbeat, so DRBD can no longer outdate its peer. "
+                    + $"Remove the fence-peer handler from DRBD and add a fence device.");
                 break;
             case "ccm" or "cib" or "crmd" or "attrd" or "lrmd" or "pengine" or "stonithd" or "mgmtd" or "hbagent" or "cibmon":
                 line.Ignored($"{program} is part of heartbeat or Pacemaker and has no place here.");
                 break;
             default:
-                line.Warning(1, $"The agent starts no programs of its own beside the cluster. To keep {program} running, make it a systemd unit, or a resource of a group.");
+                line.Warning(1,
+                    $"The agent starts no programs of its own beside the cluster. "
+                    + $"To keep {program} running, make it a systemd unit, or a resource of a group.");
                 break;
         }
     }
@@ -288,7 +293,9 @@ internal sealed class HaCfReader(ImportContext context)
         else if ((context.One(FormatKind.Crm) ?? context.One(FormatKind.Cib)) is { } cib)
             line.Translated($"heartbeat ran Pacemaker, so the resources are those of {cib.Name}.");
         else
-            line.Warning(word.Column, $"With {directive} {word.Text} heartbeat ran Pacemaker, which ignores haresources. Import its CIB too, or the resources are missing.");
+            line.Warning(word.Column,
+                $"With {directive} {word.Text} heartbeat ran Pacemaker, which ignores haresources. "
+                + $"Import its CIB too, or the resources are missing.");
     }
 
     private static Sentence? Nearest(string directive) => Spelling.Meant(HaCfDirectives.Taken.Concat(HaCfDirectives.NotTaken.Keys), directive);

@@ -4,13 +4,16 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Heartbeat;
 
-/// <summary>Joins ucast lines, which name only a peer, into paths with every node's address. What stays unknown remains a medium.</summary>
+/// <summary>
+/// Joins ucast lines, which name only a peer, into paths with every node's address. What stays unknown remains a medium.
+/// </summary>
 internal static class HaCfUnicast
 {
     public static void Join(ImportedMembership members, List<(SourceFile File, ImportedMembership Says)> each, ImportContext context)
     {
         // The nth interface of each file is one network, whatever the nodes call it.
-        var networks = each.SelectMany(e => e.Says.Media.Where(m => m.Kind is PathKind.Unicast).GroupBy(m => m.Interface, StringComparer.Ordinal)
+        var networks =
+            each.SelectMany(e => e.Says.Media.Where(m => m.Kind is PathKind.Unicast).GroupBy(m => m.Interface, StringComparer.Ordinal)
                 .SelectMany((lines, i) => lines.Select(medium => (Network: i, e.File, Medium: medium))))
             .GroupBy(l => l.Network, l => (l.File, l.Medium)).Select(g => g.ToList()).ToList();
         members.Media.RemoveAll(m => m.Kind is PathKind.Unicast);
@@ -28,13 +31,16 @@ internal static class HaCfUnicast
         }
     }
 
-    private static Dictionary<string, string> Addresses(ImportedMembership members, List<(SourceFile File, Medium Medium)> lines, ImportContext context, bool isLan)
+    private static Dictionary<string,
+        string> Addresses(ImportedMembership members, List<(SourceFile File, Medium Medium)> lines, ImportContext context, bool isLan)
     {
         var addresses = new Dictionary<string, string>(StringComparer.Ordinal);
         var written = lines.Select(l => l.Medium.Address!).Distinct(StringComparer.Ordinal).ToList();
-        foreach (var node in members.Nodes.Where(n => context.HostAddress(n.Name) is { } known && written.Exists(w => SameNetwork(w, known))))
+        foreach (var node in members.Nodes.Where(n =>
+            context.HostAddress(n.Name) is { } known && written.Exists(w => SameNetwork(w, known))))
         {
-            if (written.Contains(context.HostAddress(node.Name)!) || written.TrueForAll(w => members.Nodes.Exists(n => context.HostAddress(n.Name) == w)))
+            if (written.Contains(context.HostAddress(node.Name)!)
+                || written.TrueForAll(w => members.Nodes.Exists(n => context.HostAddress(n.Name) == w)))
                 addresses[node.Name] = context.HostAddress(node.Name)!;
         }
         foreach (var file in lines.GroupBy(l => l.File).Where(g => g.Count() == 1 && members.Nodes.Count == 2))
@@ -47,7 +53,8 @@ internal static class HaCfUnicast
         foreach (var node in members.Nodes.FindAll(n => !addresses.ContainsKey(n.Name)))
         {
             var answer = isLan ? context.AskAddress(node.Name, required: false)
-                : context.Ask($"link.{device}.{node.Name}", ImportQuestionKind.Address, $"What is the IP address of {node.Name} on {device}?", required: false);
+                : context.Ask($"link.{device}.{node.Name}", ImportQuestionKind.Address,
+                $"What is the IP address of {node.Name} on {device}?", required: false);
             if (answer is not null)
                 addresses[node.Name] = answer;
         }
@@ -63,9 +70,11 @@ internal static class HaCfUnicast
             addresses[node.Name] = address;
     }
 
-    private static void Add(ImportedMembership members, List<(SourceFile File, Medium Medium)> lines, Dictionary<string, string> addresses, bool isLan)
+    private static void Add(ImportedMembership members, List<(SourceFile File, Medium Medium)> lines,
+        Dictionary<string, string> addresses, bool isLan)
     {
-        var name = isLan && !members.Paths.Exists(p => p.Name == "lan") ? "lan" : ImportedNames.Plain("ucast-" + lines[0].Medium.Interface);
+        var name = isLan && !members.Paths.Exists(p => p.Name == "lan") ? "lan"
+            : ImportedNames.Plain("ucast-" + lines[0].Medium.Interface);
         members.Paths.Add(new HeartbeatPath { Name = name, Kind = PathKind.Unicast, Port = lines[0].Medium.Port });
         foreach (var (i, node) in members.Nodes.Index().ToList())
             members.Nodes[i] = node with { Addresses = [.. node.Addresses, new NodeAddress(name, addresses[node.Name])] };

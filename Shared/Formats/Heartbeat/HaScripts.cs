@@ -60,7 +60,8 @@ internal static class HaScripts
             source.Line.Error(source.Column, $"Filesystem needs a device, a directory and a type: Filesystem::/dev/sdb1::/data::ext4.");
             return null;
         }
-        var (device, directory, type) = (MountSource.Argument(source.Arguments[0]), source.Arguments[1], source.Arguments.ElementAtOrDefault(2));
+        var (device, directory, type) =
+            (MountSource.Argument(source.Arguments[0]), source.Arguments[1], source.Arguments.ElementAtOrDefault(2));
         type ??= device.Contains(":/", StringComparison.Ordinal) ? "nfs" : "auto";
         source.Line.Translated($"Filesystem: {device} ({type}) is mounted on {directory}.");
         return new FilesystemResource
@@ -97,7 +98,8 @@ internal static class HaScripts
             source.Line.Error(source.Column, $"OCF needs an agent and an instance: OCF::pgsql::main.");
             return null;
         }
-        source.Line.Warning(source.Column, $"The OCF agent {type} starts without parameters. Add those of /etc/ha.d/conf/OCF/{type}/{instance} to the resource.");
+        source.Line.Warning(source.Column,
+            $"The OCF agent {type} starts without parameters. Add those of /etc/ha.d/conf/OCF/{type}/{instance} to the resource.");
         return new OcfResource { Name = ImportedNames.Plain(instance), Type = type };
     }
 
@@ -106,7 +108,8 @@ internal static class HaScripts
         source.Line.Translated($"{source.Script} is run as an init script, from /etc/ha.d/resource.d or /etc/init.d. Where it is a systemd unit today, change its kind to systemd.");
         var resource = new LsbResource { Name = ImportedNames.Plain(source.Script), Script = source.Script, Arguments = source.Arguments, StatusWords = true };
         // Scripts such as killnfsd do their work whatever the action, so a monitor would repeat it.
-        if (script?.Statements.Any(s => s.Contains("status", StringComparison.Ordinal)) ?? !source.Script.StartsWith("kill", StringComparison.Ordinal))
+        if (script?.Statements.Any(s => s.Contains("status", StringComparison.Ordinal))
+            ?? !source.Script.StartsWith("kill", StringComparison.Ordinal))
             return resource;
         source.Line.Translated($"{source.Script} has no status action, so it is not monitored.");
         return resource with { MonitorIntervalMs = 0 };

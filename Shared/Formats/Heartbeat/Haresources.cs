@@ -53,7 +53,8 @@ internal static class Haresources
     private static HaResource Resource(Token token, SourceLine line)
     {
         // A bare address means IPaddr (haresources: "shorthand"). db2::db2 would be a valid IPv6 address too.
-        if ((char.IsAsciiDigit(token.Text[0]) || token.Text.StartsWith("fd", StringComparison.Ordinal)) && Addresses.Parse(token.Text.Split('/')[0]) is not null)
+        if ((char.IsAsciiDigit(token.Text[0]) || token.Text.StartsWith("fd", StringComparison.Ordinal))
+            && Addresses.Parse(token.Text.Split('/')[0]) is not null)
             return new HaResource("IPaddr", [token.Text], token.Column, line);
         var parts = token.Text.Split("::", 2);
         // An IPv6 address has the separator in it.

@@ -17,7 +17,9 @@ internal static class HaresourcesExport
             var words = group.Resources.Select(r => Resource(file, topology, group, r)).OfType<string>().ToList();
             // heartbeat has no quoting, and hands the words to a shell. Without that resource the rest of the group must not start.
             if (group.Resources.FirstOrDefault(r => !Parts(r).All(IsPlain)) is { } special)
-                file.Unsaid($"The group {group.Name} is left out: {special.Name} has a blank or a special character that haresources cannot hold.");
+                file.Unsaid(
+                    $"The group {group.Name} is left out: {special.Name} has a blank or a special character that haresources "
+                    + $"cannot hold.");
             else if (words.Count > 0 && Owner(group, nodes) is { } owner && !group.Disabled)
                 file.Line($"{owner} {string.Join(' ', words)}");
             else

@@ -11,7 +11,8 @@ internal static class HeartbeatCluster
         var members = cluster.Members;
         if (context.Each(FormatKind.HaCf) is [var first, ..] files)
         {
-            List<(SourceFile File, ImportedMembership Says)> each = [(first, members), .. files.Skip(1).Select(f => (f, HaCfReader.Read(f, context)))];
+            List<(SourceFile File, ImportedMembership Says)> each =
+                [(first, members), .. files.Skip(1).Select(f => (f, HaCfReader.Read(f, context)))];
             foreach (var (file, other) in each.Skip(1))
                 Compare(members, first, other, file);
             Interfaces(cluster, each);
@@ -21,9 +22,11 @@ internal static class HeartbeatCluster
         if (context.Each(FormatKind.Haresources) is not [var haresources, ..] copies)
             return;
         foreach (var other in copies.Skip(1))
-            other.Refuse(Contracts.ImportOutcome.Error, $"This file differs from {haresources.Name}, and heartbeat requires the same haresources on all nodes. Leave one out.");
+            other.Refuse(Contracts.ImportOutcome.Error,
+                $"This file differs from {haresources.Name}, and heartbeat requires the same haresources on all nodes. Leave one out.");
         var builder = new ImportedGroups(members, all);
-        cluster.Groups = builder.Build(Haresources.Read(haresources), onlyDirectors: context.Request.Voters.Any(v => !members.Nodes.Exists(n => n.Name == v.Name)));
+        cluster.Groups = builder.Build(Haresources.Read(haresources),
+            onlyDirectors: context.Request.Voters.Any(v => !members.Nodes.Exists(n => n.Name == v.Name)));
         cluster.Owners = builder.Owners;
         cluster.Mail = builder.Mail;
     }
@@ -32,8 +35,10 @@ internal static class HeartbeatCluster
     public static ImportedNode? OwnerOf(SourceFile file, ImportedMembership members)
     {
         static string Marked(string text) => $"-{string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'))}-";
-        var named = members.Nodes.FindAll(n => Marked(file.Name).Contains(Marked(n.Name.Split('.')[0]), StringComparison.OrdinalIgnoreCase));
-        return named.Count == 0 || named.Count(n => n.Name.Length == named.Max(m => m.Name.Length)) > 1 ? null : named.MaxBy(n => n.Name.Length);
+        var named =
+            members.Nodes.FindAll(n => Marked(file.Name).Contains(Marked(n.Name.Split('.')[0]), StringComparison.OrdinalIgnoreCase));
+        return named.Count == 0 || named.Count(n => n.Name.Length == named.Max(m => m.Name.Length)) > 1
+            ? null : named.MaxBy(n => n.Name.Length);
     }
 
     private static void Compare(ImportedMembership members, SourceFile first, ImportedMembership other, SourceFile file)
@@ -66,7 +71,9 @@ internal static class HeartbeatCluster
                     continue;
                 }
                 if (isRenamed)
-                    medium.Line.Warning(medium.Column, $"The nodes use different interfaces, and the file's name does not tell whose it is. Put each file into a folder named after its node.");
+                    medium.Line.Warning(medium.Column,
+                        $"The nodes use different interfaces, and the file's name does not tell whose it is. "
+                        + $"Put each file into a folder named after its node.");
                 members.Media.Add(medium);
             }
         }

@@ -51,7 +51,8 @@ internal static class HeartbeatExport
                 file.Line("serial " + path.Device);
                 return;
             case PathKind.Multicast:
-                file.Line(string.Create(CultureInfo.InvariantCulture, $"mcast{Six(path.MulticastGroup)} {path.Interface} {path.MulticastGroup} {path.Port} {path.Ttl} 0"));
+                file.Line(string.Create(CultureInfo.InvariantCulture,
+                    $"mcast{Six(path.MulticastGroup)} {path.Interface} {path.MulticastGroup} {path.Port} {path.Ttl} 0"));
                 return;
             case PathKind.Broadcast:
                 file.Line(string.Create(CultureInfo.InvariantCulture, $"udpport {path.Port}"));

@@ -21,7 +21,8 @@ internal sealed class ImportedGroups(ImportedMembership heartbeat, IReadOnlyList
 
     private Group Build(HaGroup source, bool onlyDirectors)
     {
-        var node = heartbeat.Nodes.Find(n => n.Name.Equals(source.Node.Text, StringComparison.OrdinalIgnoreCase))?.Name ?? source.Node.Text;
+        var node = heartbeat.Nodes.Find(n => n.Name.Equals(source.Node.Text, StringComparison.OrdinalIgnoreCase))?.Name
+            ?? source.Node.Text;
         if (heartbeat.Nodes.Count == 0)
             node = Owners.Find(o => o.Equals(node, StringComparison.OrdinalIgnoreCase)) ?? node;
         if (heartbeat.Nodes.Count > 0 && !heartbeat.Nodes.Exists(n => n.Name == node))
@@ -36,7 +37,8 @@ internal sealed class ImportedGroups(ImportedMembership heartbeat, IReadOnlyList
             Add(resources, resource, name);
         if (!Owners.Contains(node, StringComparer.Ordinal))
             Owners.Add(node);
-        var others = onlyDirectors ? heartbeat.Nodes.Select(n => n.Name).Where(n => n != node).Select((n, i) => new NodePreference(n, Math.Max(1, 50 - i))) : [];
+        var others = onlyDirectors ? heartbeat.Nodes.Select(n => n.Name).Where(n => n != node)
+            .Select((n, i) => new NodePreference(n, Math.Max(1, 50 - i))) : [];
         return new Group { Name = name, Resources = resources, Preferences = [new NodePreference(node, 100), .. others], PreferredOnly = onlyDirectors };
     }
 
@@ -68,33 +70,42 @@ internal sealed class ImportedGroups(ImportedMembership heartbeat, IReadOnlyList
             resources.Add(Repeatable(resource with { Name = Unique(resource.Name) }, source));
     }
 
-    private SourceFile? Script(HaResource source) => files.FirstOrDefault(f => f.Path[^1] == source.Script && f.Kind is FormatKind.Script or FormatKind.LvsScript);
+    private SourceFile? Script(HaResource source) =>
+        files.FirstOrDefault(f => f.Path[^1] == source.Script && f.Kind is FormatKind.Script or FormatKind.LvsScript);
 
     /// <summary>heartbeat let several lines name one script.</summary>
     private Resource Repeatable(Resource resource, HaResource source)
     {
         if (_identities.Add(resource.Identity) || resource is not LsbResource)
             return resource;
-        source.Line.Warning(source.Column, $"{source.Script} is named more than once. When one group stops it, the other sees a failure and starts it again.");
+        source.Line.Warning(source.Column,
+            $"{source.Script} is named more than once. When one group stops it, the other sees a failure and starts it again.");
         return resource with { Exclusive = false };
     }
 
     private void Director(List<Resource> resources, HaResource source, string group)
     {
         var config = source.Script == "ldirectord" && source.Arguments.Count > 0 ? source.Arguments[0] : null;
-        var tables = files.Where(f => f.Kind is FormatKind.Ldirectord or FormatKind.Ipvsadm or FormatKind.LvsScript or FormatKind.IpvsListing).ToList();
+        var tables = files.Where(f =>
+            f.Kind is FormatKind.Ldirectord or FormatKind.Ipvsadm or FormatKind.LvsScript or FormatKind.IpvsListing).ToList();
         var configs = tables.FindAll(f => f.Kind is FormatKind.Ldirectord);
         // A file that was pasted or renamed cannot be told by its name.
-        if (config is not null && !configs.Exists(f => FormatKinds.LastPart(f.Name) == FormatKinds.LastPart(config)) && configs.Count <= _configs++)
-            source.Line.Warning(source.Column, $"ldirectord's file {config} is not among the files: its virtual services, checks and fallback are missing. Import it too.");
+        if (config is not null && !configs.Exists(f => FormatKinds.LastPart(f.Name) == FormatKinds.LastPart(config))
+            && configs.Count <= _configs++)
+            source.Line.Warning(source.Column,
+                $"ldirectord's file {config} is not among the files: its virtual services, checks and fallback are missing. "
+                + $"Import it too.");
         else if (tables.Count == 0)
-            source.Line.Warning(source.Column, $"The virtual services of {source.Script} are missing. Import its script, its rules or its ldirectord.cf too.");
+            source.Line.Warning(source.Column,
+                $"The virtual services of {source.Script} are missing. Import its script, its rules or its ldirectord.cf too.");
         if (resources.OfType<DirectorResource>().Any())
             source.Line.Translated($"{source.Script}{(config is null ? "" : "::" + config)} is part of the same director.");
         else
         {
             resources.Add(NewDirector(group));
-            source.Line.Translated($"{source.Script}{(config is null ? "" : "::" + config)} becomes a director: the IPVS table of the group's virtual services, with their checks.");
+            source.Line.Translated(
+                $"{source.Script}{(config is null ? "" : "::" + config)} becomes a director: "
+                + $"the IPVS table of the group's virtual services, with their checks.");
         }
         foreach (var file in tables.Where(f => FormatKinds.LastPart(f.Name) == FormatKinds.LastPart(config ?? source.Script)))
             file.Group = group;

@@ -19,7 +19,9 @@ internal static class IpvsListing
                     line.Ignored($"A heading of the listing.");
                     break;
                 case ["Prot", ..]:
-                    line.Warning(1, $"A listing lacks thresholds and the servers that a health checker had removed. Prefer the file that made the table.");
+                    line.Warning(1,
+                        $"A listing lacks thresholds and the servers that a health checker had removed. "
+                        + $"Prefer the file that made the table.");
                     break;
                 case ["FWM", var mark, "IPv6", var scheduler, .. var flags]:
                     command = ["-A", .. service = ["-f", mark, "-6"], "-s", scheduler, .. flags.Select(Flag).SelectMany(f => f)];
@@ -28,8 +30,10 @@ internal static class IpvsListing
                     service = [protocol switch { "TCP" => "-t", "UDP" => "-u", "SCTP" => "--sctp-service", _ => "-f" }, place];
                     command = ["-A", .. service, "-s", scheduler, .. flags.Select(Flag).SelectMany(f => f)];
                     break;
-                case ["->", var server, ("Route" or "Local" or "Masq" or "Tunnel") and var method, var weight, ..] when service is not null:
-                    command = ["-a", .. service, "-r", server, method switch { "Masq" => "-m", "Tunnel" => "-i", _ => "-g" }, "-w", weight];
+                case ["->", var server, ("Route" or "Local" or "Masq" or "Tunnel") and var method, var weight, ..]
+                    when service is not null:
+                    command =
+                        ["-a", .. service, "-r", server, method switch { "Masq" => "-m", "Tunnel" => "-i", _ => "-g" }, "-w", weight];
                     break;
             }
             if (command is not null)

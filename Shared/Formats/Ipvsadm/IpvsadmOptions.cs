@@ -30,7 +30,8 @@ internal static class IpvsadmOptions
         ("mcast-interface", '\0', Takes.Value), ("syncid", '\0', Takes.Value), ("sync-maxlen", '\0', Takes.Value), ("mcast-group", '\0', Takes.Value),
         ("mcast-port", '\0', Takes.Value), ("mcast-ttl", '\0', Takes.Value),
         ("numeric", 'n', Takes.Nothing), ("connection", 'c', Takes.Nothing), ("timeout", '\0', Takes.Nothing), ("daemon", '\0', Takes.Nothing), ("stats", '\0', Takes.Nothing), ("rate", '\0', Takes.Nothing), ("thresholds", '\0', Takes.Nothing),
-        ("persistent-conn", '\0', Takes.Nothing), ("tun-info", '\0', Takes.Nothing), ("nosort", '\0', Takes.Nothing), ("sort", '\0', Takes.Nothing), ("exact", 'X', Takes.Nothing),
+        ("persistent-conn", '\0', Takes.Nothing), ("tun-info", '\0', Takes.Nothing),
+            ("nosort", '\0', Takes.Nothing), ("sort", '\0', Takes.Nothing), ("exact", 'X', Takes.Nothing),
     ];
 
     /// <summary>The options of a line; words that belong to no option come with an empty name.</summary>

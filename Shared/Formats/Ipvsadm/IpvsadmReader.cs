@@ -76,7 +76,8 @@ internal sealed class IpvsadmReader
                 line.Ignored(NotTaken(command.Option));
                 break;
             case IpvsadmVerb.SetTimeouts:
-                line.Warning(1, $"The timeouts of the connection table are not imported. Keep this command in the directors' boot scripts.");
+                line.Warning(1,
+                    $"The timeouts of the connection table are not imported. Keep this command in the directors' boot scripts.");
                 break;
             default:
                 line.Ignored(NotTaken(command.Option));
@@ -143,10 +144,13 @@ internal sealed class IpvsadmReader
         };
         if (service.Servers.TryGetValue(Named(destination), out var before) && command.Verb is IpvsadmVerb.AddServer)
         {
-            line.Warning(command.ServerColumn, $"Destination already exists: it was added on {before.Line}. As with ipvsadm, the first settings apply.");
+            line.Warning(command.ServerColumn,
+                $"Destination already exists: it was added on {before.Line}. As with ipvsadm, the first settings apply.");
             return;
         }
-        line.Applied($"Real server {IpvsCompiler.Endpoint(destination.Key)} of {service.Shown}, {Words.Of(server.Forwarding)}, weight {destination.Weight}.");
+        line.Applied(
+            $"Real server {IpvsCompiler.Endpoint(destination.Key)} of {service.Shown}, {Words.Of(server.Forwarding)}, weight "
+            + $"{destination.Weight}.");
         if (command.GivenPort is { } given && given != destination.Key.Port)
             line.Warning(command.ServerColumn, $"With {Words.Of(server.Forwarding)} packets keep their port: {given} becomes {destination.Key.Port}, as ipvsadm does.");
         service.Servers[Named(destination)] = new ImportedServer(server, line, command.ServerColumn);

@@ -59,11 +59,15 @@ internal static class KeepalivedExport
             !IsInstance(g) && (g.Notify is [_, ..] || g.Resources.Any(r => r is IpResource or RouteResource or RuleResource)))
             .Select(g => g.Name).ToList();
         file.UnsaidWhen(omitted.Count > 0, $"Groups that are disabled or have no VIP are left out: {string.Join(", ", omitted)}.");
-        file.UnsaidWhen(others.Count > 0, $"keepalived moves addresses and routes only; nothing starts or stops {string.Join(", ", others)}. A notify script could.");
-        file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode, $"VRRP has no quorum: every part of a split network keeps the addresses.");
-        file.UnsaidWhen(topology.Paths.Count > 1, $"VRRP speaks on one interface for each instance: further heartbeat paths are left out.");
+        file.UnsaidWhen(others.Count > 0,
+            $"keepalived moves addresses and routes only; nothing starts or stops {string.Join(", ", others)}. A notify script could.");
+        file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,
+            $"VRRP has no quorum: every part of a split network keeps the addresses.");
+        file.UnsaidWhen(topology.Paths.Count > 1,
+            $"VRRP speaks on one interface for each instance: further heartbeat paths are left out.");
         file.UnsaidWhen(topology.PingGroups.Count > 0, $"Ping groups: a vrrp_script with ping does their work.");
-        file.UnsaidWhen(topology.Groups.Any(g => g.Constraints.Count > 0), $"Constraints between groups: vrrp_sync_group keeps instances together, nothing keeps them apart.");
+        file.UnsaidWhen(topology.Groups.Any(g => g.Constraints.Count > 0),
+            $"Constraints between groups: vrrp_sync_group keeps instances together, nothing keeps them apart.");
         file.UnsaidWhen(topology.FenceDevices.Count > 0, $"Fence devices.");
     }
 }

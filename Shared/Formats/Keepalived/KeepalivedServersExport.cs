@@ -77,10 +77,12 @@ internal static class KeepalivedServersExport
                 ("DNS_CHECK", [check.Request is null ? null : "name " + file.Word(check.Request), "type " + RecordType(check)]),
             _ => ("TCP_CHECK", []),
         };
-        file.UnsaidWhen(check.Type is CheckType.Off, $"The check of {service.Name} is off, and keepalived would use its servers: leave it out where that matters.");
+        file.UnsaidWhen(check.Type is CheckType.Off,
+            $"The check of {service.Name} is off, and keepalived would use its servers: leave it out where that matters.");
         file.UnsaidWhen(name == "TCP_CHECK" && check.Type is CheckType.Negotiate,
             $"keepalived has no {check.Service} check: the servers of {service.Name} get a connect check.");
-        file.UnsaidWhen(check.RecoveryCount > 1 || check.Login is not null, $"The recovery count and the login of {service.Name}'s check.");
+        file.UnsaidWhen(check.RecoveryCount > 1
+            || check.Login is not null, $"The recovery count and the login of {service.Name}'s check.");
         file.UnsaidWhen(check.Redirects > 0, $"The check of {service.Name} will differ in: {"redirects"}.");
         file.UnsaidWhen(check.OmitHostPort is true && check.VirtualHost is null,
             $"The check of {service.Name} will differ in: {"omitHostPort"}.");
@@ -162,5 +164,6 @@ internal static class KeepalivedServersExport
         _ => "TUN",
     };
 
-    private static string Checksum(Tunnel tunnel) => tunnel.Checksum switch { IpvsTunnelChecksum.Checksum => " csum", IpvsTunnelChecksum.Remote => " remcsum", _ => " nocsum" };
+    private static string Checksum(Tunnel tunnel) =>
+        tunnel.Checksum switch { IpvsTunnelChecksum.Checksum => " csum", IpvsTunnelChecksum.Remote => " remcsum", _ => " nocsum" };
 }

@@ -103,7 +103,8 @@ internal static class LdirectordChecks
         if (type is { } known)
         {
             if (given.Value.Equals("external-perl", StringComparison.OrdinalIgnoreCase))
-                given.Line.Warning(given.Column, $"The script is run as a program, not inside a Perl interpreter: it must be executable by itself.");
+                given.Line.Warning(given.Column,
+                    $"The script is run as a program, not inside a Perl interpreter: it must be executable by itself.");
             given.Line.Applied($"Check: {known.ToString().ToLowerInvariant()}.");
             return (known, 0);
         }
@@ -112,7 +113,8 @@ internal static class LdirectordChecks
             given.Line.Applied($"Check: {connects} connects, then one negotiate.");
             return (CheckType.Negotiate, connects);
         }
-        given.Line.Error(given.Column, $"There is no check {given.Value}: negotiate, connect, ping, external, external-perl, on, off, or a number of connects.");
+        given.Line.Error(given.Column,
+            $"There is no check {given.Value}: negotiate, connect, ping, external, external-perl, on, off, or a number of connects.");
         return (CheckType.Connect, 0);
     }
 
@@ -138,7 +140,8 @@ internal static class LdirectordChecks
         var line = given.Line ?? source.Line;
         if (name is null or "none")
             line.Translated(type is CheckType.On
-                ? (Sentence)$"With no service to negotiate, ldirectord counts every server as up, and so does the check on. Use connect to check them."
+                ? (Sentence)($"With no service to negotiate, ldirectord counts every server as up, and so does the check on. "
+                + $"Use connect to check them.")
                 : $"Nothing to negotiate: the check is connect.");
         else if (name is "oracle")
             line.Warning(1, $"Oracle checks are not supported, so this becomes a connect check. Use an external command for more.");

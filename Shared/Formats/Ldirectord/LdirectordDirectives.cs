@@ -43,7 +43,8 @@ internal static class LdirectordDirectives
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <value>Those that are not taken although their loss changes behaviour.</value>
-    public static readonly FrozenSet<string> Lost = new[] { "callback", "emailalertfrom", "emailalertfreq", "smtp", "execute", "monitorfile" }
+    public static readonly FrozenSet<string> Lost =
+        new[] { "callback", "emailalertfrom", "emailalertfreq", "smtp", "execute", "monitorfile" }
         .ToFrozenSet(StringComparer.Ordinal);
 
     /// <value>ldirectord itself refuses these.</value>

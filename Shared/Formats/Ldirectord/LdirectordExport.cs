@@ -155,7 +155,8 @@ internal static class LdirectordExport
 
     private static string? Request(HealthCheck check, string? request) => check.Service switch
     {
-        "http" or "https" or "http_proxy" => request?.Replace("#", "%23", StringComparison.Ordinal).Replace("\"", "%22", StringComparison.Ordinal),
+        "http" or "https" or "http_proxy" =>
+            request?.Replace("#", "%23", StringComparison.Ordinal).Replace("\"", "%22", StringComparison.Ordinal),
         "simpletcp" => request?.Replace("\n", @"\n", StringComparison.Ordinal),
         _ => request,
     };
@@ -173,7 +174,8 @@ internal static class LdirectordExport
         return pattern is null ? null : text.ToString();
     }
 
-    private static string ShellWord(string word) => word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '-' or '_' or '=' or ':')
+    private static string ShellWord(string word) =>
+        word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '-' or '_' or '=' or ':')
         ? word
         : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 

@@ -62,7 +62,8 @@ internal sealed class LdirectordReader
     {
         _forks |= name == "fork" && value.Text == "yes";
         if (LdirectordDirectives.NotTaken.TryGetValue(name, out var reason))
-            line.Say(LdirectordDirectives.Lost.Contains(name) && value.Text != "0" ? ImportOutcome.Warning : ImportOutcome.Ignored, reason);
+            line.Say(LdirectordDirectives.Lost.Contains(name) && value.Text != "0" ? ImportOutcome.Warning
+                : ImportOutcome.Ignored, reason);
         else if (LdirectordDirectives.Obsolete.Contains(name))
             line.Error(indent + 1, $"{name} is obsolete and ldirectord refuses it: use checktimeout or negotiatetimeout.");
         else if (value.Text.Length == 0)

@@ -141,7 +141,8 @@ internal static class LdirectordServices
             Weight = real.Weight,
             UpperThreshold = real.Upper,
             LowerThreshold = real.Lower,
-            Check = real.Request is not null ? LdirectordChecks.ForServer(own, real.Request, real.Receive, real.Line) : own == check ? null : own,
+            Check = real.Request is not null ? LdirectordChecks.ForServer(own, real.Request, real.Receive, real.Line)
+                : own == check ? null : own,
         };
     }
 

@@ -105,13 +105,15 @@ internal static class LdirectordValues
                 rest = rest with { Upper = upper };
             else if (!isQuoted && word.Text == "-w")
                 continue;
-            else if (!isQuoted && texts == 0 && int.TryParse(word.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var weight) && weight <= 65_535)
+            else if (!isQuoted && texts == 0 && int.TryParse(word.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var weight)
+                && weight <= 65_535)
                 rest = rest with { Weight = weight };
             else if (isQuoted && texts++ is var n and < 2)
                 rest = n == 0 ? rest with { Request = word.Text } : rest with { Receive = word.Text };
             else
             {
-                line.Error(column, $"{word.Text} has no meaning here: after the forwarding come a weight, \"request\", \"receive\", l:N, u:N.");
+                line.Error(column,
+                    $"{word.Text} has no meaning here: after the forwarding come a weight, \"request\", \"receive\", l:N, u:N.");
                 return null;
             }
         }
@@ -120,7 +122,8 @@ internal static class LdirectordValues
 
     /// <summary>ldirectord reads l:5; its manual prints "&lt;l:5>".</summary>
     private static long? Threshold(string text, char letter, bool isQuoted) =>
-        (!isQuoted || text is ['<', .., '>']) && text.Trim('<', '>') is [var first, ':', .. var digits] && first == letter ? Number(digits) : null;
+        (!isQuoted || text is ['<', .., '>']) && text.Trim('<', '>') is [var first, ':', .. var digits]
+            && first == letter ? Number(digits) : null;
 
     private static ForwardingMethod? Forwarding(SourceLine line, Token value, Token word)
     {
@@ -160,7 +163,8 @@ internal static class LdirectordValues
     private static (IPAddress Address, int? Port)? Endpoint(SourceLine line, string text, int column, Func<string, string?> resolve)
     {
         Addresses.SplitPort(text, out var host, out var portText);
-        var address = Addresses.Parse(host == "localhost" ? "127.0.0.1" : host) ?? (resolve(host) is { } known ? Addresses.Parse(known) : null);
+        var address = Addresses.Parse(host == "localhost" ? "127.0.0.1" : host)
+            ?? (resolve(host) is { } known ? Addresses.Parse(known) : null);
         if (address is null)
         {
             line.Error(column, $"{host} is not an IP address. Write the address, or import the hosts file that defines the name.");

@@ -8,7 +8,9 @@ internal static class Quoting
 {
     private static readonly SearchValues<char> ShellCharacters = SearchValues.Create("|&;<>()$`\\'\"*?~");
 
-    /// <summary>A command that ldirectord gave to a shell, as a program with arguments; more arguments are appended when it runs.</summary>
+    /// <summary>
+    /// A command that ldirectord gave to a shell, as a program with arguments; more arguments are appended when it runs.
+    /// </summary>
     public static List<string> Command(string text)
     {
         if (text.AsSpan().ContainsAny(ShellCharacters))

@@ -22,7 +22,8 @@ internal static class PromotionRules
     private static void Primary(ClusterTopology topology, Group group, PrimaryResource primary, string at, Findings findings)
     {
         if (primary.OnEveryMember || !primary.Exclusive)
-            findings.Error(at, "primary-not-exclusive", $"Only one node can be primary: {primary.Name} must be exclusive and not a clone.");
+            findings.Error(at, "primary-not-exclusive",
+                $"Only one node can be primary: {primary.Name} must be exclusive and not a clone.");
         var clone = topology.Groups
             .FirstOrDefault(g => g.Resources.Any(r => r is OcfResource { Promotable: true } && r.Name == primary.Of));
         if (clone is null)

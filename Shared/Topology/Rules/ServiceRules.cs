@@ -86,7 +86,8 @@ internal static class ServiceRules
         if (persistence.Netmask is not { } mask)
             return;
         var ipv6 = address is not null ? AddressForm.IsIpv6(address) : int.TryParse(mask, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out _);
-        var length = Addresses.PrefixLength(mask, ipv6 ? System.Net.Sockets.AddressFamily.InterNetworkV6 : System.Net.Sockets.AddressFamily.InterNetwork);
+        var length = Addresses.PrefixLength(mask, ipv6 ? System.Net.Sockets.AddressFamily.InterNetworkV6
+            : System.Net.Sockets.AddressFamily.InterNetwork);
         // The compiler reads a dotted mask for IPv4 and a number for IPv6.
         if (length is null or 0 || mask.Contains('.', StringComparison.Ordinal) == ipv6)
             findings.Error(at + "/persistence/netmask", "mask-form", ipv6 ? (Sentence)$"The mask of an IPv6 service is a prefix length from 1 to 128." : $"The mask of an IPv4 service is dotted, e.g. 255.255.255.0.");

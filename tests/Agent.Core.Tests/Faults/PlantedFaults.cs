@@ -163,7 +163,8 @@ internal static class PlantedFaults
     private static IEnumerable<PlantedFault> Services() =>
     [
         new("A service is started elsewhere when the lease is over, without fencing", "Failover/Outsiders.cs",
-            "        if (!OutlivesLease(node, group))\n            return null;", "        if (FAULT || !OutlivesLease(node, group))\n            return null;"),
+            "        if (!OutlivesLease(node, group))\n            return null;",
+                "        if (FAULT || !OutlivesLease(node, group))\n            return null;"),
         new("A fenced node stays fenced when it is back", "Failover/Fencing.cs",
             "&& one.Lives!.Holds(view) &&", "&& (FAULT || one.Lives!.Holds(view)) &&"),
         new("Who was fenced is off for ever, though one vote is enough for it to begin again", "Failover/Fencing.cs",

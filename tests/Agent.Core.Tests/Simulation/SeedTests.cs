@@ -43,7 +43,8 @@ public sealed class SeedTests(ITestOutputHelper output)
         Parallel.For(first, last + 1, seed => outcomes.Add(SeedRun.Run(new Plan((ulong)seed))));
 
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"Simulated: {outcomes.Count:N0} histories, {outcomes.Sum(o => o.Simulated.TotalHours):N0} hours, {outcomes.Sum(o => o.Faults.Values.Sum()):N0} faults, {outcomes.Sum(o => o.Moves):N0} failovers"));
+            $"Simulated: {outcomes.Count:N0} histories, {outcomes.Sum(o => o.Simulated.TotalHours):N0} hours, "
+                + $"{outcomes.Sum(o => o.Faults.Values.Sum()):N0} faults, {outcomes.Sum(o => o.Moves):N0} failovers"));
         Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
         Assert.True(outcomes.Sum(o => o.Moves) > outcomes.Count, "hardly anything ever moved: the faults prove nothing");
     }

@@ -134,7 +134,8 @@ public sealed class FakePortal : IPortal
 
     public List<(CollectRequest Request, bool DryRun)> Collections { get; } = [];
 
-    public Task<Answer<ImportReport>> Collect(string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default)
+    public Task<Answer<ImportReport>> Collect(string cluster, CollectRequest request, bool dryRun,
+        CancellationToken cancellationToken = default)
     {
         Collections.Add((request, dryRun));
         return Task.FromResult(Answers.Ok(new ImportReport { Lines = [], Differences = [new("The advert interval differs.", [])] }));
@@ -177,7 +178,8 @@ public sealed class FakePortal : IPortal
         Task.FromResult<IReadOnlyList<EnrollmentTokenInfo>>([new(Guid.Empty, "web-pair", "web1", "agent", Now.AddMinutes(-5), Now.AddMinutes(55), null, null)]);
 
     public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default) =>
-        Give($"enrol {cluster} {node} {minutes}", new CreatedEnrollmentToken(new(Guid.NewGuid(), cluster, node, "agent", Now, Now.AddMinutes(minutes), null, null), "enrol_secret_once")
+        Give($"enrol {cluster} {node} {minutes}", new CreatedEnrollmentToken(
+            new(Guid.NewGuid(), cluster, node, "agent", Now, Now.AddMinutes(minutes), null, null), "enrol_secret_once")
         {
             Command = "echo enrol_secret_once | enrol",
             PortalUrl = "http://localhost",

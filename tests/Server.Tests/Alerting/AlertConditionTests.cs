@@ -30,7 +30,8 @@ public sealed class AlertConditionTests
     [Fact]
     public void A_lone_survivor_without_quorum_reports_the_group_and_every_lost_node()
     {
-        var alone = Silent.WithNode("lb2", n => n with { Connected = true }).With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
+        var alone = Silent.WithNode("lb2", n => n with { Connected = true })
+            .With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
         Assert.Equal(["group-down vip", "node-lost lb1", "node-lost web1", "node-lost web2"], Faults(alone));
     }
 
@@ -40,7 +41,8 @@ public sealed class AlertConditionTests
     [InlineData("not-preferred", false)]
     public void A_group_loses_its_standby_only_if_it_had_one(string reason, bool lost)
     {
-        PlacementReport plan = new() { Group = "vip", Candidates = [new("lb1", "chosen", 1, "preferred"), new("lb2", "ruled-out", null, reason)] };
+        PlacementReport plan =
+            new() { Group = "vip", Candidates = [new("lb1", "chosen", 1, "preferred"), new("lb2", "ruled-out", null, reason)] };
         Assert.Equal(lost ? ["no-standby vip"] : [], Faults(Healthy.With("lb1", r => r with { Placement = [plan] })));
     }
 

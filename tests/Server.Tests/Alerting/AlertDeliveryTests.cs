@@ -30,7 +30,8 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         await (await TestAgent.ConnectAsync(first, "web", "lb1")).DisposeAsync();
 
         var status = await first.UntilAsync("web", s => s.Alerts.Deliveries is [{ State: "pending", Error: "HTTP 503" }]);
-        Assert.Equal(("cluster-silent", receiver.Url + "/***"), (Assert.Single(status.Alerts.Open).Kind, status.Alerts.Deliveries[0].Recipient));
+        Assert.Equal(("cluster-silent", receiver.Url + "/***"),
+            (Assert.Single(status.Alerts.Open).Kind, status.Alerts.Deliveries[0].Recipient));
         await second.DisposeAsync();
         await first.DisposeAsync();
 
@@ -39,7 +40,8 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         var third = await AnotherAsync();
         using var admin = third.Admin();
         await Eventually.TrueAsync(
-            async () => await admin.GetFromJsonAsync<List<ClusterSummary>>("/api/v1/clusters") is [{ OpenAlerts.Count: 1 }], "it is still open");
+            async () =>
+                await admin.GetFromJsonAsync<List<ClusterSummary>>("/api/v1/clusters") is [{ OpenAlerts.Count: 1 }], "it is still open");
         await using var agent = await PlayedAgent.StartAsync(third, topology, "lb1", owner: "lb1");
         await receiver.ToldAsync("reporting again");
 

@@ -43,8 +43,10 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
         var (data, port) = (Path.Combine(_folder, "data"), FreePort());
         await PostgresAsync("pg_basebackup", "-h", Primary.Host!, "-U", "portal", "-D", data, "--checkpoint=fast", "--no-sync");
         await File.WriteAllTextAsync(Path.Combine(data, "standby.signal"), ""); // without primary_conninfo it lags for ever
-        await PostgresAsync("pg_ctl", "-D", data, "-l", data + ".log", "-o", $"-p {port} -h 127.0.0.1 -k {_folder} -F", "-t", "200", "start");
-        var both = new NpgsqlConnectionStringBuilder(portal.ConnectionString) { Host = $"127.0.0.1:{port},{Primary.Host}" }.ConnectionString;
+        await PostgresAsync("pg_ctl", "-D", data, "-l", data + ".log", "-o", $"-p {port} -h 127.0.0.1 -k {_folder} -F",
+            "-t", "200", "start");
+        var both =
+            new NpgsqlConnectionStringBuilder(portal.ConnectionString) { Host = $"127.0.0.1:{port},{Primary.Host}" }.ConnectionString;
         var second = await PortalFixture.OverAsync(portal, both);
         try
         {
@@ -60,7 +62,8 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
             Assert.Equal(third.Hash, (await second.DescribeAsync(_cluster, "fourth")).PreviousHash);
             using var admin = second.Admin();
             Assert.Contains((await admin.GetFromJsonAsync<List<AuditEntry>>("/api/v1/audit"))!,
-                e => e.Detail.StartsWith("revision 3 recovered from the portal's memory; the database ended at 1", StringComparison.Ordinal));
+                e => e.Detail.StartsWith("revision 3 recovered from the portal's memory; the database ended at 1",
+                    StringComparison.Ordinal));
             Assert.Equal(0, await BackupAsync(both));
             Assert.NotEqual(0, await BackupAsync($"{both};Host=127.0.0.1:{port};SSL Mode=VerifyFull")); // this server has no TLS
         }
@@ -123,7 +126,8 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
         await SynchronousAsync("nobody");
         var saving = AssertProblemAsync(portal, "commit-unknown");
         await Eventually.TrueAsync(async () => saving.IsCompleted
-            || await ScalarAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is true, "the commit waits");
+            || await ScalarAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is true,
+            "the commit waits");
         await SynchronousAsync("");
         await portal.SqlAsync("DROP FUNCTION wait CASCADE");
 
@@ -158,7 +162,8 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
         }
         finally
         {
-            await portal.SqlAsync("DROP FUNCTION IF EXISTS grow CASCADE; DROP TABLE IF EXISTS ballast; ALTER TABLE events SET TABLESPACE pg_default");
+            await portal.SqlAsync(
+                "DROP FUNCTION IF EXISTS grow CASCADE; DROP TABLE IF EXISTS ballast; ALTER TABLE events SET TABLESPACE pg_default");
             await portal.SqlAsync("DROP TABLESPACE small");
             await Child.RunAsync(0, "umount", "--lazy", _folder);
         }
@@ -191,10 +196,12 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
     }
 
     private Task<string> PostgresAsync(string program, params string[] arguments) =>
-        Child.RunAsync(0, [.. AsPostgres, "env", "PGPASSWORD=" + Primary.Password, Path.Combine(PrivatePostgres.FindBin(), program), .. arguments]);
+        Child.RunAsync(0,
+            [.. AsPostgres, "env", "PGPASSWORD=" + Primary.Password, Path.Combine(PrivatePostgres.FindBin(), program), .. arguments]);
 
     private Task<int> BackupAsync(string connectionString) =>
-        PortalCommands.RunAsync(["backup", Path.Combine(_folder, "dump"), "--ConnectionStrings:Portal", connectionString], CancellationToken.None);
+        PortalCommands.RunAsync(["backup", Path.Combine(_folder, "dump"), "--ConnectionStrings:Portal", connectionString],
+            CancellationToken.None);
 
     private async Task<object?> ScalarAsync(string text)
     {

@@ -36,7 +36,8 @@ public sealed class LabJob(Lab lab, string folder)
         File.Delete(PathOf(host, "stuck"));
     }
 
-    internal static string Script(string folder, string name, string text) => ExecutableFile.Write(Path.Combine(folder, name), text + "\n");
+    internal static string Script(string folder, string name, string text) =>
+        ExecutableFile.Write(Path.Combine(folder, name), text + "\n");
 
     private string PathOf(int host, string what) => $"{_program}.{lab.Host(host)}.{what}";
 }

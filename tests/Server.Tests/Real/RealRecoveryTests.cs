@@ -65,7 +65,8 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         await cluster.UntilAsync(s => s.RevisionHash == held.Hash && ClusterJudge.Summary(s, s.At).AgentsOnRevision == 3, "all agree");
         (await cluster.PutAsync(change)).Dispose();
         await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == held.Number + 1), "the change has arrived");
-        Assert.All(cluster.Lab.Hosts, host => Assert.Equal(2, Assert.Single(StateDirectory.Open(cluster.StateOf(host)).ReadKeyRing()!.Keys).Id));
+        Assert.All(cluster.Lab.Hosts, host =>
+            Assert.Equal(2, Assert.Single(StateDirectory.Open(cluster.StateOf(host)).ReadKeyRing()!.Keys).Id));
         var events = (await cluster.Api.GetFromJsonAsync<EventPage>("clusters/real/events?limit=1000"))!.Events;
         Assert.DoesNotContain(events, e => e.At > since
             && e.Kind is EventKind.RevisionRefused or EventKind.GroupStopped or EventKind.AlertOpened);

@@ -39,7 +39,8 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         Assert.NotNull(RevisionAcceptance.Judge(head.Revision, held, adopted[0]).Topology);
         Assert.NotNull(RevisionAcceptance.Judge(nodes[1].ReadRevision()!, held, adopted[0]).Refusal); // the lost key signs nothing new
         using var admin = portal.Admin();
-        Assert.Equal(3, (await admin.GetFromJsonAsync<List<EnrollmentTokenInfo>>("/api/v1/enrollment-tokens"))!.Count(t => t.Cluster == _cluster));
+        Assert.Equal(3,
+            (await admin.GetFromJsonAsync<List<EnrollmentTokenInfo>>("/api/v1/enrollment-tokens"))!.Count(t => t.Cluster == _cluster));
     }
 
     [Fact]
@@ -69,7 +70,8 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         Assert.Equal(_id, node.ReadIdentity()!.ClusterId);
         Assert.Equal(_keys.Keys, node.ReadKeyRing()!.Keys);
         token = await TestAgent.TokenAsync(portal, _cluster, "lb1");
-        Assert.NotEqual(_id, (await Enrolment.EnrollAsync(node, Address, token, "lb1", "agent", mayChangeCluster: true, default)).ClusterId);
+        Assert.NotEqual(_id, (await Enrolment.EnrollAsync(node, Address, token, "lb1", "agent", mayChangeCluster: true, default))
+            .ClusterId);
     }
 
     [Fact]

@@ -74,7 +74,8 @@ public sealed class ReconciliationTests(PortalFixture portal)
         await using var lb1 = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         await lb1.ReportAsync(TestAgent.Report("lb1", 1) with { RevisionNumber = 3, RevisionHash = running.Hash });
         await Eventually.TrueAsync(
-            async () => await portal.SqlAsync($"UPDATE clusters SET applied = 3 WHERE id = '{Head.Id}' AND applied = 3") == 1, "it is noted");
+            async () =>
+                await portal.SqlAsync($"UPDATE clusters SET applied = 3 WHERE id = '{Head.Id}' AND applied = 3") == 1, "it is noted");
         await using var lb2 = await TestAgent.ConnectAsync(portal, _cluster, "lb2");
 
         var given = (await ReturnAsync(lb2, lost[straggler], Head.Keys)).Revision!;
@@ -167,11 +168,13 @@ public sealed class ReconciliationTests(PortalFixture portal)
     [Fact]
     public void The_same_number_with_another_hash_is_not_the_revision()
     {
-        var status = Pictures.Healthy(Samples.Topology("web"), "lb1").With("lb2", r => r with { RevisionHash = "b" }) with { RevisionHash = "a" };
+        var status = Pictures.Healthy(Samples.Topology("web"), "lb1")
+            .With("lb2", r => r with { RevisionHash = "b" }) with { RevisionHash = "a" };
 
         var summary = ClusterJudge.Summary(status, Pictures.Now);
 
-        Assert.Equal(("revision-unknown", "lb2", 3), (summary.Verdict.Data["reason"], summary.Verdict.Data["nodes"], summary.AgentsOnRevision));
+        Assert.Equal(("revision-unknown", "lb2", 3),
+            (summary.Verdict.Data["reason"], summary.Verdict.Data["nodes"], summary.AgentsOnRevision));
     }
 
     /// <summary>By the agent's own rule.</summary>
@@ -197,11 +200,14 @@ public sealed class ReconciliationTests(PortalFixture portal)
             : welcome;
     }
 
-    /// <summary>Creates the cluster, and signs revisions that its database never sees: as after restoring a backup of revision 1.</summary>
+    /// <summary>
+    /// Creates the cluster, and signs revisions that its database never sees: as after restoring a backup of revision 1.
+    /// </summary>
     private async Task<Dictionary<int, RevisionEnvelope>> LoseAsync(int upTo)
     {
         await portal.CreateAsync(Samples.Topology(_cluster));
-        var (signer, lost) = (portal.Services.GetRequiredService<ClusterSigner>(), new Dictionary<int, RevisionEnvelope> { [1] = Head.Revision });
+        var (signer, lost) =
+            (portal.Services.GetRequiredService<ClusterSigner>(), new Dictionary<int, RevisionEnvelope> { [1] = Head.Revision });
         for (var number = 2; number <= upTo; number++)
         {
             var document = CanonicalJson.Write(Head.Topology with { Description = $"lost {number}" });

@@ -76,7 +76,8 @@ public sealed partial class MessageTests
         Assert.True(
             Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(all)))
                 == "0206dd854b12245d4684e57e3ee94977bc363386ed6221d2961493ed33deb51d",
-            $"Undo the change to Client/Text/ReleasedMessages.resx: old records and agents are recognised by it. Reword in {CatalogFile}.");
+            $"Undo the change to Client/Text/ReleasedMessages.resx: old records and agents are recognised by it. "
+                + $"Reword in {CatalogFile}.");
     }
 
     private static void None(string instruction, IEnumerable<string> offenders)

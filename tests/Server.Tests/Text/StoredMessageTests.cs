@@ -146,7 +146,8 @@ public sealed class StoredMessageTests(PortalFixture portal)
     private Task AppendRewordedAsync()
     {
         Sentence why = $"revision {2} rolled back: {(Sentence)$"heartbeats from {"lb1"} no longer reach {"lb2"}"}";
-        return Audit.WriteAsync("portal", AuditAction.Rollback, _cluster, $"revision {3}, one change: {why}", "ok", CancellationToken.None);
+        return Audit.WriteAsync("portal", AuditAction.Rollback, _cluster, $"revision {3}, one change: {why}",
+            "ok", CancellationToken.None);
     }
 
     /// <summary>With the columns and the hash of the first release, as a portal that is not upgraded yet still writes them.</summary>

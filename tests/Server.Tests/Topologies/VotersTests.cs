@@ -17,7 +17,8 @@ public sealed class VotersTests
     [Fact]
     public void What_is_no_change_of_voters_never_waits()
     {
-        Assert.False(VoterSet.Differs(Topology, Topology with { Timing = new Timing { DeadtimeMs = 9_000 }, Quorum = Topology.Quorum with { AcceptSplitRisk = true } }));
+        Assert.False(VoterSet.Differs(Topology,
+            Topology with { Timing = new Timing { DeadtimeMs = 9_000 }, Quorum = Topology.Quorum with { AcceptSplitRisk = true } }));
         Assert.Null(Voters.Refusal(Head(), Topology with { Groups = [] }, Picture(revision: 1)));
     }
 

@@ -92,7 +92,8 @@ public sealed partial class MetricsTests(UpgradedPortal.FromBackup portal)
         var (lines, end) = (Array.Empty<string>(), Environment.TickCount64 + 60_000);
         await portal.UntilAsync(async () =>
         {
-            await hub.InvokeAsync(nameof(IAgentHub.Report), report with { At = DateTimeOffset.UtcNow, Sequence = Environment.TickCount64 });
+            await hub.InvokeAsync(nameof(IAgentHub.Report),
+                report with { At = DateTimeOffset.UtcNow, Sequence = Environment.TickCount64 });
             return condition(lines = await ScrapeAsync()) || Environment.TickCount64 > end;
         });
         return lines;

@@ -69,7 +69,8 @@ public class ExporterTests
         topology = topology with
         {
             VirtualServices = [topology.VirtualServices[0] with { Check = check }],
-            Groups = [.. topology.Groups, new Group { Name = "g", Resources = [new LsbResource { Name = "s", Script = "s", Arguments = [text] }] }],
+            Groups = [.. topology.Groups,
+                new Group { Name = "g", Resources = [new LsbResource { Name = "s", Script = "s", Arguments = [text] }] }],
         };
         var (ldirectord, haresources) = (Exporter.Ldirectord(topology)[0], Exporter.Heartbeat(topology)[1]);
         Assert.DoesNotContain("\nnode intruder", ldirectord.Text + haresources.Text, StringComparison.Ordinal);

@@ -15,7 +15,8 @@ public class HeartbeatImportTests
         var report = Read(("ha.cf", HaCf), ("haresources", "LB1 IPaddr::192.0.2.9/eth0 nginx killnfsd\n"));
         var group = report.Created().Groups[0];
         Assert.Equal((TakeoverPolicy.Timeout, 3, 600_000), (group.Takeover, group.MigrationThreshold, group.FailureTimeoutMs));
-        Assert.Equal([(true, 10_000), (true, 0)], group.Resources.OfType<LsbResource>().Select(s => (s.StatusWords is true, s.MonitorIntervalMs)));
+        Assert.Equal([(true, 10_000), (true, 0)], group.Resources.OfType<LsbResource>()
+            .Select(s => (s.StatusWords is true, s.MonitorIntervalMs)));
         Assert.Equal(FailbackMode.On, report.Created().Failback.Mode);
         Assert.Empty(report.Questions);
     }
@@ -86,8 +87,10 @@ public class HeartbeatImportTests
     public void The_sync_daemon_and_a_firewall_mark_go_with_the_group_that_ran_them()
     {
         var topology = Read(
-            ("ha.cf", HaCf), ("haresources", "lb1 192.0.2.8 ldirectord::www\nlb2 192.0.2.9 LVSSyncDaemonSwap::master::eth1 ldirectord::mail\n"),
-            ("conf/www", "virtual=192.0.2.8:80\n\treal=192.0.2.11:80 gate\n"), ("conf/mail", "virtual=7\n\treal=192.0.2.12 gate\n")).Created();
+            ("ha.cf", HaCf),
+                ("haresources", "lb1 192.0.2.8 ldirectord::www\nlb2 192.0.2.9 LVSSyncDaemonSwap::master::eth1 ldirectord::mail\n"),
+            ("conf/www", "virtual=192.0.2.8:80\n\treal=192.0.2.11:80 gate\n"), ("conf/mail", "virtual=7\n\treal=192.0.2.12 gate\n"))
+                .Created();
         Assert.Equal(["vip-192.0.2.8", "vip-192.0.2.9"], topology.VirtualServices.Select(s => s.Group));
         Assert.Equal("eth1", Assert.IsType<DirectorResource>(topology.Groups[1].Resources[^1]).SyncDaemon!.Interface);
     }
@@ -110,7 +113,8 @@ public class HeartbeatImportTests
     {
         const string dns = "virtual=10.0.0.1:53\n\treal=10.0.0.2:53 gate 2 l:5 u:9\n\tscheduler=rr //轮询\n\tprotocol=";
         var services = Read(("ldirectord.cf", $"{dns}tcp\n{dns}udp\n")).Created().VirtualServices;
-        Assert.Equal(["Tcp rr 5 9", "Udp rr 5 9"], services.Select(s => $"{s.Protocol} {s.Scheduler} {s.RealServers[0].LowerThreshold} {s.RealServers[0].UpperThreshold}"));
+        Assert.Equal(["Tcp rr 5 9", "Udp rr 5 9"],
+            services.Select(s => $"{s.Protocol} {s.Scheduler} {s.RealServers[0].LowerThreshold} {s.RealServers[0].UpperThreshold}"));
         Assert.Null(Read(("ldirectord.cf", $"{dns}udp\n{dns}udp\n")).Topology);
     }
 }

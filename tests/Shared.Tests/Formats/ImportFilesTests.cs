@@ -9,9 +9,11 @@ namespace ClusterPortal.Shared.Tests.Formats;
 /// <summary>How a file is named, saved or copied does not change what is imported.</summary>
 public class ImportFilesTests
 {
-    private const string Instance = "vrrp_instance WEB {\n interface eth0\n virtual_router_id 5\n virtual_ipaddress {\n 192.0.2.9\n }\n}\n";
+    private const string Instance =
+        "vrrp_instance WEB {\n interface eth0\n virtual_router_id 5\n virtual_ipaddress {\n 192.0.2.9\n }\n}\n";
 
-    public static TheoryData<string> Folders => ["heartbeat-http", "lvs-dr-pair", "lvs-dr-redhat", "lvs-nat", "pacemaker-kvm-ocfs2", "keepalived-pair"];
+    public static TheoryData<string> Folders =>
+        ["heartbeat-http", "lvs-dr-pair", "lvs-dr-redhat", "lvs-nat", "pacemaker-kvm-ocfs2", "keepalived-pair"];
 
     [Theory]
     [MemberData(nameof(Folders))]
@@ -30,11 +32,13 @@ public class ImportFilesTests
             (Encoding.UTF8, true, "# 主节点，“备用”"), (Encoding.Unicode, true, "# 上"), (Encoding.Unicode, false, "# 上一"),
             (Encoding.BigEndianUnicode, true, "# ü"), (Encoding.BigEndianUnicode, false, "# ü"),
         ];
-        foreach (var ((encoding, mark, comment), end) in forms.SelectMany(f => ((string[])["\n", "\r\n", "\r", "\r\r\n"]).Select(end => (f, end))))
+        foreach (var ((encoding, mark, comment), end) in forms.SelectMany(f =>
+            ((string[])["\n", "\r\n", "\r", "\r\r\n"]).Select(end => (f, end))))
         {
             var saved = Importer.Read(Fixtures.Request([.. files.Select(f => f with
             {
-                Content = [.. mark ? encoding.GetPreamble() : [], .. encoding.GetBytes($"{comment}\n{Encoding.UTF8.GetString(f.Content)}".Replace("\n", end, StringComparison.Ordinal))],
+                Content = [.. mark ? encoding.GetPreamble() : [],
+                    .. encoding.GetBytes($"{comment}\n{Encoding.UTF8.GetString(f.Content)}".Replace("\n", end, StringComparison.Ordinal))],
             })]));
             Assert.Equal(CanonicalJson.Write(plain.Topology!), CanonicalJson.Write(saved.Topology!));
             Assert.Equal(plain.Differences.Count, saved.Differences.Count);
@@ -59,7 +63,8 @@ public class ImportFilesTests
     public void Backups_scripts_and_documents_in_a_folder_are_not_nodes()
     {
         var report = Imports.Read(
-            ("keepalived.conf", Instance), ("keepalived.conf.bak", Instance), ("keepalived.conf.20240101", Instance), ("README.md", Instance),
+            ("keepalived.conf", Instance), ("keepalived.conf.bak", Instance), ("keepalived.conf.20240101", Instance),
+                ("README.md", Instance),
             ("check_keepalived.sh", "#!/bin/sh\nmysql -phunter22 -e status\n"), ("notes.txt", "ask Kim about the switch\n"));
         Assert.Single(report.Created().Nodes);
         Assert.DoesNotContain(report.Lines, l => l.Text.Contains("hunter22", StringComparison.Ordinal));
@@ -91,8 +96,10 @@ public class ImportFilesTests
         var large = Importer.Read(Fixtures.Request([.. Enumerable.Repeat(new ImportFile("hosts", new byte[Importer.MaxFileBytes]), 5)]));
         Assert.Equal(["too-many", "too-long"], many.Problems.Concat(large.Problems).Select(p => p.Code));
         Assert.Empty(many.Lines.Concat(large.Lines));
-        Assert.Contains("65536 characters", Assert.Single(Imports.Read(("ha.cf", "node " + new string('a', 70_000))).Lines).Message, StringComparison.Ordinal);
+        Assert.Contains("65536 characters", Assert.Single(Imports.Read(("ha.cf", "node " + new string('a', 70_000))).Lines).Message,
+            StringComparison.Ordinal);
     }
 
-    private static string Result(IEnumerable<ImportFile> files) => CanonicalJson.Write(Importer.Read(Fixtures.Request([.. files])).Topology!);
+    private static string Result(IEnumerable<ImportFile> files) =>
+        CanonicalJson.Write(Importer.Read(Fixtures.Request([.. files])).Topology!);
 }

@@ -19,7 +19,8 @@ public class LdirectordTableTests
     private static readonly string[] Examples =
     [
         "virtual=10.0.0.2:443", "virtual=7", "virtual6=[2001:db8::1]:80",
-        "real=10.0.0.12:80 masq 5", "real=10.0.0.12->10.0.0.13:80 gate", "real=10.0.0.12:80 gate 1 \"/alive\", \"ok\" l:700 u:900", "virtual6=[2001:db8::1]:80; real6=[2001:db8::2]:80 gate",
+        "real=10.0.0.12:80 masq 5", "real=10.0.0.12->10.0.0.13:80 gate",
+            "real=10.0.0.12:80 gate 1 \"/alive\", \"ok\" l:700 u:900", "virtual6=[2001:db8::1]:80; real6=[2001:db8::2]:80 gate",
         "checktype=connect", "checktype=ping", "checktype=5", "checktype=external; checkcommand=\"/usr/bin/probe -x\"", "checktype=external-perl", "checktype=on", "checktype=off",
         "service=smtp", "service=oracle", "service=none", "checkport=8080", "request=\"alive.html\"", "receive=\"ok\"", "httpmethod=HEAD", "virtualhost=www.example.net",
         "login=probe", "passwd=geheim", "service=mysql; database=shop", "service=radius; secret=geheim",

@@ -11,12 +11,18 @@ public class LvsScriptTests
 
     public static TheoryData<string> Scripts =>
     [
-        "POOL=\"10.0.0.1 10.0.0.2\"\ncase \"$1\" in\nstop) ipvsadm -C;;\nstart|up)\n for s in $POOL; do\n ipvsadm -a -t ${V}:80 -r $s -g -w 2; done\n ;;\nesac",
-        "R=(10.0.0.1 # first\n 10.0.0.2)\nR+=(10.0.0.3)\nfor ((i=0; i<${#R[*]}; i++))\ndo ipvsadm -a -t $V:80 -r ${R[$i]}:80 -w $((i*2+1))\ndone",
-        "function add() { ipvsadm -a -t \"$V:80\" \\\n -r \"$1\" ${2:--g}; }\nstart() {\n add 10.0.0.1 -m\n add 10.0.0.2\n}\nstop() { ipvsadm -C; }\n$1",
-        "for n in 10.0.0.{1..3} 10.0.1.{4,7}; do [ $n != 10.0.0.2 ] || continue; ipvsadm -a -t $V:80 -r $n -w ${n##*.} >/dev/null 2>&1; done",
-        "i=1\nwhile [ $i -le 3 ]; do ipvsadm -a -t $V:80 -r 10.0.0.$i; i=`expr $i + 1`; done\nfor i in $(seq 7 8); do ipvsadm -a -t $V:80 -r 10.0.0.$i; done",
-        "A=\"ipvsadm -a -t $V:80\"\nif [ \"$1\" = stop ]; then ipvsadm -C\nelif [[ $1 == st* && $# -eq 1 ]]; then $A -r 10.0.0.1 -i; exit 0\nfi\n$A -r 10.0.0.2",
+        "POOL=\"10.0.0.1 10.0.0.2\"\ncase \"$1\" in\nstop) ipvsadm -C;;\nstart|up)\n for s in $POOL; do\n ipvsadm -a -t ${V}:80 -r $s -g "
+            + "-w 2; done\n ;;\nesac",
+        "R=(10.0.0.1 # first\n 10.0.0.2)\nR+=(10.0.0.3)\nfor ((i=0; i<${#R[*]}; i++))\ndo ipvsadm -a -t $V:80 -r ${R[$i]}:80 -w "
+            + "$((i*2+1))\ndone",
+        "function add() { ipvsadm -a -t \"$V:80\" \\\n -r \"$1\" ${2:--g}; }\nstart() {\n add 10.0.0.1 -m\n add 10.0.0.2\n}\nstop() "
+            + "{ ipvsadm -C; }\n$1",
+        "for n in 10.0.0.{1..3} 10.0.1.{4,7}; do [ $n != 10.0.0.2 ] || continue; ipvsadm -a -t $V:80 -r $n -w ${n##*.} >/dev/null "
+            + "2>&1; done",
+        "i=1\nwhile [ $i -le 3 ]; do ipvsadm -a -t $V:80 -r 10.0.0.$i; i=`expr $i + 1`; done\nfor i in $(seq 7 8); do ipvsadm -a -t "
+            + "$V:80 -r 10.0.0.$i; done",
+        "A=\"ipvsadm -a -t $V:80\"\nif [ \"$1\" = stop ]; then ipvsadm -C\nelif [[ $1 == st* && $# -eq 1 ]]; then $A -r 10.0.0.1 -i; "
+            + "exit 0\nfi\n$A -r 10.0.0.2",
         "ipvsadm -C\nR1=10.0.0.1; R2=10.0.0.2\nipvsadm -A -t $V:443 -p 60\nfor k in R1 R2; do ipvsadm -a -t $V:443 -r ${!k}; done # start",
         "declare -a S\nS[0]=10.0.0.1:81\nS[1]=10.0.0.2:82\nfor s in \"${S[@]}\"; do ipvsadm -a -t $V:80 -r ${s%:*}:${s#*:} -m; done",
         "ipvsadm -R <<EOF\n-a -t $V:80 -r 10.0.0.1 -g\nEOF\necho \"\n-a -t $V:80 -r 10.0.0.2 -m\n\" | ipvsadm -R",
@@ -42,7 +48,9 @@ public class LvsScriptTests
     public void Addresses_come_from_the_directors_script_and_not_from_the_real_servers()
     {
         var report = Read(
-            ("director.sh", Service + "ifconfig eth1:0 $V broadcast $V netmask 255.255.255.0 up\nip addr add 10.0.0.254/24 dev eth2\niptables -t mangle -F\n"),
+            ("director.sh",
+                Service + "ifconfig eth1:0 $V broadcast $V netmask 255.255.255.0 up\nip addr add 10.0.0.254/24 dev eth2\niptables -t "
+                + "mangle -F\n"),
             ("real.sh", "#!/bin/sh\nifconfig lo:0 192.0.2.9 netmask 255.255.255.255\necho 1 >/proc/sys/net/ipv4/conf/all/arp_ignore\n"));
         Assert.Equal(["192.0.2.9/24 eth1", "10.0.0.254/24 eth2"],
             report.Created().Groups[0].Resources.OfType<IpResource>().Select(ip => $"{ip.Address}/{ip.PrefixLength} {ip.Interface}"));
@@ -67,7 +75,11 @@ public class LvsScriptTests
     [Fact]
     public void A_condition_of_the_node_is_a_warning_and_its_exit_ends_nothing()
     {
-        var report = Read(("lvs", Service + "[ -f /run/lock/lvs ] && exit 0\nif ping -c1 10.0.0.1; then ipvsadm -a -t $V:80 -r 10.0.0.1; else ipvsadm -C; fi\n"));
+        var report =
+            Read(
+            ("lvs",
+            Service + "[ -f /run/lock/lvs ] && exit 0\nif ping -c1 10.0.0.1; then ipvsadm -a -t $V:80 -r 10.0.0.1; else ipvsadm "
+            + "-C; fi\n"));
         Assert.Single(report.Created().VirtualServices[0].RealServers);
         report.Differs("as if the condition held");
     }
@@ -80,11 +92,13 @@ public class LvsScriptTests
     [InlineData("echo \"open", "never closed")]
     [InlineData("for i in 1; do :", "done is missing")]
     public void Malformed_and_endless_scripts_are_errors(string line, string message) => Assert.Contains(
-        Read(("lvs", Service + line)).Lines, l => l.Outcome is ImportOutcome.Error && l.Message.Contains(message, StringComparison.Ordinal));
+        Read(("lvs", Service + line)).Lines, l =>
+            l.Outcome is ImportOutcome.Error && l.Message.Contains(message, StringComparison.Ordinal));
 
     [Fact]
     public void A_pasted_listing_gives_its_table() => Assert.Equal(
         Read(("rules", "-A -t 192.0.2.9:80 -s wlc -p 60\n-a -t 192.0.2.9:80 -r 10.0.0.1:81 -m -w 3\n")).Created().Table(),
         Read(("pasted", "[root@lb1 ~]# ipvsadm -Ln\nIP Virtual Server version 1.2.1 (size=4096)\nProt LocalAddress:Port Scheduler Flags\n"
-            + "  -> RemoteAddress:Port Forward Weight ActiveConn InActConn\nTCP  192.0.2.9:80 wlc persistent 60\n  -> 10.0.0.1:81 Masq 3 0 0\n")).Created().Table());
+            + "  -> RemoteAddress:Port Forward Weight ActiveConn InActConn\nTCP  192.0.2.9:80 wlc persistent 60\n  -> 10.0.0.1:81 Masq "
+                + "3 0 0\n")).Created().Table());
 }

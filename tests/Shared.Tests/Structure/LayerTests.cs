@@ -42,7 +42,8 @@ public sealed class LayerTests
     public void Every_way_to_reach_a_folder_counts(string code, string? expected)
     {
         var folders = new SourceFolders("Made",
-            [("Settings.cs", "public static class Settings;"), ("High/Limits.cs", "internal static class Limits;"), ("Low/User.cs", code)]);
+            [("Settings.cs", "public static class Settings;"), ("High/Limits.cs", "internal static class Limits;"),
+                ("Low/User.cs", code)]);
         Assert.Equal(expected, folders.Uses().SingleOrDefault().To);
     }
 

@@ -3,7 +3,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
 /// <summary>
-/// The steps of a live migration. The copy arrives paused and marked, and only <see cref="Resume"/> lets it run. So whatever is interrupted
+/// The steps of a live migration. The copy arrives paused and marked, and only <see cref="Resume"/> lets it run. So whatever is
+/// interrupted
 /// here, at most one copy runs. Each step answers null, or why it failed.
 /// </summary>
 internal sealed class DomainMigration(VmResource resource)
@@ -20,7 +21,8 @@ internal sealed class DomainMigration(VmResource resource)
         string[] data = resource.MigrationUri is not null && Uri.TryCreate(target, UriKind.Absolute, out var uri) && uri.Host.Length > 0
             ? ["--migrateuri", "tcp://" + uri.Host]
             : [];
-        var refusal = Domain.Refusal(domain.Do("metadata", "--live", "--uri", Domain.MigrationMark, "--key", "cp", "--set", "<migrating/>"))
+        var refusal =
+            Domain.Refusal(domain.Do("metadata", "--live", "--uri", Domain.MigrationMark, "--key", "cp", "--set", "<migrating/>"))
             ?? Domain.Refusal(domain.Do("migrate", ["--live", "--suspend", "--auto-converge", "--desturi", target, .. data]));
         if (refusal is not null)
             Recover();

@@ -40,7 +40,8 @@ internal static class InitScript
     };
 
     /// <summary>
-    /// The rule of heartbeat's ResourceManager: it runs if standard output has "running" or "OK", and no "not" before a "running". Null for
+    /// The rule of heartbeat's ResourceManager: it runs if standard output has "running" or "OK", and no "not" before a "running". Null
+    /// for
     /// a script without a status action, which heartbeat simply started and stopped.
     /// </summary>
     /// <param name="exactly">

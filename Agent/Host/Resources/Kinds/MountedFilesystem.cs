@@ -116,7 +116,9 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
     private static ProgramEnd Unmount(Mount mount, string[] options, TimeSpan left, CancellationToken cancellation) =>
         Run(["umount", "--no-canonicalize", .. options, mount.Directory], left > Pause ? left : Pause, cancellation);
 
-    /// <summary>Without the type's helper, which would call the server. The table decides: umount may hang after it has detached.</summary>
+    /// <summary>
+    /// Without the type's helper, which would call the server. The table decides: umount may hang after it has detached.
+    /// </summary>
     private static bool Detach(Mount mount, TimeSpan left, CancellationToken cancellation)
     {
         var before = MountTable.Here().Count(m => m == mount);

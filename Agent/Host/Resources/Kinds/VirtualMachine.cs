@@ -2,7 +2,9 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
-/// <summary>A libvirt domain. Only a hypervisor that answers can say that it is shut off; a paused machine still holds its disks.</summary>
+/// <summary>
+/// A libvirt domain. Only a hypervisor that answers can say that it is shut off; a paused machine still holds its disks.
+/// </summary>
 internal sealed class VirtualMachine(VmResource resource) : IResourceKind
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);

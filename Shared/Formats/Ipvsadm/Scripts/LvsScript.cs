@@ -7,13 +7,15 @@ namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
 /// <summary>Reads a shell script that sets up LVS for what <c>script start</c> would do. Nothing of it is run.</summary>
 internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
 {
-    private readonly ShellVariables _variables = new(name => context.Request.Answers.ContainsKey("variable." + name) ? Ask(context, name) : null);
+    private readonly ShellVariables _variables =
+        new(name => context.Request.Answers.ContainsKey("variable." + name) ? Ask(context, name) : null);
     private readonly ScriptCommands _commands = new();
     private readonly Dictionary<SourceFile, ShellSyntax> _parsed = [];
     private bool _declares;
 
     /// <returns>The addresses that the script adds on a director.</returns>
-    public static IReadOnlyList<IpResource> Read(SourceFile file, IpvsadmReader table, ImportContext context) => new LvsScript(table, context).Read(file);
+    public static IReadOnlyList<IpResource> Read(SourceFile file, IpvsadmReader table, ImportContext context) =>
+        new LvsScript(table, context).Read(file);
 
     private static string? Ask(ImportContext context, string name) =>
         context.Ask("variable." + name, ImportQuestionKind.Text, $"What is the value of the script's variable {name}?", required: true);
@@ -21,7 +23,8 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
     private List<IpResource> Read(SourceFile file)
     {
         var walk = new ShellWalk(_variables, Call, Source);
-        _variables.Arguments = file.Statements.Any(s => s.Contains("start", StringComparison.Ordinal) || s.Contains("stop", StringComparison.Ordinal))
+        _variables.Arguments =
+            file.Statements.Any(s => s.Contains("start", StringComparison.Ordinal) || s.Contains("stop", StringComparison.Ordinal))
             ? ["start"] : [];
         var complete = false;
         try
@@ -40,8 +43,10 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
                 line.Ignored($"Not read, because of the error in this script.");
             else if (walk.Visited.Contains(line))
                 line.Applied($"Followed to find what the script does on start.");
-            else if (line.Clean.Contains(" -A", StringComparison.Ordinal) && line.Clean.Contains("ipvs", StringComparison.OrdinalIgnoreCase))
-                line.Say(_declares ? ImportOutcome.Warning : ImportOutcome.Error, $"The script does not reach this line on start, so its service is not imported.");
+            else if (line.Clean.Contains(" -A", StringComparison.Ordinal)
+                && line.Clean.Contains("ipvs", StringComparison.OrdinalIgnoreCase))
+                line.Say(_declares ? ImportOutcome.Warning
+                    : ImportOutcome.Error, $"The script does not reach this line on start, so its service is not imported.");
             else
                 line.Ignored($"Declares nothing on start.");
         }
@@ -89,14 +94,17 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
     private bool? Rule(ShellCall call, SourceLine line, List<Token> words)
     {
         var removes = words.Exists(w => w.Text is ['-', 'C' or 'D' or 'd', ..] or "--clear" or "--delete-service" or "--delete-server");
-        var adds = words.Exists(w => w.Text is ['-', 'A' or 'a' or 'E' or 'e', ..] || w.Text.StartsWith("--add", StringComparison.Ordinal));
+        var adds =
+            words.Exists(w => w.Text is ['-', 'A' or 'a' or 'E' or 'e', ..] || w.Text.StartsWith("--add", StringComparison.Ordinal));
         _declares |= adds;
-        if (!adds && (removes && call.Uncertain || words.Exists(w => ShellVariables.IsUnknown(w.Text))) || words.Count == 0 || words[0].Text is "-v" or "--version")
+        if (!adds && (removes && call.Uncertain || words.Exists(w => ShellVariables.IsUnknown(w.Text)))
+            || words.Count == 0 || words[0].Text is "-v" or "--version")
         {
             line.Ignored($"Declares nothing on start.");
             return null;
         }
-        var blank = words.Exists(w => w.Text is "" or [':', not ':', ..] or [.., not ':', ':']) || words.Zip(words.Skip(1).Append(new Token("-", 0)))
+        var blank = words.Exists(w => w.Text is "" or [':', not ':', ..] or [.., not ':', ':'])
+            || words.Zip(words.Skip(1).Append(new Token("-", 0)))
             .Any(p => p.First.Text is "-t" or "-u" or "-r" or "-s" or "-w" && p.Second.Text[..Math.Min(1, p.Second.Text.Length)] == "-");
         if (words.Exists(w => ShellVariables.IsUnknown(w.Text)) || (blank && call.Missing.Count > 0))
         {

@@ -12,7 +12,8 @@ internal sealed class ShellArithmetic(string text, ShellVariables variables)
 
     public static string Text(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? ShellVariables.Unknown;
 
-    public static long? Number(string? text) => long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number : null;
+    public static long? Number(string? text) =>
+        long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     public static long? Evaluate(string text, ShellVariables variables)
     {
@@ -25,7 +26,8 @@ internal sealed class ShellArithmetic(string text, ShellVariables variables)
     private static long? Statement(string text, ShellVariables variables)
     {
         var name = string.Concat(text.TrimStart('+', '-').TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c == '_'));
-        var assigned = !ShellVariables.IsName(name) ? null : (text.StartsWith(name, StringComparison.Ordinal) ? text[name.Length..] : text[..^name.Length]) switch
+        var assigned = !ShellVariables.IsName(name) ? null
+            : (text.StartsWith(name, StringComparison.Ordinal) ? text[name.Length..] : text[..^name.Length]) switch
         {
             "++" => name + "+1",
             "--" => name + "-1",

@@ -6,7 +6,8 @@ namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
 /// <summary>Splits a shell script into words and operators.</summary>
 internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
 {
-    private static readonly string[] Operators = ["<<<", "<<-", "&>>", ";;", "&&", "||", "<<", ">>", ">&", "<&", "&>", ">|", ";", "&", "|", "<", ">", "(", ")", "\n"];
+    private static readonly string[] Operators =
+        ["<<<", "<<-", "&>>", ";;", "&&", "||", "<<", ">>", ">&", "<&", "&>", ">|", ";", "&", "|", "<", ">", "(", ")", "\n"];
 
     private readonly string _text = string.Concat(lines.Select(l => l.Clean + "\n"));
     private readonly List<Word> _words = [];
@@ -25,7 +26,8 @@ internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
                 _at += rest[0] == '\\' ? 2 : 1;
             else if (rest is ['#', ..] or ['/', '/', ' ' or > '\u007F', ..])
                 Comment(line, column);
-            else if (rest is not ['(', '(', ..] && Array.Find(Operators, o => _text.AsSpan(_at).StartsWith(o, StringComparison.Ordinal)) is { } symbol)
+            else if (rest is not ['(', '(', ..]
+                && Array.Find(Operators, o => _text.AsSpan(_at).StartsWith(o, StringComparison.Ordinal)) is { } symbol)
                 Operator(symbol, line, column);
             else
                 Plain(line, column);
@@ -33,7 +35,9 @@ internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
         return _words;
     }
 
-    /// <summary>The position after the quotes, brackets or escape that begin at <paramref name="at"/>; -1 if they are not closed.</summary>
+    /// <summary>
+    /// The position after the quotes, brackets or escape that begin at <paramref name="at"/>; -1 if they are not closed.
+    /// </summary>
     public static int Skip(string text, int at, bool inQuotes = false, int depth = 0)
     {
         if (depth > ShellException.Deepest)
@@ -50,7 +54,8 @@ internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
             ['(', ..] when !inQuotes => (1, ')'),
             _ => (1, '\0'),
         };
-        for (at += length; closer != '\0' && at >= 0; at = closer is '\'' or '`' ? at + 1 : Skip(text, at, closer is '"' or '}', depth + 1))
+        for (at += length; closer != '\0' && at >= 0; at = closer is '\'' or '`' ? at + 1
+            : Skip(text, at, closer is '"' or '}', depth + 1))
         {
             if (closer == ')' && at < text.Length && text[at] == '#' && char.IsWhiteSpace(text[at - 1]))
                 at = text.IndexOf('\n', at) is >= 0 and var end ? end : text.Length;

@@ -24,7 +24,8 @@ internal abstract record ShellSyntax(SourceLine Line)
 
     public sealed record ForEach(SourceLine Line, string Variable, List<Word> Values, ShellSyntax Body) : ShellSyntax(Line);
 
-    public sealed record Loop(SourceLine Line, ShellSyntax Condition, bool Until, ShellSyntax Body, ShellSyntax? Step = null) : ShellSyntax(Line);
+    public sealed record Loop(SourceLine Line, ShellSyntax Condition, bool Until, ShellSyntax Body, ShellSyntax? Step = null)
+        : ShellSyntax(Line);
 
     public sealed record Choice(SourceLine Line, Word Subject, List<(List<Word> Patterns, ShellSyntax Body)> Arms) : ShellSyntax(Line);
 

@@ -17,7 +17,8 @@ internal static class ShellTest
             return Evaluate(words[..and], patterns) & Evaluate(words[(and + 1)..], patterns);
         if (words is ["!", _, ..])
             return !Evaluate(words[1..], patterns);
-        if (words is ["-x" or "-f" or "-e", var program] && program.EndsWith("ipvsadm", StringComparison.Ordinal) && program.Contains("bin/", StringComparison.Ordinal))
+        if (words is ["-x" or "-f" or "-e", var program] && program.EndsWith("ipvsadm", StringComparison.Ordinal)
+            && program.Contains("bin/", StringComparison.Ordinal))
             return true;
         return Array.Exists(words, ShellVariables.IsUnknown) ? null : words switch
         {
@@ -26,7 +27,8 @@ internal static class ShellTest
             ["-n", var text] => text.Length > 0,
             ["-z", var text] => text.Length == 0,
             [var a, "=" or "==" or "!=", var b] => (patterns && b.Length < 256 ? Glob.Matches(b, a) : a == b) == (words[1] != "!="),
-            [var a, var symbol, var b] when (ShellArithmetic.Number(a), ShellArithmetic.Number(b)) is ({ } x, { } y) => Compare(x, symbol, y),
+            [var a, var symbol, var b] when (ShellArithmetic.Number(a), ShellArithmetic.Number(b)) is ({ } x, { } y) =>
+                Compare(x, symbol, y),
             _ => null,
         };
     }

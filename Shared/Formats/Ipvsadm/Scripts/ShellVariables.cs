@@ -29,12 +29,15 @@ internal sealed class ShellVariables(Func<string, string?> answer)
 
     public static bool IsUnknown(string text) => text.Contains(Unknown, StringComparison.Ordinal);
 
-    public static bool IsName(string text) => text is [not (>= '0' and <= '9'), ..] && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
+    public static bool IsName(string text) =>
+        text is [not (>= '0' and <= '9'), ..] && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
 
     public void Spend(int steps, int characters = 0)
     {
         if ((_steps += steps) > MostSteps || (_characters += characters) > MostCharacters)
-            throw new ShellException(null, $"The script expands to more than {MostSteps} steps or {MostCharacters} characters. Import the output of ipvsadm-save instead.");
+            throw new ShellException(null,
+                $"The script expands to more than {MostSteps} steps or {MostCharacters} characters. "
+                + $"Import the output of ipvsadm-save instead.");
     }
 
     public IList<string> All(string name)
@@ -64,7 +67,8 @@ internal sealed class ShellVariables(Func<string, string?> answer)
     }
 
     public string? Get(string name, long index = 0) =>
-        _values.TryGetValue(name, out var values) && !_causes.ContainsKey(name) ? values.GetValueOrDefault(index) : All(name).ElementAtOrDefault((int)index);
+        _values.TryGetValue(name, out var values) && !_causes.ContainsKey(name) ? values.GetValueOrDefault(index)
+            : All(name).ElementAtOrDefault((int)index);
 
     /// <summary>The value so far, without recording that it was read.</summary>
     public string? Peek(string name) => _values.GetValueOrDefault(name)?.GetValueOrDefault(0);

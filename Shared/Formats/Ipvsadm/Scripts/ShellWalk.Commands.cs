@@ -12,17 +12,22 @@ internal sealed partial class ShellWalk
         Visited.UnionWith(command.Words.Select(w => w.Line));
         var declares = command.Words is [{ Text: "export" or "local" or "readonly" or "declare" or "typeset" }, ..];
         var rest = command.Words.SkipWhile(w => Assign(w.Text) || declares).ToList();
-        var words = rest.SelectMany(w => _words.Fields(w.Text).Select(text => new Token(text, w.Line == command.Line ? w.Column : 1))).ToList();
+        var words = rest.SelectMany(w => _words.Fields(w.Text).Select(text => new Token(text, w.Line == command.Line ? w.Column : 1)))
+            .ToList();
         if (words is [{ Text: "eval" }, ..])
             words = [.. _words.FieldsOfAll(string.Join(' ', words.Skip(1).Select(w => w.Text))).Select(text => new Token(text, 1))];
         // action is Red Hat's way to print a label and run a command.
-        while (words is [{ Text: "sudo" or "exec" or "nohup" or "env" or "time" or "daemon" }, _, ..] or [{ Text: "action" }, _, _, ..] && !_functions.ContainsKey(words[0].Text))
+        while (words is [{ Text: "sudo" or "exec" or "nohup" or "env" or "time" or "daemon" }, _, ..] or [{ Text: "action" }, _, _, ..]
+            && !_functions.ContainsKey(words[0].Text))
             words.RemoveRange(0, words[0].Text == "action" ? 2 : 1);
         if (words.Count == 0)
-            return command.Words.Exists(w => w.Text.Contains('`', StringComparison.Ordinal) || w.Text.Contains("$(", StringComparison.Ordinal)) ? null : true;
-        var found = new ShellCall(command.Line, words, _uncertain > 0, [.. variables.Missing.Where(ShellVariables.IsName).Order(StringComparer.Ordinal)])
+            return command.Words.Exists(w =>
+                w.Text.Contains('`', StringComparison.Ordinal) || w.Text.Contains("$(", StringComparison.Ordinal)) ? null : true;
+        var found = new ShellCall(command.Line, words, _uncertain > 0,
+            [.. variables.Missing.Where(ShellVariables.IsName).Order(StringComparer.Ordinal)])
         {
-            Output = command.Redirections.Where(r => r.Operator is ">" or ">>").Select(r => _words.Value(r.Target.Text)).FirstOrDefault(t => t != "/dev/null"),
+            Output = command.Redirections.Where(r => r.Operator is ">" or ">>").Select(r => _words.Value(r.Target.Text))
+                .FirstOrDefault(t => t != "/dev/null"),
             Input = input ?? Document(command),
         };
         return _functions.TryGetValue(words[0].Text, out var body) ? Within(body, found.Arguments) : Builtin(found);
@@ -79,7 +84,8 @@ internal sealed partial class ShellWalk
     /// <summary>NAME=value, NAME+=value, NAME[i]=value and NAME=(values); false for any other word.</summary>
     private bool Assign(string word)
     {
-        if (word.Split('=', 2) is not [var target, var text] || target.TrimEnd('+').Split('[', 2) is not [var name, .. var index] || !ShellVariables.IsName(name))
+        if (word.Split('=', 2) is not [var target, var text] || target.TrimEnd('+').Split('[', 2) is not [var name, .. var index]
+            || !ShellVariables.IsName(name))
             return false;
         variables.Missing.Clear();
         var appends = target.EndsWith('+');

@@ -148,7 +148,8 @@ internal sealed partial class ShellWalk(ShellVariables variables, Func<ShellCall
         {
             Visited.UnionWith([writer.Line, reader.Line]);
             var echoed = string.Join(' ', writer.Words.Skip(1).Where(w => w.Text != "-e").Select(w => _words.Value(w.Text)));
-            return Run(reader, writer.Words[0].Text == "cat" ? Document(writer) : [.. echoed.Split(["\n", "\\n"], StringSplitOptions.None).Select(t => (writer.Line, t))]);
+            return Run(reader, writer.Words[0].Text == "cat" ? Document(writer)
+                : [.. echoed.Split(["\n", "\\n"], StringSplitOptions.None).Select(t => (writer.Line, t))]);
         }
         return pipeline.Stages.Aggregate((bool?)true, (_, stage) => Walk(stage));
     }

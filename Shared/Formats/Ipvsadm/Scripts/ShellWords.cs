@@ -16,7 +16,8 @@ internal sealed class ShellWords(ShellVariables variables)
 
     public List<string> Fields(string word) =>
     [
-        .. Braces(word).SelectMany(w => Expand(w, quoted: false, split: true) is var text && text.Length == 0 && w.AsSpan().ContainsAny('"', '\'') && !w.Contains('@', StringComparison.Ordinal)
+        .. Braces(word).SelectMany(w => Expand(w, quoted: false, split: true) is var text && text.Length == 0
+        && w.AsSpan().ContainsAny('"', '\'') && !w.Contains('@', StringComparison.Ordinal)
             ? [""] : text.Split(Break, StringSplitOptions.RemoveEmptyEntries)),
     ];
 
@@ -48,9 +49,11 @@ internal sealed class ShellWords(ShellVariables variables)
         var text = new StringBuilder();
         for (int at = 0, end; at < word.Length; at = end)
         {
-            end = word[at] == '(' || (quoted && word[at] == '"') ? at + 1 : ShellLexer.Skip(word, at, quoted) is > 0 and var closed ? closed : at + 1;
+            end = word[at] == '(' || (quoted && word[at] == '"') ? at + 1
+                : ShellLexer.Skip(word, at, quoted) is > 0 and var closed ? closed : at + 1;
             if (word[at] == '$' && end == at + 1 && end < word.Length)
-                end += char.IsAsciiDigit(word[end]) || word[end] is '@' or '*' or '#' or '?' or '$' or '!' ? 1 : NameLength(word.AsSpan(end));
+                end += char.IsAsciiDigit(word[end]) || word[end] is '@' or '*' or '#' or '?' or '$' or '!'
+                    ? 1 : NameLength(word.AsSpan(end));
             var piece = word[at..end];
             var value = piece switch
             {
@@ -58,7 +61,8 @@ internal sealed class ShellWords(ShellVariables variables)
                 ['\\', var c] => quoted && c is not ('$' or '"' or '\\' or '`') ? piece : c.ToString(),
                 ['\'', .. var inner, '\''] => inner,
                 ['"', .. var inner, '"'] => Expand(inner, quoted: true, split: false),
-                ['$' or '`', _, ..] => split ? string.Concat(Substitute(piece).Select(c => char.IsWhiteSpace(c) ? Break : c)) : Substitute(piece),
+                ['$' or '`', _, ..] =>
+                    split ? string.Concat(Substitute(piece).Select(c => char.IsWhiteSpace(c) ? Break : c)) : Substitute(piece),
                 _ => piece,
             };
             variables.Spend(0, value.Length + 1);
@@ -199,7 +203,8 @@ internal sealed class ShellWords(ShellVariables variables)
     {
         for (var at = 0; at >= 0 && at < word.Length; at = ShellLexer.Skip(word, at))
         {
-            if (word[at] != '{' || word.AsSpan(at, Math.Min(word.Length - at, 16 * LongestPattern)).IndexOf('}') is not (> 0 and var length))
+            if (word[at] != '{' || word.AsSpan(at, Math.Min(word.Length - at, 16 * LongestPattern))
+                .IndexOf('}') is not (> 0 and var length))
                 continue;
             var (start, inner) = (at, word[(at + 1)..(at + length)]);
             variables.Spend(0, length);
