@@ -112,10 +112,10 @@ public static class EventKind
     /// <summary>"STONITH of X failed. Retrying..." (target, reason, againMs).</summary>
     public const string FencingFailed = "fencing-failed";
 
-    /// <summary>device, target, reason: heartbeats contradict the device, which is no longer used for that node.</summary>
+    /// <summary>Heartbeats contradict the device, which is no longer used for that node (device, target, reason).</summary>
     public const string FenceDeviceDistrusted = "fence-device-distrusted";
 
-    /// <summary>device: the node has restored its own access.</summary>
+    /// <summary>The node has restored its own access (device).</summary>
     public const string NodeUnfenced = "node-unfenced";
 
     /// <summary>
@@ -241,9 +241,9 @@ public static class EventKind
     /// <summary>Said by the portal.</summary>
     public const string AgentDisconnected = "agent-disconnected";
 
-    /// <summary>Said by the portal: reason (a <see cref="ClusterAlert.Kind"/>), subject, and what that kind adds.</summary>
+    /// <summary>Said by the portal (reason: the kind of alert, subject). Some kinds add more.</summary>
     public const string AlertOpened = "alert-opened";
 
-    /// <summary>Said by the portal: reason, subject.</summary>
+    /// <summary>Said by the portal (reason: the kind of alert, subject).</summary>
     public const string AlertResolved = "alert-resolved";
 }
