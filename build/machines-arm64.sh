@@ -21,11 +21,11 @@ prepare_arm64_guest() { # folder
 }
 
 describe_arm64_guest() { # guest, kernel arguments...
-  local n files=$machines_cache/arm64
-  prepare_arm64_guest "$files"
-  { (cd "$root/build/machines" && say arm64-init | cpio -o -H newc --quiet); cat "$files/initrd"; } >"$disks/$1.initrd"
+  local n guest_files=$machines_cache/arm64
+  prepare_arm64_guest "$guest_files"
+  { (cd "$root/build/machines" && say arm64-init | cpio -o -H newc --quiet); cat "$guest_files/initrd"; } >"$disks/$1.initrd"
   machine=(qemu-system-aarch64 -machine virt -accel tcg -cpu cortex-a72 -m 1024 -nodefaults -display none -serial stdio
-    -device virtio-rng-pci -kernel "$files/kernel" -initrd "$disks/$1.initrd" -append "rdinit=/arm64-init cryptomgr.notests ${*:2}")
+    -device virtio-rng-pci -kernel "$guest_files/kernel" -initrd "$disks/$1.initrd" -append "rdinit=/arm64-init cryptomgr.notests ${*:2}")
   for n in 0 1 2; do
     machine+=(-netdev "tap,id=n$n,ifname=g$1e$n,script=no,downscript=no"
       -device "virtio-net-pci,netdev=n$n,mac=02:77:00:00:0$n:0$1,romfile=")

@@ -9,17 +9,17 @@ digest() { sha256sum | cut -c1-12; }
 
 # Sets guest_image, and builds what is missing.
 prepare_guest_image() {
-  local extra packages tree
+  local extra names tree
   read -ra extra <<<"${MACHINES_PACKAGES:-}"
-  packages=("${guest_packages[@]}" "${extra[@]}")
-  tree=$machines_cache/root-$(say "${packages[*]}" | digest)
+  names=("${guest_packages[@]}" "${extra[@]}")
+  tree=$machines_cache/root-$(say "${names[*]}" | digest)
   guest_image=$machines_cache/image-$({ say "$tree"; declare -f configure_guest; cat "$root/build/machines/boot"; } | digest)
   [ ! -e "$guest_image" ] || return 0
   mkdir -p "$machines_cache"
   (
     flock 9
     [ ! -e "$guest_image" ] || exit 0
-    [ -d "$tree" ] || install_guest "$tree" "${packages[@]}"
+    [ -d "$tree" ] || install_guest "$tree" "${names[@]}"
     configure_guest "$tree"
     rm -f "$guest_image.new"
     mke2fs -q -t ext4 -d "$tree" "$guest_image.new" 4G >/dev/null

@@ -81,7 +81,7 @@ prepare_pair_guest() { # host
 }
 
 install_pair_portal() {
-  machines copy "$pair_lab" "${guest_of[web2]}" "$packages"/clusterportal{-server,}_*_amd64.deb "$root/build/demo/lvs-dr-pair" /root
+  machines copy "$pair_lab" "${guest_of[web2]}" "$programs"/packages/clusterportal{-server,}_*_amd64.deb "$root/build/demo/lvs-dr-pair" /root
   # A token stands in for the browser. Mapping all compiled code twice is too slow for user-mode Linux.
   MACHINES_TIMEOUT=900 on_guest web2 "set -e; mkdir -p /etc/systemd/system/clusterportal-server.service.d
     printf '[Service]\nEnvironment=%s\n' 'Bootstrap__TokenFile=/var/lib/clusterportal/token DOTNET_EnableWriteXorExecute=0' \

@@ -81,7 +81,8 @@ static_checks() {
   step "Format, scripts and migrations"
   dotnet format whitespace ClusterPortal.sln --verify-no-changes --no-restore &
   format=$!
-  shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/* build/machines/{boot,qemu-root,client,arm64-init}
+  shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
+  shellcheck build/machines/{boot,qemu-root,client,arm64-init}
   shellcheck build/packaging/{link,install.sh,*/setup,server/clusterportal-server}
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
   wait "$format"

@@ -172,7 +172,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                 var saved = await topologies.SaveAsync(
                     new(new Actor("portal", Roles.Admin), head.Name, before.Topology, head.ETag,
                         Sentence.Text(
-                        $"revision {baseline.Revision} rolled back: {harm}")) { What = AuditAction.Rollback, EndsTrial = run.Now.Id },
+                        $"revision {baseline.Revision} rolled back: {harm}"))
+                    { What = AuditAction.Rollback, EndsTrial = run.Now.Id },
                         CancellationToken.None);
                 if (saved.Error is { } error)
                     throw new OperationFailedException(

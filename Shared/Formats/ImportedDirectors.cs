@@ -55,7 +55,8 @@ internal static class ImportedDirectors
         {
             var shown = string.Join(", ", addresses.Take(5).Select(a => a.Address)) + (addresses.Count > 5 ? ", …" : "");
             notes.Add(ImportNote.Of("group-made", $"No group in the files holds {shown}. The group {groups[home].Name} now does, "
-                + $"so remove these addresses from the nodes' own network settings.") with { Differs = true });
+                + $"so remove these addresses from the nodes' own network settings.") with
+            { Differs = true });
         }
     }
 

@@ -20,7 +20,8 @@ internal static class ImportedNodes
         var names = string.Join(", ", cluster.Members.Nodes.Select(n => n.Name));
         cluster.Notes.Add(ImportNote.Of("no-nodes",
             $"The files have no list of nodes, so the cluster has only {names}. Import ha.cf or corosync.conf too, or add nodes later.")
-            with { Differs = true });
+            with
+        { Differs = true });
     }
 
     public static List<Node> Build(ImportedCluster cluster, IReadOnlyList<ImportVoter> voters,

@@ -62,7 +62,8 @@ internal sealed class ImportedPaths
         _paths.Add(new HeartbeatPath { Name = ImportedNames.Plain("bcast-" + device), Kind = PathKind.Broadcast, Interface = device });
         cluster.Notes.Add(
             ImportNote.Of("path-guessed", $"The files do not say how the nodes reach each other, so heartbeats are broadcast "
-            + $"on {device}. Give the nodes' addresses to use unicast instead.") with { Differs = true });
+            + $"on {device}. Give the nodes' addresses to use unicast instead.") with
+            { Differs = true });
     }
 
     private void Add(Medium medium)

@@ -23,7 +23,8 @@ internal static class ImportedPolicies
             cluster.Notes.Add(
                 ImportNote.Of("monitored", $"Resources are now monitored. One that fails is restarted in place; its group moves "
                 + $"after {Failures} failures, and failures expire after {ExpiryMinutes} minutes. "
-                + $"Set monitorIntervalMs to 0 for a script that has no status action.") with { Differs = true });
+                + $"Set monitorIntervalMs to 0 for a script that has no status action.") with
+                { Differs = true });
         }
         return topology with { Groups = groups.ConvertAll(g => g.Takeover is null ? g with { Takeover = Takeover(topology, g, cluster, context) } : g) };
     }
@@ -47,7 +48,8 @@ internal static class ImportedPolicies
         cluster.Notes.Add(ImportNote.Of("takeover-waits",
             $"After a power loss, {group.Name} stays down until a fence device, a watchdog or an "
             + $"operator confirms that its node is off. To take over without that proof, answer takeover.{group.Name} with timeout.")
-            with { Differs = true });
+            with
+        { Differs = true });
         return null;
     }
 }

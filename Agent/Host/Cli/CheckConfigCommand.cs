@@ -13,7 +13,8 @@ internal static class CheckConfigCommand
     public static Command Build()
     {
         var files = new Argument<string[]>(
-            "FILE") { Description = "Configuration files, or folders that hold them.", Arity = ArgumentArity.OneOrMore };
+            "FILE")
+        { Description = "Configuration files, or folders that hold them.", Arity = ArgumentArity.OneOrMore };
         var answers =
             new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
         var answerFile =

@@ -9,13 +9,13 @@ internal static class HaCfMedia
 {
     public static IEnumerable<Medium> Read(string directive, SourceLine line, List<Token> words, int port, int baud,
         Func<string, string?> resolve) => directive switch
-    {
-        // udp is the name that bcast had in heartbeat 1.
-        "bcast" or "udp" => [.. words.Select(w => new Medium(PathKind.Broadcast, line, w.Column) { Interface = w.Text, Port = port })],
-        "ucast" or "ucast6" => Unicast(line, words, port, resolve),
-        "mcast" or "mcast6" => Multicast(line, words),
-        _ => [.. words.Select(w => new Medium(PathKind.Serial, line, w.Column) { Device = w.Text, Baud = baud })],
-    };
+        {
+            // udp is the name that bcast had in heartbeat 1.
+            "bcast" or "udp" => [.. words.Select(w => new Medium(PathKind.Broadcast, line, w.Column) { Interface = w.Text, Port = port })],
+            "ucast" or "ucast6" => Unicast(line, words, port, resolve),
+            "mcast" or "mcast6" => Multicast(line, words),
+            _ => [.. words.Select(w => new Medium(PathKind.Serial, line, w.Column) { Device = w.Text, Baud = baud })],
+        };
 
     private static IEnumerable<Medium> Unicast(SourceLine line, List<Token> words, int port, Func<string, string?> resolve)
     {

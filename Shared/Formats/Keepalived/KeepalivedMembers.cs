@@ -25,7 +25,8 @@ internal sealed class KeepalivedMembers(ImportContext context, List<KeepalivedFi
             if (lan is not null && !lan.Own.ContainsKey(file) && Asked(file.Node) is { } address)
                 lan.Own[file] = address;
             _members.Nodes.Add(new ImportedNode(file.Node, file.Source.Lines[0],
-                AddressOf(file, lan)) { NameIsGuessed = guessed.Contains(file) });
+                AddressOf(file, lan))
+            { NameIsGuessed = guessed.Contains(file) });
         }
 
         if (lan is not null)

@@ -194,7 +194,8 @@ internal sealed class ClusterNodes(ImportContext context, ImportedMembership mem
         {
             notes.Add(ImportNote.Of("nodes-guessed",
                 $"The files declare no nodes, so these are assumed: {suggested}. Import corosync.conf too, or give the answer nodes.")
-                with { Differs = true });
+                with
+            { Differs = true });
         }
     }
 }

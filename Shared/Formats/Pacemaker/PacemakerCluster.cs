@@ -76,12 +76,14 @@ internal static class PacemakerCluster
         {
             cluster.Notes.Add(ImportNote.Of("wait-for-all",
                 $"After a cold start, corosync waited for all nodes (wait_for_all). Here they wait for initdead at most.")
-                with { Differs = true });
+                with
+            { Differs = true });
         }
         else if (voters == 2 && !corosync.TwoNode && options.Properties["no-quorum-policy"] is not "ignore")
         {
             cluster.Notes.Add(ImportNote.Of("pair-runs-alone",
-                $"Without two_node, a node that lost its peer had no quorum. Here it runs everything.") with { Differs = true });
+                $"Without two_node, a node that lost its peer had no quorum. Here it runs everything.") with
+            { Differs = true });
         }
     }
 }

@@ -27,10 +27,10 @@ internal sealed class ClientTraffic : IDisposable
         _client.ReceiveTimeout = _server.ReceiveTimeout = 120_000;
         _ping = Process.Start(
             new ProcessStartInfo("ip", ["netns", "exec", lab.Host(client), "ping", "-ni", "0.005", LabCluster.Vip.ToString()])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-        })!;
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            })!;
         _ping.OutputDataReceived += (_, line) => Note(line.Data ?? "");
         _ping.BeginOutputReadLine();
         WaitForReply();

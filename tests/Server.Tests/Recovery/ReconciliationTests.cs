@@ -169,7 +169,8 @@ public sealed class ReconciliationTests(PortalFixture portal)
     public void The_same_number_with_another_hash_is_not_the_revision()
     {
         var status = Pictures.Healthy(Samples.Topology("web"), "lb1")
-            .With("lb2", r => r with { RevisionHash = "b" }) with { RevisionHash = "a" };
+            .With("lb2", r => r with { RevisionHash = "b" }) with
+        { RevisionHash = "a" };
 
         var summary = ClusterJudge.Summary(status, Pictures.Now);
 

@@ -14,7 +14,8 @@ internal static class Imports
 
     public static ImportReport Answered(string[] answers, params (string Name, string Text)[] files) => Importer.Read(
         Fixtures.Request(
-            [.. files.Select(f => Fixtures.File(f.Name, f.Text))]) with { AcceptSplitRisk = true, Answers = ImportText.Answers(answers) });
+            [.. files.Select(f => Fixtures.File(f.Name, f.Text))]) with
+        { AcceptSplitRisk = true, Answers = ImportText.Answers(answers) });
 
     /// <summary>The topology of a report that has no error.</summary>
     public static ClusterTopology Created(this ImportReport report)

@@ -28,13 +28,13 @@ internal sealed class ShellArithmetic(string text, ShellVariables variables)
         var name = string.Concat(text.TrimStart('+', '-').TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c == '_'));
         var assigned = !ShellVariables.IsName(name) ? null
             : (text.StartsWith(name, StringComparison.Ordinal) ? text[name.Length..] : text[..^name.Length]) switch
-        {
-            "++" => name + "+1",
-            "--" => name + "-1",
-            ['=', not '=', ..] rest => rest[1..],
-            ['+' or '-' or '*', '=', .. var operand] rest => $"{name}{rest[0]}({operand})",
-            _ => null,
-        };
+            {
+                "++" => name + "+1",
+                "--" => name + "-1",
+                ['=', not '=', ..] rest => rest[1..],
+                ['+' or '-' or '*', '=', .. var operand] rest => $"{name}{rest[0]}({operand})",
+                _ => null,
+            };
         var reader = new ShellArithmetic(assigned ?? text, variables);
         var value = reader.Binary(0) is { } result && reader._at == (assigned ?? text).Length ? result : (long?)null;
         if (assigned is not null)
