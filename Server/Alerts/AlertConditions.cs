@@ -25,7 +25,7 @@ public static class AlertConditions
             return (faults, false);
 
         // Until the cut-over, the predecessor runs the groups and the agents form no cluster.
-        if (fresh.Exists(r => r.CutOver is { Observing: true }))
+        if (fresh.RemoveAll(r => r.CutOver is { Observing: true }) > 0 && !fresh.Exists(r => r.Membership.Quorate))
             return (faults, true);
 
         var quorate = fresh.FindAll(r => r.Membership.Quorate);

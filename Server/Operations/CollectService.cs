@@ -25,7 +25,7 @@ public sealed class CollectService(LiveClusters live, CutOverService cutOver, To
             return Answers.Not<ImportReport>(Codes.Conflict, refusal);
         var files = await FilesAsync(status, cancellationToken);
         await audit.TryWriteAsync(actor.Name, AuditAction.Collect, cluster, $"{cluster}", files.Error?.Message ?? "ok", cancellationToken);
-        var preview = files.Error is not null ? new(null, files.Error) : ImportService.Preview(new ImportRequest
+        var preview = files.Error is not null ? new(null, files.Error) : ImportService.Read(new ImportRequest
         {
             Name = head.Name,
             Files = files.Value!,

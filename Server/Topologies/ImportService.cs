@@ -20,7 +20,7 @@ public sealed class ImportService(TopologyService topologies)
         return read.Value is { Topology: { } topology } report ? Answers.Ok(report with { Topology = Secrets.Hide(topology) }) : read;
     }
 
-    private static Answer<ImportReport> Read(ImportRequest request)
+    internal static Answer<ImportReport> Read(ImportRequest request)
     {
         if (Mistake(request) is { } mistake)
             return Answers.Not<ImportReport>(Codes.Invalid, mistake.Said!, [mistake]);

@@ -47,11 +47,14 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
             var after = await nodes.PhaseAsync($"Verify", () => VerifyAsync(before));
             nodes.Found?.Invoke(Moves(before, after));
         }
-        catch (CutOverException failure)
+        catch (CutOverException failure) when (!before.Values.Any(IsEstablished))
         {
             throw await UndoAsync(failure, before, joining);
         }
     }
+
+    // Its groups never were the predecessor's, so a hand-back would leave them without failover.
+    private static bool IsEstablished(CutOverAnswer answer) => answer.Report is { Observing: false, Retired: [], Groups: [_, ..] };
 
     private static void Require(IEnumerable<Sentence> problems)
     {

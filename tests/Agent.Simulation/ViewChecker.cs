@@ -8,7 +8,8 @@ public sealed class ViewChecker(Cluster cluster)
 {
     private readonly Dictionary<(ulong Term, string Proposer, ulong Incarnation), (string Members, HashSet<string> Accepted)> _views = [];
     private readonly Dictionary<ulong, string> _installed = [];
-    private readonly Dictionary<string, ulong> _accepted = new(StringComparer.Ordinal);
+    // By machine, not by name: a clone has a disk of its own, and does not know what the original accepted.
+    private readonly Dictionary<Machine, ulong> _accepted = [];
     private readonly Dictionary<ulong, ulong> _highest = [];
     private readonly Dictionary<ulong, View> _checked = [];
     private bool _termsForgotten;
@@ -43,7 +44,8 @@ public sealed class ViewChecker(Cluster cluster)
     /// </summary>
     public void Forgotten(string machine)
     {
-        _accepted.Remove(machine);
+        foreach (var known in _accepted.Keys.Where(m => m.Name == machine).ToList())
+            _accepted.Remove(known);
         _termsForgotten = true;
     }
 
@@ -53,10 +55,10 @@ public sealed class ViewChecker(Cluster cluster)
             return;
         _checked[process.Incarnation] = view;
         var (roster, name) = (process.Core.Roster, process.Machine.Name);
-        _accepted.TryGetValue(name, out var before);
+        _accepted.TryGetValue(process.Machine, out var before);
         if (view.Id.Term < before)
             throw new InvariantException($"{name} accepted term {before} and now {view.Id.Term} (invariant 6)");
-        _accepted[name] = view.Id.Term;
+        _accepted[process.Machine] = view.Id.Term;
         var key = (view.Id.Term, roster[view.Id.Proposer], view.Id.ProposerIncarnation);
         var members = string.Join(", ", roster.Names(view.Members));
         if (!_views.TryGetValue(key, out var known))

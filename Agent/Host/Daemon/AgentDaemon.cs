@@ -166,6 +166,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
                 ("group", group), ("resource", resource.Name)),
             Started = copies.Started,
             Copies = copies,
+            WaitForAccess = (group, resource) => _fencing.Unfencing.WaitForAccess(group, resource),
             Order = ShutdownOrder.Here(parts.Loggers.CreateLogger<ShutdownOrder>()),
         };
 

@@ -95,6 +95,7 @@ internal sealed class CutOverCommands(
 
     private CutOverAnswer CarryOut(AgentCommand command)
     {
+        observer.WaitForDecision();
         switch (command.Step)
         {
             case CutOverStep.Collect:

@@ -26,7 +26,7 @@ internal sealed class Observer(
     private volatile CutOverReport _report = new() { Observing = true };
     private Observation? _latest;
     private bool _watching;
-    private bool _decided;
+    private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public CutOverFile File { get; } = new CutOverFile(parts.State).Load();
 
@@ -61,15 +61,23 @@ internal sealed class Observer(
     /// <param name="succeeds">This process continues the loop of another.</param>
     public bool Holds(ClusterTopology topology, bool succeeds)
     {
-        if (Released)
-            return true;
-        if (!_decided && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline())
+        var released = Released;
+        if (!released && !_decided.Task.IsCompleted && !succeeds && File.Load().Record is null && !parts.State.HasBeenOnline())
             Decide(topology);
-        _decided = true;
+        _decided.TrySetResult();
+        if (released)
+            return true;
         if (!Observing)
             return false;
         Worker.Post(_watching ? Reconsider : Watch);
         return _watching = true;
+    }
+
+    /// <summary>The control socket opens first. An answer before the decision would call an observing node a member.</summary>
+    public void WaitForDecision()
+    {
+        if (memory.Topology is not null)
+            _decided.Task.Wait(TimeSpan.FromSeconds(5), CancellationToken.None);
     }
 
     /// <exception cref="KernelException">The host cannot be read.</exception>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -17,7 +18,9 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AfterTrouble = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
+    private readonly ConcurrentDictionary<string, bool> _waitingGroups = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
     private readonly Worker _worker = new("unfencing");
     private readonly CancellationTokenSource _end = new();
@@ -79,6 +82,24 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         }
     }
 
+    /// <summary>
+    /// An order to start can overtake the condition of <see cref="Look"/>, so the group's first resource that may write waits here.
+    /// </summary>
+    /// <returns>Null once the node has access, or why it has none.</returns>
+    public string? WaitForAccess(string group, Resource resource)
+    {
+        var first = _topology?.Groups.FirstOrDefault(g => g.Name == group)?.Resources.FirstOrDefault(MayWrite);
+        if (_devices.Count == 0 || first?.Name != resource.Name)
+            return null;
+        var until = LeaseClock.Now + LongestWait;
+        _waitingGroups[group] = true;
+        string? obstacle;
+        while ((obstacle = Obstacle()) is not null && LeaseClock.Now < until && !_end.Token.WaitHandle.WaitOne(Tick / 10))
+            _worker.Post(Work);
+        _waitingGroups.TryRemove(group, out _);
+        return obstacle;
+    }
+
     public void Dispose()
     {
         _end.Cancel();
@@ -91,6 +112,16 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     private static bool IsQuorate(NodeReport report) => report.Membership.Quorate || report.Membership.MayRun;
 
     private static bool IsMember(NodeReport report) => IsQuorate(report) && report.Membership.ViewInstalled;
+
+    private string? Obstacle()
+    {
+        lock (_lock)
+        {
+            return _devices.Find(d => d.Trouble is not null || d.CheckedAt != _joins) is { } access
+                ? access.Trouble ?? Sentence.Text($"waiting to be unfenced at {access.Device.Name}")
+                : null;
+        }
+    }
 
     private void Follow(ClusterTopology topology)
     {
@@ -165,6 +196,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
     // A group that the topology no longer names may hold anything.
     private bool IsIdle() => !HasLeftOvers() && _latest!.Groups.All(g => g.State is GroupState.Stopped or GroupState.Failed
+        || _waitingGroups.ContainsKey(g.Group)
         || _topology!.Groups.FirstOrDefault(declared => declared.Name == g.Group)?.Resources.Any(MayWrite) == false);
 
     /// <summary>Only the worker changes it.</summary>

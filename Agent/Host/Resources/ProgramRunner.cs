@@ -33,6 +33,9 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     /// <value>Called on another thread when a route of that group was missing and is back.</value>
     public Action<string, Resource>? RouteRestored { get; init; }
 
+    /// <value>Called before each start; returns why the resource may not start.</value>
+    public Func<string, Resource, string?>? WaitForAccess { get; init; }
+
     /// <value>Called on another thread when a resource that was found running at the agent's start has been stopped.</value>
     public Action<string, Resource>? LeftOverStopped { get; init; }
 
@@ -58,8 +61,9 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         Of(group).Post(GroupConditions.IsStoredScript(resource) ? () => done(null) : () =>
         {
             Say(group, resource, GroupState.Starting, "");
+            var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
-            var refusal = Control(resource).Start();
+            refusal ??= Control(resource).Start();
             Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal ?? "");
             done(refusal);
             if (refusal is null)

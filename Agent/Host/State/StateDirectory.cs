@@ -94,7 +94,7 @@ public sealed class StateDirectory
     public bool PredatesStartRecords() => File.Exists(CoreFile) && !File.Exists(RecordsFile);
 
     /// <summary>An agent of any version has taken part in the cluster from here.</summary>
-    public bool HasBeenOnline() => File.Exists(CoreFile);
+    public bool HasBeenOnline() => File.Exists(CoreFile) || File.Exists(RecordsFile);
 
     public void NoteStartRecords()
     {

@@ -37,7 +37,7 @@ public sealed class CrashPointTests(ITestOutputHelper output)
         });
 
         output.WriteLine($"{chosen.Count} of {points.Count} points in {stories.Count} stories");
-        Assert.Empty(failures.Order(StringComparer.Ordinal));
+        Assert.True(failures.IsEmpty, string.Join('\n', failures.Order(StringComparer.Ordinal)));
     }
 
     private static string? Failure(Scenario scenario, int point, string whole)

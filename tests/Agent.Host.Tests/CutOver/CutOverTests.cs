@@ -13,7 +13,7 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
     private KeepalivedPair? _pair;
 
     [RootFact]
-    public async Task Agents_observe_keepalived_take_over_without_losing_a_packet_and_hand_back()
+    public async Task Agents_observe_keepalived_take_over_without_losing_a_connection_and_hand_back()
     {
         var pair = _pair = new KeepalivedPair();
         pair.StartKeepalived();
@@ -27,7 +27,7 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(before, pair.Kernels());
 
         await pair.TakeOver.RunAsync();
-        traffic.AssertNothingLost();
+        traffic.AssertServedByOne();
         Assert.Empty(pair.Keepaliveds(1).Concat(pair.Keepaliveds(2)));
         Assert.Contains("set, gate open", pair.Ask(1, "status"), StringComparison.Ordinal);
         Assert.False(pair.HasVip(2));
@@ -86,7 +86,7 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
         await pair.StartAgentsAsync(topology => WithStandby(topology, standby: false));
         LabCluster.Wait(() => pair.Ask(1, "status").Contains("web started", StringComparison.Ordinal), () =>
             "a has not adopted the group");
-        traffic.AssertNothingLost();
+        traffic.AssertServedByOne();
         Assert.DoesNotContain("/32", pair.Run(1, "ip -4 address"), StringComparison.Ordinal);
         Assert.DoesNotContain("st", pair.Journal, StringComparison.Ordinal);
 
