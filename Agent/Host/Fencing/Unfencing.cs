@@ -28,8 +28,10 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     private volatile List<Access> _devices = [];
     private volatile NodeReport? _latest;
     private volatile int _joins;
+    private int _starts;
     private IReadOnlyList<string> _members = [];
     private bool _ticking;
+    private long _term;
 
     /// <value>Whether something of an earlier agent process may still run.</value>
     public Func<bool> HasLeftOvers { get; init; } = () => false;
@@ -44,6 +46,10 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         var now = IsMember(report) ? report.Membership.ViewMembers : before;
         // Leaving counts too, so that the node is known to be waiting before a group fails back to it.
         var changes = (outside && _members.Count > 0) || now.Any(m => !before.Contains(m, StringComparer.Ordinal));
+        // After a short hang the only trace of a view without this node is a new term with the same members.
+        changes |= IsMember(report) && _term != report.Membership.ViewTerm && now.SequenceEqual(before, StringComparer.Ordinal);
+        if (IsMember(report))
+            _term = report.Membership.ViewTerm;
         (_latest, _members) = (report, now);
         if (!changes)
             return;
@@ -93,8 +99,10 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
             return null;
         var until = LeaseClock.Now + LongestWait;
         _waitingGroups[group] = true;
+        var start = Interlocked.Increment(ref _starts);
+        _worker.Post(Work);
         string? obstacle;
-        while ((obstacle = Obstacle()) is not null && LeaseClock.Now < until && !_end.Token.WaitHandle.WaitOne(Tick / 10))
+        while ((obstacle = Obstacle(start)) is not null && LeaseClock.Now < until && !_end.Token.WaitHandle.WaitOne(Tick / 10))
             _worker.Post(Work);
         _waitingGroups.TryRemove(group, out _);
         return obstacle;
@@ -113,11 +121,11 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
     private static bool IsMember(NodeReport report) => IsQuorate(report) && report.Membership.ViewInstalled;
 
-    private string? Obstacle()
+    private string? Obstacle(int start)
     {
         lock (_lock)
         {
-            return _devices.Find(d => d.Trouble is not null || d.CheckedAt != _joins) is { } access
+            return _devices.Find(d => d.Trouble is not null || d.CheckedAt != _joins || d.CheckedFor < start) is { } access
                 ? access.Trouble ?? Sentence.Text($"waiting to be unfenced at {access.Device.Name}")
                 : null;
         }
@@ -151,16 +159,16 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
     private void Keep(Access access)
     {
-        var joins = _joins;
+        var (joins, starts) = (_joins, Volatile.Read(ref _starts));
         if (joins == 0 || !IsMember(_latest!))
             return;
         access.MayOpen |= access.CheckedAt != joins;
-        if (access.CheckedAt == joins && access.Due > LeaseClock.Now && !(access.WaitsForIdle && IsIdle()))
+        if (access.CheckedAt == joins && access.CheckedFor == starts && access.Due > LeaseClock.Now && !(access.WaitsForIdle && IsIdle()))
             return;
         var trouble = Open(access);
         var due = LeaseClock.Now + (trouble is null ? Interval : AfterTrouble);
         lock (_lock)
-            (access.Trouble, access.CheckedAt, access.Due) = (trouble, joins, due);
+            (access.Trouble, access.CheckedAt, access.CheckedFor, access.Due) = (trouble, joins, starts, due);
         changed();
     }
 
@@ -206,6 +214,9 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
         /// <value>The number of joins when the device was last asked.</value>
         public int CheckedAt { get; set; } = -1;
+
+        /// <value>The number of starts when the device was last asked: each start needs a new answer.</value>
+        public int CheckedFor { get; set; }
 
         /// <value>The node has joined since it last had access. One that is fenced while it stays a member must not undo that.</value>
         public bool MayOpen { get; set; }
