@@ -20,7 +20,7 @@ public sealed class AlertPageTests : Circuit
     {
         Portal.Clusters = [ClusterJudge.Summary(Portal.Status with { Alerts = Troubled }, Samples.Now)];
 
-        Assert.Contains("The group vip runs nowhere (no quorum", Render<Overview>().Find("ul[aria-label='Open alerts']").TextContent);
+        Assert.Contains("The group vip is not running on any node (no quorum", Render<Overview>().Find("ul[aria-label='Open alerts']").TextContent);
     }
 
     [Fact]

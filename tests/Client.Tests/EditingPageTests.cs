@@ -100,7 +100,7 @@ public sealed class EditingPageTests : Circuit
     {
         var page = Render<RevisionPage>(p => p.Add(r => r.Cluster, "web-pair").Add(r => r.Number, 11));
         page.Find("header button").Click();
-        Assert.Contains("follows revision 12", page.FindAll("dialog")[^1].TextContent);
+        Assert.Contains("new revision after 12", page.FindAll("dialog")[^1].TextContent);
         page.Find("dialog button.primary").Click();
         Assert.Equal(["rollback web-pair 11"], Portal.Calls);
         Assert.EndsWith("/clusters/web-pair/revisions/13", Services.GetRequiredService<NavigationManager>().Uri);

@@ -26,7 +26,7 @@ public sealed class OtherPageTests : Circuit
     {
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "lvs-master"));
         page.Find("header button").Click();
-        Assert.Contains("192.168.2.254 leaves lvs-master", page.Find("dialog").TextContent);
+        Assert.Contains("192.168.2.254 moves away from lvs-master", page.Find("dialog").TextContent);
         page.Find("dialog button.primary").Click();
         Assert.Equal(["start standby web-pair lvs-master"], Portal.Calls);
     }
@@ -36,7 +36,7 @@ public sealed class OtherPageTests : Circuit
     {
         Portal.Status = Samples.FailedOver();
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "lvs-master"));
-        page.FindAll("header button").Single(b => b.TextContent == "It is off…").Click();
+        page.FindAll("header button").Single(b => b.TextContent == "Confirm it is off…").Click();
         Assert.True(page.Find("dialog button.danger").HasAttribute("disabled"));
         page.Find("dialog input").Input("lvs-master");
         page.Find("dialog button.danger").Click();
@@ -145,7 +145,7 @@ public sealed class OtherPageTests : Circuit
     {
         Portal.Status = Samples.Healthy() with { Nodes = [.. Samples.Healthy().Nodes.Select(n => n with { Enrolled = n.Name != "web1" })] };
         var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
-        page.FindAll("button").Single(b => b.TextContent == "Make the command for web1").Click();
+        page.FindAll("button").Single(b => b.TextContent == "Create the command for web1").Click();
         Assert.Equal(["enrol web-pair web1 60"], Portal.Calls);
         Assert.Contains("echo enrol_secret_once", page.Find("pre").TextContent);
     }

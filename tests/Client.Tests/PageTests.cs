@@ -8,8 +8,8 @@ namespace ClusterPortal.Client.Tests;
 public sealed class PageTests : Circuit
 {
     [Theory]
-    [InlineData("en", "Running on the standby director", "partition")]
-    [InlineData("zh-Hans", "正在备用调度器上运行", "分区")]
+    [InlineData("en", "Running on a backup node", "partition")]
+    [InlineData("zh-Hans", "正在备节点上运行", "分区")]
     public void The_map_opens_with_the_verdict(string culture, string verdict, string partition)
     {
         Use(culture);
@@ -39,7 +39,7 @@ public sealed class PageTests : Circuit
         Clock.Advance(TimeSpan.FromSeconds(7));
         page.WaitForAssertion(() => Assert.Contains("7.3 s ago", page.Find("header .age.stale").TextContent));
         Assert.Equal(4, page.FindAll("tr.stale").Count);
-        Assert.Contains("No agent reports", page.Find("[role=status]").TextContent);
+        Assert.Contains("No agent is reporting", page.Find("[role=status]").TextContent);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class PageTests : Circuit
     public void The_portals_trouble_is_said()
     {
         Portal.Status = Samples.Healthy() with { PortalTrouble = "database-away" };
-        Assert.Contains("database does not answer", Render<Map>(p => p.Add(m => m.Cluster, "web-pair")).Find("[role=alert]").TextContent);
+        Assert.Contains("database is unreachable", Render<Map>(p => p.Add(m => m.Cluster, "web-pair")).Find("[role=alert]").TextContent);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class PageTests : Circuit
         Portal.Status = Samples.Healthy() with { Demonstration = true };
         var page = Render<Failover>(p => p.Add(f => f.Cluster, "web-pair"));
         page.FindAll("header button")[0].Click();
-        Assert.Contains("lvs-master answers for 192.168.2.254 and has 1241 active connections", page.Find("dialog").TextContent);
+        Assert.Contains("lvs-master holds 192.168.2.254 and has 1241 active connections", page.Find("dialog").TextContent);
         Assert.Empty(Portal.Calls);
         page.Find("dialog button.primary").Click();
         Assert.Equal(["demo kill web-pair lvs-master"], Portal.Calls);

@@ -33,7 +33,7 @@ public sealed partial class SentenceTests : Circuit
 
     [Fact]
     public void A_partition_without_quorum_has_a_sentence_of_its_own() =>
-        Assert.EndsWith("partition WITHOUT quorum.", L.Event(Samples.Events()[4]));
+        Assert.StartsWith("Partition WITHOUT quorum:", L.Event(Samples.Events()[4]));
 
     [Fact]
     public void An_unknown_kind_is_shown_with_its_particulars() =>
@@ -41,7 +41,7 @@ public sealed partial class SentenceTests : Circuit
 
     [Fact]
     public void A_reason_is_told_in_words() =>
-        Assert.Equal("The kernel no longer answers for 10.0.0.1: the lease ran out.", L.Event(Samples.Event(1, "web1", EventKind.GateClosed, EventSeverity.Info, ("address", "10.0.0.1"), ("reason", "expired"))));
+        Assert.Equal("The kernel no longer answers for 10.0.0.1: the lease expired.", L.Event(Samples.Event(1, "web1", EventKind.GateClosed, EventSeverity.Info, ("address", "10.0.0.1"), ("reason", "expired"))));
 
     [Fact]
     public void A_batch_of_addresses_is_shown_with_its_size() =>
@@ -50,7 +50,7 @@ public sealed partial class SentenceTests : Circuit
 
     [Fact]
     public void An_order_to_stop_names_no_target() =>
-        Assert.Equal("Orders group lvs stopped.", L.Event(Samples.Event(1, "web1", EventKind.OrderGiven, EventSeverity.Info, ("group", "lvs"), ("target", ""), ("reason", "stop"))));
+        Assert.Equal("Requested stop of group lvs.", L.Event(Samples.Event(1, "web1", EventKind.OrderGiven, EventSeverity.Info, ("group", "lvs"), ("target", ""), ("reason", "stop"))));
 
     [Theory]
     [InlineData("en")]

@@ -72,10 +72,10 @@ public sealed class StoryTests(Demonstration demonstration)
         await Assertions.Expect(page.Locator("input[type=file]")).ToBeEnabledAsync();
         await page.Locator("input[type=file]").SetInputFilesAsync(Directory.GetFiles(folder));
         await page.GetByLabel("Name of the cluster").FillAsync("second-pair");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Show what comes of it" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Preview the import" }).ClickAsync();
 
         // Every line is accounted for, and nothing is created yet.
-        var lines = page.GetByRole(AriaRole.Group, new() { Name = "Lines of the files and what became of each" });
+        var lines = page.GetByRole(AriaRole.Group, new() { Name = "Each line of the files and how it was imported" });
         await Assertions.Expect(lines).ToContainTextAsync("keepalive 2");
         var expected = Directory.GetFiles(folder).Sum(f => File.ReadAllLines(f).Length);
         await Assertions.Expect(lines.Locator("tbody tr")).ToHaveCountAsync(expected);
@@ -107,11 +107,11 @@ public sealed class StoryTests(Demonstration demonstration)
     {
         await session.OpenAsync(Cluster + "/failover");
         var page = session.Page;
-        await page.GetByLabel("Node of the demonstration").SelectOptionAsync(Lab.Master);
-        await page.GetByRole(AriaRole.Button, new() { Name = "Cut its power…" }).ClickAsync();
+        await page.GetByLabel("Demo node").SelectOptionAsync(Lab.Master);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Power off…" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Cut the power of lvs-master" }).ClickAsync();
         var phases = page.GetByRole(AriaRole.Table, new() { Name = "Phases of the failover" });
-        foreach (var phase in new[] { "detect", "take over", "announce", "first answer" })
+        foreach (var phase in new[] { "detect", "take over", "announce", "first reply" })
             await Assertions.Expect(phases.GetByRole(AriaRole.Rowheader, new() { Name = phase })).ToBeVisibleAsync();
         await Assertions.Expect(page.Locator(".last")).ToContainTextAsync(new Regex(@"\d ms", RegexOptions.None, TimeSpan.FromSeconds(1)));
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("Quorum 3 of 4 votes");
@@ -122,7 +122,7 @@ public sealed class StoryTests(Demonstration demonstration)
     private async Task FailBackAsync(BrowserSession session)
     {
         var page = session.Page;
-        await page.GetByRole(AriaRole.Button, new() { Name = "Start it…" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Power on…" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Start lvs-master" }).ClickAsync();
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("192.168.2.254 is on lvs-master. Quorum 4 of 4 votes", new() { Timeout = 60_000 });
         await session.PictureAsync("failback");
