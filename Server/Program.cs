@@ -32,7 +32,8 @@ DataServices.Add(builder.Services, connectionString);
 PortalServices.Add(builder.Services, builder.Configuration);
 
 var app = builder.Build();
-if (app.Services.GetRequiredService<PublicAddress>().Prepare() is { } problem)
+var proxies = new TrustedProxies(app.Configuration);
+if ((proxies.Problem ?? app.Services.GetRequiredService<PublicAddress>().Prepare()) is { } problem)
 {
     await Console.Error.WriteLineAsync(problem);
     return 1;
@@ -40,6 +41,8 @@ if (app.Services.GetRequiredService<PublicAddress>().Prepare() is { } problem)
 
 await app.Services.GetRequiredService<Startup>().PrepareAsync(app.Lifetime.ApplicationStopping);
 app.UseDraining();
+proxies.Use(app);
+app.UsePathPrefix();
 app.UseSecurityHeaders();
 app.Use(Problems.WatchCommitsAsync);
 app.UseExceptionHandler();
@@ -55,13 +58,16 @@ app.UseSameSiteWrites();
 app.UseRateLimiter();
 app.UseAuthorization();
 app.UseAntiforgery();
+app.UseMiddleware<StreamLimits>();
 app.UseMiddleware<StreamGuard>();
 app.UseMiddleware<Idempotency>();
+app.UseMiddleware<ReadYourWrites>();
 ApiDescription.Use(app);
 
 DashboardHost.Map(app);
 app.MapHub<AgentHub>("/hubs/agent");
-app.MapHub<LiveHub>(LiveHub.Path).WithMetadata(new Streams());
+app.MapHub<LiveHub>(LiveHub.Path, o => o.TransportSendTimeout = app.Services.GetRequiredService<StreamLimits>().WriteTimeout)
+    .WithMetadata(new Streams());
 MonitoringApi.Map(app);
 ApiRoutes.Map(app);
 InstallRoutes.Map(app);

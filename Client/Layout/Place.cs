@@ -22,5 +22,6 @@ public sealed record Place(string? Cluster, string Section, string ReturnTo, Dat
             : new Place(null, parts.Length > 0 ? parts[0] : "", returnTo, past);
     }
 
-    public static string To(string cluster, string section) => $"/clusters/{Uri.EscapeDataString(cluster)}/{section}";
+    /// <summary>Relative to the document's base, like every link: the portal may be served under a path prefix.</summary>
+    public static string To(string cluster, string section) => $"clusters/{Uri.EscapeDataString(cluster)}/{section}";
 }

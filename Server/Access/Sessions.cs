@@ -65,7 +65,7 @@ public static class Sessions
     {
         var request = context.Request;
         if (HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal) && !request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase) && status == StatusCodes.Status401Unauthorized)
-            context.Response.Redirect(context.RedirectUri);
+            context.Response.Redirect("/sign-in" + QueryString.Create("returnTo", request.Path + request.QueryString));
         else
             context.Response.StatusCode = status;
         return Task.CompletedTask;

@@ -39,8 +39,9 @@ public static class AgentsApi
         TypedResults.Ok(await store.TokensAsync(limit: 200, cancellationToken));
 
     private static async Task<Results<Created<CreatedEnrollmentToken>, ProblemHttpResult>> CreateToken(
-        NewEnrollmentToken body, HttpContext http, Enrolment enrolment, NodeCommand command)
+        NewEnrollmentToken body, HttpContext http, Enrolment enrolment, NodeCommand command, ReadYourWrites replica)
     {
+        await replica.CatchUpAsync(body.Cluster, http.RequestAborted);
         var created =
             await enrolment.CreateTokenAsync(http.Actor(), body.Cluster, body.Node, body.Kind, body.Minutes, http.RequestAborted);
         created = command.AddTo(created, $"{http.Request.Scheme}://{http.Request.Host}{http.Request.PathBase}");

@@ -39,7 +39,12 @@ public static class ApiDescription
 
     public static void Use(WebApplication app)
     {
-        app.UseSwagger(o => o.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1);
+        app.UseSwagger(o =>
+        {
+            o.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
+            o.PreSerializeFilters.Add(static (document, request) => document.Servers =
+                [new OpenApiServer { Url = request.PathBase.Value is { Length: > 0 } prefix ? prefix : "/", Description = "This portal" }]);
+        });
         app.UseSwaggerUI(o => o.DocumentTitle = "ClusterPortal API");
     }
 }

@@ -18,7 +18,7 @@ public static class EventsApi
             .Produces<EventPage>().WithMetadata(new Streams());
 
     private static async Task<IResult> Events(
-        string cluster, HttpContext http, LiveClusters live, EventStore store, IHostApplicationLifetime lifetime,
+        string cluster, HttpContext http, LiveClusters live, EventStore store,
         string? node = null, string? kind = null, string? severity = null, string? cursor = null, int limit = 200, DateTimeOffset? at = null)
     {
         if (live.Find(cluster) is not { } there)
@@ -31,21 +31,17 @@ public static class EventsApi
         if (severity is not null && !(Enum.TryParse(severity, ignoreCase: true, out least) && Enum.IsDefined(least)))
             return Problems.Invalid($"\"{severity}\" is none of debug, info, warning, error.", "/severity", "unknown-severity");
         if (http.Request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.OrdinalIgnoreCase))
-            return await StreamAsync(there, e => (node is null || e.Node == node) && (kind is null || e.Kind == kind) && e.Severity >= least, http, store, lifetime);
+            return await StreamAsync(there, e => (node is null || e.Node == node) && (kind is null || e.Kind == kind) && e.Severity >= least, http, store);
         return TypedResults.Ok(await store.PageAsync(there.Head.Id, there.Head.Name, new(node, kind, severity is null ? null : least, cursor, limit, at), http.RequestAborted));
     }
 
-    private static async Task<IResult> StreamAsync(LiveCluster cluster, Func<ClusterEvent, bool> wanted, HttpContext http, EventStore store, IHostApplicationLifetime lifetime)
+    private static async Task<IResult> StreamAsync(LiveCluster cluster, Func<ClusterEvent, bool> wanted, HttpContext http, EventStore store)
     {
         var header = http.Request.Headers["Last-Event-ID"].ToString();
         if (header.Length > 0 && !long.TryParse(header, NumberStyles.None, CultureInfo.InvariantCulture, out _))
             return Problems.Invalid("Last-Event-ID is the id of the last event that was received.", "/Last-Event-ID", "bad-cursor");
         var last = header.Length > 0 ? long.Parse(header, CultureInfo.InvariantCulture) : await store.LastIdAsync(cluster.Head.Id, http.RequestAborted);
-
-        // A stream has no end of its own: it must not hold up the portal's stop.
-        var ending = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
-        http.Response.RegisterForDispose(ending);
-        return TypedResults.ServerSentEvents(FollowAsync(cluster, wanted, last, store, ending.Token));
+        return new EventStream<ClusterEvent>(ending => FollowAsync(cluster, wanted, last, store, ending));
     }
 
     /// <summary>By id, which rises in the order of storing: late events of a node that was cut off come, too. Every snapshot may mean new ones.</summary>

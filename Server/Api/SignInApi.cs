@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Install;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -50,7 +51,8 @@ public static class SignInApi
         return TypedResults.Ok(new PortalUser(actor.Name, actor.Role));
     }
 
-    private static async Task<Results<Created<SignInLink>, ProblemHttpResult>> CreateLink(HttpContext http, AccessStore store, NewSignInLink? body = null)
+    private static async Task<Results<Created<SignInLink>, ProblemHttpResult>> CreateLink(HttpContext http, AccessStore store,
+        PublicAddress address, NewSignInLink? body = null)
     {
         var name = body?.Name ?? Bootstrap.FirstAdmin;
         var role = body?.Role ?? Roles.Admin;
@@ -59,7 +61,7 @@ public static class SignInApi
         if (!AccountNames.IsGood(name))
             return Problems.Invalid(AccountNames.Rule.ToString(), "/name", "bad-name");
         var secret = await store.CreateLinkAsync(http.Actor().Name, name, role, Bootstrap.LinkLifetime, http.RequestAborted);
-        return TypedResults.Created((string?)null, new SignInLink(Bootstrap.LinkOf($"{http.Request.Scheme}://{http.Request.Host}", secret)));
+        return TypedResults.Created((string?)null, new SignInLink(Bootstrap.LinkOf(address.UrlFor(http.Request), secret)));
     }
 
     /// <summary>Where a try comes from; everybody behind the Unix socket is one place.</summary>

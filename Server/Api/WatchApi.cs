@@ -16,7 +16,7 @@ public static class WatchApi
             .WithDescription("A stream (text/event-stream) of every revision after since, or after Last-Event-ID: each once, in order, none left out, and then each new one. The id of an event is the revision's number. A bookmark without data begins it.")
             .Produces<WatchedRevision>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(new Streams());
 
-    private static IResult Watch(string cluster, HttpContext http, LiveClusters live, RevisionStore store, IHostApplicationLifetime lifetime, long? since = null)
+    private static IResult Watch(string cluster, HttpContext http, LiveClusters live, RevisionStore store, long? since = null)
     {
         if (live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);
@@ -26,9 +26,7 @@ public static class WatchApi
         var last = header.Length > 0 ? long.Parse(header, CultureInfo.InvariantCulture) : since ?? there.Head.Revision.Number;
         if (last < 0 || last > there.Head.Revision.Number)
             return Problems.Invalid($"The newest revision is {there.Head.Revision.Number}.", "/since", "out-of-range");
-        var ending = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
-        http.Response.RegisterForDispose(ending);
-        return TypedResults.ServerSentEvents(FollowAsync(there, last, store, ending.Token));
+        return new EventStream<WatchedRevision?>(ending => FollowAsync(there, last, store, ending));
     }
 
     private static async IAsyncEnumerable<SseItem<WatchedRevision?>> FollowAsync(LiveCluster cluster, long last, RevisionStore store, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -34,6 +34,7 @@ public static class PortalServices
         services.AddSingleton(new DemonstrationOptions(configuration["Demonstration:Control"]));
         services.AddSingleton<LiveClusters>();
         services.AddSingleton<ClusterLoader>();
+        services.AddSingleton<ReadYourWrites>();
         services.AddSingleton<LiveSync>();
         services.AddHostedService(s => s.GetRequiredService<LiveSync>());
         services.AddSingleton<Past>();

@@ -16,6 +16,7 @@ public static class RequestLimits
     {
         ArgumentNullException.ThrowIfNull(configuration);
         var perSecond = configuration.GetValue("Api:RequestsPerSecond", 100);
+        services.AddSingleton<StreamLimits>();
         services.AddRateLimiter(o =>
         {
             o.GlobalLimiter = Limiter(perSecond);

@@ -42,7 +42,8 @@ public sealed partial class Startup(
     public void Started(ICollection<string> urls)
     {
         PortalSocket.Restrict(configuration);
-        _ = TellAsync(address.Url ?? urls.FirstOrDefault(u => !u.Contains("unix:", StringComparison.Ordinal)) ?? "http://localhost");
+        var listening = urls.FirstOrDefault(u => !u.Contains("unix:", StringComparison.Ordinal)) ?? "http://localhost";
+        _ = TellAsync(address.Url ?? listening + address.PathBase);
     }
 
     private async Task TellAsync(string url)

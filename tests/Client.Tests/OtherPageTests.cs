@@ -176,18 +176,18 @@ public sealed class OtherPageTests : Circuit
 
     [Fact]
     public void The_revisions_lead_to_each_document() =>
-        Assert.Contains("/clusters/web-pair/revisions/12", Render<Revisions>(p => p.Add(r => r.Cluster, "web-pair")).Find("tbody a").GetAttribute("href"));
+        Assert.Contains("clusters/web-pair/revisions/12", Render<Revisions>(p => p.Add(r => r.Cluster, "web-pair")).Find("tbody a").GetAttribute("href"));
 
     [Theory]
-    [InlineData("en", "/culture/zh-Hans?returnTo=%2Fclusters%2Fweb-pair%2Fmap")]
-    [InlineData("zh-Hans", "/culture/en?returnTo=%2Fclusters%2Fweb-pair%2Fmap")]
+    [InlineData("en", "culture/zh-Hans?returnTo=%2Fclusters%2Fweb-pair%2Fmap")]
+    [InlineData("zh-Hans", "culture/en?returnTo=%2Fclusters%2Fweb-pair%2Fmap")]
     public void The_navigation_offers_the_other_language_and_returns(string culture, string link)
     {
         Use(culture);
         var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.Clusters, ["web-pair"]).Add(n => n.User, Portal.User));
         Assert.Contains(link, menu.FindAll(".foot a").Select(a => a.GetAttribute("href")));
-        Assert.Equal("/clusters/web-pair/map", menu.Find("[aria-current=page]").GetAttribute("href"));
-        Assert.Equal("/account/sign-out", menu.Find("form").GetAttribute("action"));
+        Assert.Equal("clusters/web-pair/map", menu.Find("[aria-current=page]").GetAttribute("href"));
+        Assert.Equal("account/sign-out", menu.Find("form").GetAttribute("action"));
         Assert.NotEmpty(menu.FindAll("form input[type=hidden]"));
     }
 
@@ -201,8 +201,8 @@ public sealed class OtherPageTests : Circuit
     }
 
     [Theory]
-    [InlineData("once=abc", "/account/once", "once")]
-    [InlineData("error=wrong", "/account/sign-in", "password")]
+    [InlineData("once=abc", "account/once", "once")]
+    [InlineData("error=wrong", "account/sign-in", "password")]
     public void The_sign_in_page_posts_to_the_account(string query, string action, string field)
     {
         var navigation = Services.GetService<Microsoft.AspNetCore.Components.NavigationManager>()!;

@@ -75,7 +75,7 @@ public sealed class PageTests : Circuit
     {
         Portal.Status = Samples.FailedOver();
         var page = Render<Overview>();
-        Assert.Equal("/clusters/web-pair/map", page.Find("h2 a").GetAttribute("href"));
+        Assert.Equal("clusters/web-pair/map", page.Find("h2 a").GetAttribute("href"));
         Assert.Contains("its preferred node is lvs-master", page.Markup);
     }
 
@@ -83,7 +83,7 @@ public sealed class PageTests : Circuit
     public void An_empty_overview_leads_to_the_import()
     {
         Portal.Clusters = [];
-        Assert.Equal("/import", Render<Overview>().Find(".empty a").GetAttribute("href"));
+        Assert.Equal("import", Render<Overview>().Find(".empty a").GetAttribute("href"));
     }
 
     [Theory]

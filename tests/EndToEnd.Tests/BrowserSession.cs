@@ -37,7 +37,14 @@ public sealed class BrowserSession : IAsyncDisposable
     {
         var playwright = await Playwright.CreateAsync();
         var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = "/usr/bin/chromium", Args = Arguments });
-        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = view.Width, Height = 900 }, Locale = view.Culture, ColorScheme = view.Scheme, ReducedMotion = ReducedMotion.Reduce });
+        var page = await browser.NewPageAsync(new()
+        {
+            ViewportSize = new() { Width = view.Width, Height = 900 },
+            Locale = view.Culture,
+            ColorScheme = view.Scheme,
+            ReducedMotion = ReducedMotion.Reduce,
+            IgnoreHTTPSErrors = true, // the tests' private CA is not in Chromium's store
+        });
         page.SetDefaultTimeout(60_000);
         Assertions.SetDefaultExpectTimeout(60_000);
         return new BrowserSession(playwright, browser, page, portal, pictures);

@@ -41,14 +41,14 @@ public sealed class StoryTests(Demonstration demonstration)
         await page.GotoAsync(demonstration.SignInLink);
         await session.PictureAsync("sign-in");
         Assert.Empty(await session.SeriousAsync("sign-in"));
-        await page.Locator("form[action='/account/once'] button").ClickAsync();
+        await page.Locator("form[action='account/once'] button").ClickAsync();
         await page.WaitForSelectorAsync("main[data-interactive]");
         await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync("Overview");
 
         // It works once.
         await using var second = await BrowserSession.StartAsync(demonstration.Address, demonstration.Repository);
         await second.Page.GotoAsync(demonstration.SignInLink);
-        await second.Page.Locator("form[action='/account/once'] button").ClickAsync();
+        await second.Page.Locator("form[action='account/once'] button").ClickAsync();
         await Assertions.Expect(second.Page.Locator("[role=alert]")).ToBeVisibleAsync();
     }
 

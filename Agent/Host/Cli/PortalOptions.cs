@@ -16,11 +16,13 @@ internal sealed class PortalOptions
     private readonly Option<string?> _tokenFile = new("--token-file") { Description = "A file with the token, or - for standard input." };
     private readonly Option<string?> _fingerprint =
         new("--fingerprint") { Description = "Trust the portal by its public key: sha256//BASE64." };
+    private readonly Option<string?> _caFile =
+        new("--ca-file") { Description = "Trust the portal by this CA certificate (PEM). The agent keeps a copy for later connections." };
     private readonly Option<string> _directory = AgentCommandLine.StateDirOption();
     private readonly Option<string?> _config = SettingsOption.Create();
 
     public Command Command(string name, string description) =>
-        new(name, description) { _portal, _token, _tokenFile, _fingerprint, _directory, _config };
+        new(name, description) { _portal, _token, _tokenFile, _fingerprint, _caFile, _directory, _config };
 
     /// <param name="join">Gets the state directory, the portal and the token.</param>
     public async Task JoinAsync(ParseResult parsed, Func<StateDirectory, PortalAddress, string, Task> join)
@@ -32,7 +34,8 @@ internal sealed class PortalOptions
             _ => throw new AgentException("Give the token with either --token or --token-file.", ExitCodes.Usage),
         };
         var settings = SettingsOption.ReadAndReport(parsed.GetValue(_config), parsed.GetRequiredValue(_directory));
-        var trust = new PortalTrust(parsed.GetValue(_fingerprint), settings.CaFile);
+        var ca = parsed.GetValue(_caFile);
+        var trust = new PortalTrust(parsed.GetValue(_fingerprint), ca ?? settings.CaFile) { KeepsCa = ca is not null };
         var address = PortalAddress.Parse(parsed.GetRequiredValue(_portal), trust, settings.Proxy);
         if (trust.Fingerprint is { } pin && !(PortalFingerprint.IsValid(pin) && address.Root.Scheme == Uri.UriSchemeHttps))
         {
@@ -41,7 +44,11 @@ internal sealed class PortalOptions
                 ExitCodes.Usage);
         }
 
+        if (ca is not null && address.Root.Scheme != Uri.UriSchemeHttps)
+            throw new AgentException($"--ca-file cannot verify {address.Text}. Use the portal's https URL.", ExitCodes.Usage);
         await join(StateDirectory.Open(parsed.GetRequiredValue(_directory)), address, secret);
+        if (ca is not null && settings.CaFile is { } configured && configured != ca)
+            await Console.Error.WriteLineAsync($"agent.conf makes the agent trust {configured} instead. If that is outdated, remove it.");
         if (settings.Portal is { } other && PortalAddress.Parse(other).Root != address.Root)
             await Console.Error.WriteLineAsync($"agent.conf makes the agent connect to {other}. If that is outdated, change it.");
     }

@@ -31,7 +31,8 @@ internal static class SettingsOption
     public static PortalAddress? PortalOf(AgentSettings settings, StateDirectory state, AgentIdentity identity)
     {
         // A CA replaces the pin: it has to cover renewals as well.
-        var trust = new PortalTrust(settings.CaFile is null ? state.ReadFingerprint() : null, settings.CaFile)
+        var ca = settings.CaFile ?? state.FindCa();
+        var trust = new PortalTrust(ca is null ? state.ReadFingerprint() : null, ca)
         {
             Remember = state.WriteFingerprint,
         };

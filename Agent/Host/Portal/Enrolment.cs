@@ -48,6 +48,7 @@ public static class Enrolment
         state.WriteKey(key);
         state.WriteKeyRing(answer.Keys);
         state.WriteFingerprint(portal.Trust.Fingerprint);
+        state.WriteCa(portal.Trust.CaToKeep);
         state.WriteIdentity(identity);
         return identity;
     }
@@ -77,6 +78,7 @@ public static class Enrolment
         var answer = await AskAsync(portal, request, cancellationToken);
         var identity = old with { Portal = portal.Text, PortalKey = answer.PortalKey, FormerPortalKey = old.SignerOf(revision).PortalKey };
         state.WriteFingerprint(portal.Trust.Fingerprint);
+        state.WriteCa(portal.Trust.CaToKeep);
         state.WriteIdentity(identity);
         return identity;
     }

@@ -17,13 +17,21 @@ public sealed class PortalTrust(string? fingerprint = null, string? caFile = nul
     /// <value>Stores a fingerprint that the portal confirmed; null is for none.</value>
     public Action<string?>? Remember { get; init; }
 
+    /// <value>The CA file was given on the command line, so enrolment stores a copy of it.</value>
+    public bool KeepsCa { get; init; }
+
+    /// <value>With <see cref="KeepsCa"/>: the certificates that the latest connection used, as PEM, without any key in their file.</value>
+    public string? CaToKeep { get; private set; }
+
     /// <exception cref="AgentException">The CA file cannot be used.</exception>
     public SslClientAuthenticationOptions Options()
     {
         Refusal = null;
+        var ca = caFile is null ? null : PrivateCa(caFile);
+        CaToKeep = KeepsCa ? ca?.CustomTrustStore.ExportCertificatePems() : null;
         return new SslClientAuthenticationOptions
         {
-            CertificateChainPolicy = caFile is not null ? PrivateCa(caFile) : Fingerprint is not null ? Offline() : null,
+            CertificateChainPolicy = ca ?? (Fingerprint is not null ? Offline() : null),
             RemoteCertificateValidationCallback = (_, shown, chain, errors) => (Refusal = Judge(shown, chain, errors)) is null,
         };
     }
@@ -88,7 +96,7 @@ public sealed class PortalTrust(string? fingerprint = null, string? caFile = nul
     {
         var policy = Offline();
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        const string Remedy = "Set ca-file in agent.conf to the certificate of the CA in PEM format.";
+        const string Remedy = "--ca-file, or ca-file in agent.conf, must name the certificate of the CA in PEM format.";
         try
         {
             policy.CustomTrustStore.ImportFromPemFile(file);
@@ -114,8 +122,11 @@ public sealed class PortalTrust(string? fingerprint = null, string? caFile = nul
 
         if (errors == SslPolicyErrors.None || (Fingerprint is not null && caFile is null))
             return null;
-        var why = errors == SslPolicyErrors.RemoteCertificateNameMismatch ? "it is issued for another host name"
-            : chain?.ChainStatus.Select(s => s.StatusInformation.Trim()).FirstOrDefault() ?? "it cannot be verified";
-        return $"Its certificate is not trusted ({why}). Set ca-file in agent.conf to its CA, or use the command from the dashboard.";
+        if (errors == SslPolicyErrors.RemoteCertificateNameMismatch)
+            return "Its certificate is not trusted (it is issued for another host name). Use a host name that the certificate lists.";
+        var why = chain?.ChainStatus.Select(s => s.StatusInformation.Trim()).FirstOrDefault() ?? "it cannot be verified";
+        return $"Its certificate, issued by \"{string.Concat(leaf.Issuer.Where(c => !char.IsControl(c)))}\", is not trusted ({why}). "
+            + "Give the certificate of that CA with --ca-file when you enrol, or as ca-file in agent.conf. "
+            + "If the portal generated its own certificate, use the command from the dashboard.";
     }
 }

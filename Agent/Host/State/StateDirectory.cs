@@ -52,6 +52,8 @@ public sealed class StateDirectory
 
     private string FingerprintFile => In("portal.fingerprint");
 
+    private string CaFile => In("portal-ca.pem");
+
     private string StandbyFile => In("standby");
 
     /// <exception cref="AgentException">It cannot be made or is open to others.</exception>
@@ -140,6 +142,17 @@ public sealed class StateDirectory
             File.Delete(FingerprintFile);
         else
             AtomicFile.Write(FingerprintFile, Encoding.ASCII.GetBytes(fingerprint + "\n"));
+    }
+
+    /// <returns>The file with the CA that enrolment was given; null if there was none.</returns>
+    public string? FindCa() => File.Exists(CaFile) ? CaFile : null;
+
+    public void WriteCa(string? pem)
+    {
+        if (pem is null)
+            File.Delete(CaFile);
+        else
+            AtomicFile.Write(CaFile, Encoding.ASCII.GetBytes(pem + "\n"));
     }
 
     public void WriteKey(ECDsa key)

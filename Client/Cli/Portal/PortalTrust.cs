@@ -62,7 +62,7 @@ internal sealed class PortalTrust(Login login)
             return null;
         var why = errors == SslPolicyErrors.RemoteCertificateNameMismatch ? "it is issued for another host name"
             : chain?.ChainStatus.Select(s => s.StatusInformation.Trim()).FirstOrDefault() ?? "it cannot be verified";
-        return $"its certificate is not trusted ({why}). Its fingerprint is {shown}. "
+        return $"its certificate, issued by \"{leaf.Issuer}\", is not trusted ({why}). Its fingerprint is {shown}. "
             + "If the portal shows the same one, log in with --fingerprint; for a private CA, use --ca-file.";
     }
 }
