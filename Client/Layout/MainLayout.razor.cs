@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
@@ -15,6 +16,8 @@ public sealed partial class MainLayout : IDisposable
     private Place _place = new(null, "", "/");
     private IReadOnlyList<string> _clusters = [];
     private PortalUser? _user;
+    private DisplayZone _browserZone = DisplayZone.Utc;
+    private bool _utc;
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
@@ -45,8 +48,21 @@ public sealed partial class MainLayout : IDisposable
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (firstRender)
-            await Script.InvokeVoidAsync("clusterPortal.showTheme");
+        if (!firstRender)
+            return;
+        await Script.InvokeVoidAsync("clusterPortal.showTheme");
+        if (await Script.InvokeAsync<BrowserZone?>("clusterPortal.browserZone") is { } zone)
+        {
+            (_browserZone, _utc) = (DisplayZone.Of(zone.Name, zone.OffsetMinutes), zone.Utc);
+            StateHasChanged();
+        }
+    }
+
+    // The browser is told first, because scripts such as the charts read the choice from it when they are drawn again.
+    private async Task ChooseUtcAsync(bool utc)
+    {
+        await Script.InvokeVoidAsync("clusterPortal.useUtc", utc);
+        _utc = utc;
     }
 
     private Task TakeClusters(IReadOnlyList<ClusterSummary> clusters) => InvokeAsync(() =>

@@ -37,6 +37,13 @@ public sealed partial class NavMenu
     [Parameter]
     public PortalUser? User { get; set; }
 
+    /// <summary>Times are shown in UTC, not in the browser's zone.</summary>
+    [Parameter]
+    public bool Utc { get; set; }
+
+    [Parameter]
+    public EventCallback<bool> UtcChanged { get; set; }
+
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 

@@ -13,6 +13,9 @@ public sealed partial class Failover
     [Parameter]
     public long? Id { get; set; }
 
+    [CascadingParameter]
+    private DisplayZone Zone { get; set; } = DisplayZone.Utc;
+
     private FailoverStory? Story => Id is { } id
         ? Status!.Failovers.FirstOrDefault(s => s.Id == id)
         : Status!.Failovers is [var newest, ..] ? newest : null;

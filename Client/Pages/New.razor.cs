@@ -7,15 +7,17 @@ using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Pages;
 
-/// <summary>The way in for those who start afresh: a few answers, every other choice explained.</summary>
+/// <summary>Creates a cluster from a recipe, and explains the settings that the recipe chooses.</summary>
 public sealed partial class New
 {
     /// <summary>More are better added afterwards, in the topology.</summary>
     private const int MaxServers = 20;
 
-    private readonly ClusterRecipe _recipe = new();
+    private static readonly double WorstSeconds = Math.Round(FailoverBudget.Of(new Timing()).WorstMs / 100) / 10;
+
+    private readonly RecipeAnswers _answers = new();
+    private Recipe _recipe = Recipe.All[0];
     private PortalError? _error;
-    private bool _alone;
     private bool _busy;
 
     [Inject]
@@ -24,17 +26,12 @@ public sealed partial class New
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 
-    /// <summary>Real servers without agents leave the two directors to themselves.</summary>
-    private void Alone(bool alone)
-    {
-        _alone = alone;
-        _recipe.Servers.ForEach(s => s.Agent = !alone);
-    }
+    private static bool AboutBmc(RecipeField question) => question == RecipeField.BmcUser || question == RecipeField.BmcPassword;
 
     private async Task CreateAsync()
     {
         _busy = true;
-        var answer = await Portal.Create(CanonicalJson.WriteIndented(_recipe.Build()), Sentence.Text($"a new cluster"));
+        var answer = await Portal.Create(CanonicalJson.WriteIndented(_recipe.Build(_answers)), Sentence.Text($"a new cluster"));
         (_busy, _error) = (false, answer.Error);
         if (answer.Value is { } made)
             Navigation.NavigateTo(Place.To(made.Name, "map"));

@@ -14,6 +14,7 @@ public sealed partial class Overview
     private const int Few = 6;
 
     private readonly Watch<IReadOnlyList<ClusterSummary>> _watch = new();
+    private readonly Dictionary<string, IReadOnlyList<FailoverStory>> _pastFailovers = new(StringComparer.Ordinal);
     private IReadOnlyList<ClusterSummary>? _clusters;
     private IDisposable? _beat;
     private DateTimeOffset? _past;
@@ -65,14 +66,22 @@ public sealed partial class Overview
         var then = new List<ClusterSummary>();
         foreach (var cluster in clusters)
         {
-            if (await Portal.StatusAt(cluster.Cluster.Name, at) is { } status)
-                then.Add(ClusterJudge.Summary(status, status.At));
+            if (await Portal.StatusAt(cluster.Cluster.Name, at) is not { } status)
+                continue;
+            then.Add(ClusterJudge.Summary(status, status.At));
+            _pastFailovers[cluster.Cluster.Name] = status.Failovers;
         }
 
         return ClusterJudge.WorstFirst(then);
     }
 
     private string To(string cluster, string section) => Moment.In(Place.To(cluster, section), _past);
+
+    private IEnumerable<FailoverStory> FailoversOf(string cluster) =>
+        (_past is null ? Portal.WatchCluster(cluster)?.Now.Failovers : _pastFailovers.GetValueOrDefault(cluster)) ?? [];
+
+    private string Alerts() =>
+        _clusters!.Sum(c => c.OpenAlerts.Count) is > 0 and var open ? L.Say("Overview_Alerts", ("n", open)) : L.Say("Overview_NoAlerts");
 
     private string Summary()
     {

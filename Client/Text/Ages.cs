@@ -26,9 +26,6 @@ public static class Ages
         };
     }
 
-    /// <summary>Time of day in UTC with milliseconds.</summary>
-    public static string Clock(DateTimeOffset at) => at.UtcDateTime.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
-
     /// <summary>Date and time in UTC to the second.</summary>
     public static string Moment(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 

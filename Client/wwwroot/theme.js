@@ -22,5 +22,17 @@
     show();
   });
   addEventListener('storage', event => { if (event.key === 'theme') { apply(read()); show(); } });
-  window.clusterPortal = { showTheme: show };
+
+  let utc = false;
+  try { utc = localStorage.getItem('utc') === 'true'; } catch { /* private window */ }
+  const zone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+  window.clusterPortal = {
+    showTheme: show,
+    browserZone: () => ({ name: zone(), offsetMinutes: -new Date().getTimezoneOffset(), utc }),
+    timeZone: () => utc ? 'UTC' : zone(),
+    useUtc: wanted => {
+      utc = wanted;
+      try { localStorage.setItem('utc', String(utc)); } catch { /* private window: it holds until the page is left */ }
+    },
+  };
 })();

@@ -2,7 +2,6 @@ using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Model.Actions;
 using ClusterPortal.Client.Model.Links;
 using ClusterPortal.Client.Model.Prediction;
-using ClusterPortal.Client.Model.Recipes;
 using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Client.Model.Timeline;
 using ClusterPortal.Client.Tests.Fakes;
@@ -77,21 +76,6 @@ public sealed class ModelTests
     {
         var budget = FailoverBudget.Of(new Timing { KeepaliveMs = keepalive, DeadtimeMs = deadtime });
         Assert.Equal((best, worst, losses), (Math.Round(budget.BestMs), Math.Round(budget.WorstMs), budget.BearableLosses));
-    }
-
-    [Fact]
-    public void Three_voters_make_a_majority_and_two_need_a_word()
-    {
-        var recipe = new ClusterRecipe { Name = "web", Address = "192.0.2.10" };
-        foreach (var (i, machine) in recipe.Directors.Concat(recipe.Servers).Index())
-            (machine.Name, machine.Address) = ($"n{i}", $"192.0.2.{i + 1}");
-        Assert.Equal(QuorumPolicy.Majority, recipe.Build().Quorum.Policy);
-        Assert.False(TopologyRules.Forbid(TopologyRules.Check(recipe.Build())));
-        recipe.Servers.ForEach(s => s.Agent = false);
-        Assert.Equal((2, QuorumPolicy.TwoNode), (recipe.Build().Nodes.Count, recipe.Build().Quorum.Policy));
-        Assert.True(TopologyRules.Forbid(TopologyRules.Check(recipe.Build())));
-        recipe.AcceptSplitRisk = true;
-        Assert.False(TopologyRules.Forbid(TopologyRules.Check(recipe.Build())));
     }
 
     [Fact]

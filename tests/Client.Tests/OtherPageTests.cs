@@ -159,8 +159,9 @@ public sealed class OtherPageTests : Circuit
         fields[0].Input("web3");
         page.FindAll("dialog input")[1].Input("192.168.2.249");
         page.Find("dialog button.primary").Click();
-        var saved = Assert.Single(Portal.Calls);
-        Assert.StartsWith("save web-pair \"12\" web3 joins", saved, StringComparison.Ordinal);
+        page.Find("dialog button.primary").Click();
+        var saved = Portal.Calls[^1];
+        Assert.StartsWith("apply web-pair \"12\" Add node web3", saved, StringComparison.Ordinal);
         var node = CanonicalJson.Read(saved[saved.IndexOf('{', StringComparison.Ordinal)..]).Nodes[^1];
         Assert.Equal(("web3", new NodeAddress("eth0", "192.168.2.249")), (node.Name, Assert.Single(node.Addresses)));
     }

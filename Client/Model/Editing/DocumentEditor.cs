@@ -41,6 +41,12 @@ public static class DocumentEditor
     public static string With(string text, string pointer, JsonNode? value)
     {
         var root = Read(text);
+        return Set(root, pointer, value) ? Text(root!) : text;
+    }
+
+    /// <summary>Does the same in place. False if the pointer leads nowhere.</summary>
+    public static bool Set(JsonObject? root, string pointer, JsonNode? value)
+    {
         var cut = pointer.LastIndexOf('/');
         var token = Token(pointer[(cut + 1)..]);
         switch (At(root, pointer[..cut]))
@@ -60,10 +66,10 @@ public static class DocumentEditor
                     list.Insert(i, value);
                 break;
             default:
-                return text;
+                return false;
         }
 
-        return Text(root!);
+        return true;
     }
 
     /// <summary>The canonical text; one that is no topology yet is only indented.</summary>

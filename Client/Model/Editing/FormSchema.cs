@@ -28,6 +28,10 @@ public static class FormSchema
     public static IReadOnlyDictionary<string, JsonObject> Kinds(JsonObject schema) =>
         (schema["anyOf"] as JsonArray ?? []).Select(s => s!.AsObject()).ToDictionary(s => (string)s["properties"]!["kind"]!["const"]!, StringComparer.Ordinal);
 
+    /// <summary>The schema of an entry of nested lists, such as <c>groups</c>, <c>resources</c>.</summary>
+    public static JsonObject Entry(params string[] lists) =>
+        lists.Aggregate(Root, (schema, list) => Known(schema).First(f => f.Name == list).Inner!);
+
     /// <summary>What an entry of that list is called: <c>virtual service</c>.</summary>
     public static string Title(JsonObject schema) => (string?)schema["title"] ?? "";
 

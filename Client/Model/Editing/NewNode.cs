@@ -13,7 +13,15 @@ public sealed class NewNode
     /// <summary>By heartbeat path.</summary>
     public Dictionary<string, string> Addresses { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topology with the node in it.</summary>
+    /// <summary>With the role that a new node of this cluster most likely has.</summary>
+    public static NewNode For(ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var holdsVips = topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director));
+        return new() { Role = topology.VirtualServices.Count > 0 ? NodeRole.RealServer : holdsVips ? NodeRole.Director : NodeRole.Member };
+    }
+
+    /// <summary>The topology with the node in it. A third voter replaces the policy two-node, which allows only two, with majority.</summary>
     public ClusterTopology JoinedTo(ClusterTopology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
@@ -23,6 +31,9 @@ public sealed class NewNode
             Roles = [Role, .. Role == NodeRole.Member ? [] : new[] { NodeRole.Member }],
             Addresses = [.. topology.Paths.Where(p => Addresses.GetValueOrDefault(p.Name) is { Length: > 0 }).Select(p => new NodeAddress(p.Name, Addresses[p.Name].Trim()))],
         };
-        return topology with { Nodes = [.. topology.Nodes, node] };
+        var quorum = topology.Quorum.Policy is QuorumPolicy.TwoNode
+            ? topology.Quorum with { Policy = QuorumPolicy.Majority, AcceptSplitRisk = false }
+            : topology.Quorum;
+        return topology with { Nodes = [.. topology.Nodes, node], Quorum = quorum };
     }
 }

@@ -48,13 +48,26 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("revisions", Pair + "revisions"),
         new("revision", Pair + "revisions/11", page => page.Locator("#document + .actions button").Last.ClickAsync()),
         new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
+        new("add-server", Pair + "services/http", page => OpenDialogAsync(page, plan: true)),
+        new("add-resource", Pair + "groups", page => OpenDialogAsync(page, plan: false)),
         new("new", "/new"),
+        new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("import", "/import"),
         new("access", "/access"),
         new("audit", "/audit"),
         new("help", "/help"),
         new("not-found", "/clusters/nowhere/map"),
     ];
+
+    private static async Task OpenDialogAsync(IPage page, bool plan)
+    {
+        await page.Locator("button:has(+ dialog.wide)").First.ClickAsync();
+        await page.Locator("dialog[open] .part").First.WaitForAsync();
+        if (!plan)
+            return;
+        await page.Locator("dialog[open] button.primary").ClickAsync();
+        await page.Locator("#plan").WaitForAsync();
+    }
 
     private static async Task CompareAsync(IPage page)
     {

@@ -1,0 +1,27 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Model;
+
+/// <summary>A row of the overview's list of failovers.</summary>
+public sealed record RecentFailover(string Cluster, FailoverStory Story)
+{
+    public const int Shown = 10;
+
+    /// <summary>The newest first. A group's first start is not a failover.</summary>
+    /// <param name="storiesOf">Reads one cluster's failovers. It is called only for clusters that can contribute a row.</param>
+    public static IReadOnlyList<RecentFailover> Of(IEnumerable<ClusterSummary> clusters, Func<string, IEnumerable<FailoverStory>> storiesOf)
+    {
+        ArgumentNullException.ThrowIfNull(storiesOf);
+        List<RecentFailover> rows = [];
+        foreach (var cluster in clusters.Where(c => c.LastFailover is not null).OrderByDescending(c => c.LastFailover!.StartedAt))
+        {
+            if (rows.Count == Shown && rows[^1].Story.StartedAt >= cluster.LastFailover!.StartedAt)
+                break;
+            var name = cluster.Cluster.Name;
+            var own = storiesOf(name).Where(s => s.Cause != "start").Select(s => new RecentFailover(name, s));
+            rows = [.. rows.Concat(own).OrderByDescending(r => r.Story.StartedAt).Take(Shown)];
+        }
+
+        return rows;
+    }
+}

@@ -1,0 +1,71 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model.Recipes;
+
+/// <summary>examples/drbd-postgresql.yaml.</summary>
+public sealed class DatabaseRecipe : Recipe
+{
+    private static readonly RecipeField Drbd = new("DrbdResource") { Default = "data" };
+    private static readonly RecipeField Device = new("DrbdDevice") { Default = "/dev/drbd0" };
+    private static readonly RecipeField FsType = new("FsType") { Default = "ext4" };
+    private static readonly RecipeField Mount = new("MountPoint") { Default = "/srv/data" };
+    private static readonly RecipeField Data = new("PgData") { Default = "/srv/data/pg" };
+    private static readonly RecipeField Control = new("PgCtl") { Default = "/usr/lib/postgresql/15/bin/pg_ctl" };
+
+    public override string Key => "Database";
+
+    public override bool ProtectsData => true;
+
+    public override int MaxHosts => 2;
+
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) =>
+        [RecipeField.Vip, Drbd, Device, FsType, Mount, Data, Control];
+
+    protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) =>
+        cluster with { Groups = [new Group { Name = "disks", Resources = [Disk(answers)] }, Database(answers)] };
+
+    private static OcfResource Disk(RecipeAnswers answers) => new()
+    {
+        Name = "disk",
+        Provider = "linbit",
+        Type = "drbd",
+        OnEveryMember = true,
+        Promotable = true,
+        Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["drbd_resource"] = answers.Get(Drbd) },
+        StartTimeoutMs = 240_000,
+        StopTimeoutMs = 100_000,
+        MonitorIntervalMs = 5_000,
+    };
+
+    private static Group Database(RecipeAnswers answers) => new()
+    {
+        Name = "database",
+        Constraints = [new GroupConstraint(ConstraintKind.With, "disks")],
+        Resources =
+        [
+            new PrimaryResource { Name = "disk-primary", Of = "disk", StartTimeoutMs = 90_000, StopTimeoutMs = 90_000 },
+            new FilesystemResource
+            {
+                Name = "data",
+                Device = answers.Get(Device),
+                Directory = answers.Get(Mount),
+                FsType = answers.Get(FsType),
+                StopTimeoutMs = 60_000,
+            },
+            new OcfResource
+            {
+                Name = "postgresql",
+                Type = "pgsql",
+                Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal)
+                {
+                    ["pgctl"] = answers.Get(Control),
+                    ["pgdata"] = answers.Get(Data),
+                    ["socketdir"] = "/var/run/postgresql",
+                },
+                StartTimeoutMs = 120_000,
+                StopTimeoutMs = 120_000,
+            },
+            Vip(answers),
+        ],
+    };
+}

@@ -1,0 +1,14 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model.Recipes;
+
+/// <summary>examples/floating-ip.yaml, and three-nodes.yaml with a third host.</summary>
+public sealed class FloatingIpRecipe : Recipe
+{
+    public override string Key => "FloatingIp";
+
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip];
+
+    protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) =>
+        cluster with { Groups = [new Group { Name = "vip", Resources = [Vip(answers)] }] };
+}

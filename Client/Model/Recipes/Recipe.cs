@@ -1,0 +1,104 @@
+using System.Globalization;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model.Recipes;
+
+/// <summary>Builds the topology of one use case in examples/ from a few answers. This class chooses nodes, roles, quorum and fencing.</summary>
+public abstract class Recipe
+{
+    public static readonly IReadOnlyList<Recipe> All =
+    [
+        new FloatingIpRecipe(), new HaproxyRecipe(), new LvsRecipe(), new LvsNfsRecipe(),
+        new WebNfsRecipe(), new DatabaseRecipe(), new VirtualMachineRecipe(),
+    ];
+
+    private const string Path = "lan";
+
+    /// <summary>Names its texts: <c>Recipe_</c> plus the key.</summary>
+    public abstract string Key { get; }
+
+    public virtual bool HasServers => false;
+
+    /// <summary>Two running copies would corrupt data, so the recipe asks for fence devices and offers no two-node quorum.</summary>
+    public virtual bool ProtectsData => false;
+
+    public virtual int MaxHosts => 16;
+
+    public IReadOnlyList<RecipeField> Fields(RecipeAnswers answers) =>
+        [.. Questions(answers), .. Fences(answers) ? [RecipeField.BmcUser, RecipeField.BmcPassword] : Array.Empty<RecipeField>()];
+
+    public int Voters(RecipeAnswers answers) => Nodes(answers).Count;
+
+    public bool IsTwoNode(RecipeAnswers answers) => Voters(answers) == 2 && !ProtectsData;
+
+    /// <summary>The key of a text that says what is still to be answered; null if nothing is.</summary>
+    public string? Missing(RecipeAnswers answers)
+    {
+        var hosts = Hosts(answers).ToList();
+        if (answers.Name.Length == 0 || Fields(answers).Any(f => !f.Optional && answers.Get(f).Length == 0))
+            return "New_MissingFields";
+        if (hosts.Count < (HasServers ? 1 : 2) || hosts.Exists(h => !h.Complete) || answers.Witness is { Blank: false, Complete: false })
+            return "New_MissingNodes";
+        if (HasServers && (!Servers(answers).Any() || Servers(answers).Any(s => s.Address.Length == 0 || (NeedsAgents && !s.Complete))))
+            return NeedsAgents ? "New_MissingServerNames" : "New_MissingServers";
+        if (Fences(answers) && hosts.Exists(h => h.Bmc.Length == 0))
+            return "New_MissingBmc";
+        return ProtectsData && Voters(answers) < 3 ? "New_MissingVoter" : null;
+    }
+
+    public ClusterTopology Build(RecipeAnswers answers) => AddService(answers, new ClusterTopology
+    {
+        Name = answers.Name,
+        Quorum = IsTwoNode(answers) ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = answers.AcceptSplitRisk }
+            : answers.Witness.Blank ? new Quorum()
+            : new Quorum { Policy = QuorumPolicy.Witness, Witness = answers.Witness.Name },
+        Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
+        Nodes = Nodes(answers),
+        FenceDevices = Fences(answers) ? [.. Hosts(answers).Select(host => FenceDevice(host, answers))] : [],
+    });
+
+    /// <summary>The real servers run resources, so each needs an agent.</summary>
+    protected virtual bool NeedsAgents => false;
+
+    protected abstract IEnumerable<RecipeField> Questions(RecipeAnswers answers);
+
+    protected abstract ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster);
+
+    protected IEnumerable<RecipeMachine> Servers(RecipeAnswers answers) => answers.Servers.Where(s => HasServers && !s.Blank);
+
+    /// <summary>Takes <c>address</c> or <c>address/prefix</c>. Anything else stays in the address, where validation reports it.</summary>
+    protected static IpResource Ip(string name, string text) =>
+        text.Split('/') is [var address, var bits] && int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+            ? new IpResource { Name = name, Address = address, PrefixLength = length }
+            : new IpResource { Name = name, Address = text };
+
+    protected static IpResource Vip(RecipeAnswers answers) => Ip("vip", answers.Get(RecipeField.Vip));
+
+    private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
+
+    private bool Fences(RecipeAnswers answers) => ProtectsData && Hosts(answers).Any(h => h.Bmc.Length > 0);
+
+    private List<Node> Nodes(RecipeAnswers answers) =>
+    [
+        .. Hosts(answers).Select((host, i) => Node(host, NodeRole.Director) with { Priority = i == 0 ? 110 : 100 }),
+        .. Servers(answers).Where(s => s.Name.Length > 0).Select(s => Node(s, NodeRole.RealServer)),
+        .. answers.Witness.Blank ? [] : new[] { Node(answers.Witness, NodeRole.Member) },
+    ];
+
+    private static Node Node(RecipeMachine machine, NodeRole role) =>
+        new() { Name = machine.Name, Roles = [role], Addresses = [new NodeAddress(Path, machine.Address)] };
+
+    private static FenceDevice FenceDevice(RecipeMachine host, RecipeAnswers answers) => new()
+    {
+        Name = host.Name + "-ipmi",
+        Agent = "fence_ipmilan",
+        Nodes = [host.Name],
+        Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["ip"] = host.Bmc,
+            ["username"] = answers.Get(RecipeField.BmcUser),
+            ["password"] = answers.Get(RecipeField.BmcPassword),
+            ["lanplus"] = "1",
+        },
+    };
+}

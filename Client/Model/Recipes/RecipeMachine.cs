@@ -1,0 +1,17 @@
+namespace ClusterPortal.Client.Model.Recipes;
+
+/// <summary>One row of a recipe's machine list.</summary>
+public sealed class RecipeMachine
+{
+    /// <summary>As in <c>uname -n</c>.</summary>
+    public string Name { get; set => field = value.Trim(); } = "";
+
+    public string Address { get; set => field = value.Trim(); } = "";
+
+    /// <summary>The address of its IPMI controller, for recipes that fence.</summary>
+    public string Bmc { get; set => field = value.Trim(); } = "";
+
+    public bool Blank => Name.Length + Address.Length == 0;
+
+    public bool Complete => Name.Length > 0 && Address.Length > 0;
+}
