@@ -17,8 +17,8 @@ bench() {
   [ "${1:-}" != --intervals ] || { keepalives=${2:-}; shift 2; }
   [ "${1:-}" != --fault ] || { export PORTAL_FAULT=${2:-}; shift 2; }
   [ $# -eq 0 ] || fail "$usage"
-  [[ $runs =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$runs\" is no number of runs: 1 to 999."
-  [[ $keepalives =~ ^[0-9]+(\.[0-9]+)?(,[0-9]+(\.[0-9]+)?)*$ ]] || fail "\"$keepalives\" is no list of intervals, e.g. 1,0.1."
+  [[ $runs =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$runs\" is not a valid number of runs: 1 to 999."
+  [[ $keepalives =~ ^[0-9]+(\.[0-9]+)?(,[0-9]+(\.[0-9]+)?)*$ ]] || fail "\"$keepalives\" is not a list of intervals such as 1,0.1."
   check_sdk
   install_packages "keepalived|stands beside the product in the figures|have keepalived"
   IFS=, read -r -a keepalives <<<"$keepalives"

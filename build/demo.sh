@@ -5,17 +5,17 @@ demo_usage() {
   cat <<'TEXT'
 usage: ./portal demo VERB [NODE]
 
-  kill NODE         power loss: cables dead, every process killed, the kernel's state gone
-  start NODE        power back
-  cut NODE          both cables pulled; the node itself goes on
-  plug NODE         cables back
-  kill-agent NODE   SIGKILL to the agent alone; it is started again a second later
-  pause-agent NODE  SIGSTOP to the agent: it hangs, the machine goes on
-  resume-agent NODE SIGCONT
-  stop-portal       the portal and its PostgreSQL stop; the cluster goes on by itself
-  start-portal      they return
-  status            every host: on, off or cut
-  run NODE COMMAND  runs a command on a host, e.g. run client curl -s http://192.168.2.254/lvs_testpage.html
+  kill NODE         cut the power: links go down, processes die, kernel state is lost
+  start NODE        restore the power
+  cut NODE          unplug both cables; the node keeps running
+  plug NODE         plug the cables back in
+  kill-agent NODE   send SIGKILL to the agent; it restarts a second later
+  pause-agent NODE  send SIGSTOP to the agent; the machine keeps running
+  resume-agent NODE send SIGCONT to the agent
+  stop-portal       stop the portal and its PostgreSQL; the cluster keeps running
+  start-portal      start them again
+  status            show whether each host is on, off or cut
+  run NODE COMMAND  run a command on a host, e.g. run client curl -s http://192.168.2.254/lvs_testpage.html
 
 Hosts: lvs-master, lvs-backup, web1, web2, gateway, client.
 TEXT
@@ -65,7 +65,7 @@ signal_up() { kill -"$1" "$(<"$runtime/up")"; }
 run_on() {
   local host=${1:-} inner own=(); shift || true
   is_host "$host" || fail "There is no host \"$host\": it is one of ${hosts[*]}."
-  [ $# -gt 0 ] || fail "Say which command to run on $host."
+  [ $# -gt 0 ] || fail "Specify a command to run on $host."
   inner=$(keeper_inside)
   is_root || own=(--user --preserve-credentials)
   exec nsenter "${own[@]}" --target "$inner" --mount --pid --net ip netns exec "$host" "$@"

@@ -7,13 +7,13 @@ usage: ./portal lab [-q] [-t SECONDS] [-m MEGABYTES] [-o FOLDER] [--] COMMAND [A
 
 Boots a kernel with every module of IPVS in seconds and runs the command in it, as root. The command sees this machine's
 files and starts in the same folder; what it writes is lost, except below /out, which is FOLDER. There is no network card:
-the command makes its own namespaces. One argument is a line for the shell, several are a command.
+the command makes its own namespaces. A single argument is run by the shell; several are run directly.
 
   -q  under QEMU with two processors and all of nftables, instead of user-mode Linux with one, which starts faster
   -t  time limit, 120 seconds by default
   -m  memory, 2048 MB by default
 
-Ends with the command's exit code; 124: time was up; 125: the kernel did not get that far.
+Exits with the command's status, with 124 after a timeout, or with 125 if the kernel did not finish the command.
 TEXT
 }
 
@@ -30,7 +30,7 @@ lab() {
     esac
   done
   shift $((OPTIND - 1))
-  [ $# -gt 0 ] || { lab_usage >&2; fail "Say which command to run in the lab."; }
+  [ $# -gt 0 ] || { lab_usage >&2; fail "Specify a command to run in the lab."; }
   install_for_lab "$machine"
   lab_job "$@"
 }

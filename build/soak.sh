@@ -87,7 +87,7 @@ soak_simulate() {
 # Real agents on hosts of their own (root only), cut, killed, stopped and restarted; who answers for the address is asked a hundred times a second.
 soak_machines() {
   local minutes=${1:-60} ledger=${PORTAL_DATA:-$root/.portal}/soak/machines.csv scenes
-  [[ $minutes =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$minutes\" is no number of minutes."
+  [[ $minutes =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$minutes\" is not a number of minutes."
   scenes=("${@:2}")
   [ $# -gt 1 ] || scenes=(hosts faults serial hosts faults jitter hosts faults busy)
   is_root || fail "Network namespaces of several hosts need root."

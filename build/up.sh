@@ -45,7 +45,7 @@ start_portal() {
   portal_pid=$!
   remember "$portal_pid" TERM
   wait_for 180 portal_ready_or_gone || fail "The portal is not ready after three minutes: see $data/log/portal.log."
-  kill -0 "$portal_pid" 2>/dev/null || fail "The portal ended at once; the end of $data/log/portal.log: $(tail -n 5 "$data/log/portal.log")"
+  kill -0 "$portal_pid" 2>/dev/null || fail "The portal exited at once. The end of $data/log/portal.log: $(tail -n 5 "$data/log/portal.log")"
 }
 
 portal_ready_or_gone() {
@@ -71,7 +71,7 @@ The cluster:     $demo_cluster, virtual address 192.168.2.254, logs in $data/log
 
 In another terminal: ./portal demo kill lvs-master   (then "start"; "./portal demo help" lists more)
                      ./portal demo run client curl -s http://192.168.2.254/lvs_testpage.html
-Ctrl-C stops all of it; the data stays.
+Ctrl-C stops everything and keeps the data.
 TEXT
   printf "%s\n" "$portal_url" >"$runtime/url"
   touch "$runtime/complete"
@@ -81,8 +81,8 @@ TEXT
 attend() {
   while :; do
     wait -n "$keeper_pid" ${portal_pid:+"$portal_pid"} || true
-    kill -0 "$keeper_pid" 2>/dev/null || fail "The demonstration ended by itself: see the messages above."
-    [ -z "$portal_pid" ] || kill -0 "$portal_pid" 2>/dev/null || fail "The portal ended by itself: see $data/log/portal.log."
+    kill -0 "$keeper_pid" 2>/dev/null || fail "The demo exited unexpectedly: see the messages above."
+    [ -z "$portal_pid" ] || kill -0 "$portal_pid" 2>/dev/null || fail "The portal exited unexpectedly: see $data/log/portal.log."
   done
 }
 
@@ -92,7 +92,7 @@ stop_portal() {
   portal_pid=''
   kill -TERM "$pid" 2>/dev/null || true
   wait_for 30 ended "$pid" || kill -KILL "$pid" 2>/dev/null || true
-  say "portal and its database stopped; the cluster goes on by itself"
+  say "portal and its database stopped; the cluster keeps running"
 }
 
 start_portal_again() {

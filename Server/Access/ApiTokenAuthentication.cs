@@ -16,7 +16,7 @@ public sealed class ApiTokenAuthentication(IOptionsMonitor<AuthenticationSchemeO
     {
         var header = Request.Headers.Authorization.ToString();
         if (!header.StartsWith("Bearer ", StringComparison.Ordinal) || !ApiTokenText.TryParse(header["Bearer ".Length..], out var id, out var secret))
-            return AuthenticateResult.Fail("This is no API token.");
+            return AuthenticateResult.Fail("This is not an API token.");
         if (await access.TokenAsync(id, Context.RequestAborted) is not { } token
             || !TokenSecrets.Same(token.Hash, TokenSecrets.Hash(secret)))
             return AuthenticateResult.Fail("The token is unknown, revoked or expired.");

@@ -24,7 +24,7 @@ public sealed class AgentAuthentication(
             return Task.FromResult(AuthenticateResult.NoResult());
         return Task.FromResult(Check(header["Bearer ".Length..]) is { } agent
             ? AuthenticateResult.Success(new(PrincipalOf(agent), SchemeName))
-            : AuthenticateResult.Fail("The agent is not enrolled, or its signature or nonce is not good."));
+            : AuthenticateResult.Fail("The agent is not enrolled, or its signature or nonce is not valid."));
     }
 
     private AgentRecord? Check(string token)

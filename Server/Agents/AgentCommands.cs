@@ -19,10 +19,10 @@ public sealed class AgentCommands(AgentConnections connections, ForwardedCommand
             return Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} is not connected to the portal. On the node itself: clusterportal-agent {command.Verb}.");
         return result switch
         {
-            null => Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} did not answer within {timeout.TotalSeconds:0} s. It may have done it all the same: look at the cluster."),
+            null => Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} did not answer within {timeout.TotalSeconds:0} s. It may still have run the command; check the cluster's status."),
             { Ok: false } => new(result, PortalError.Of(Codes.Conflict, result.Error is { } error
                 ? (Sentence)$"{KeyedText.OrLegacy(error)}"
-                : $"{node} has found something wrong.")),
+                : $"{node} found a problem.")),
             _ => Answers.Ok(result),
         };
     }

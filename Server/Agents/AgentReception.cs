@@ -42,7 +42,7 @@ public sealed partial class AgentReception(
     }
 
     public ClusterHead HeadOf(AgentRecord agent) =>
-        live.Find(agent.ClusterId)?.Head ?? throw new HubException("The cluster of this agent is no more.");
+        live.Find(agent.ClusterId)?.Head ?? throw new HubException("This agent's cluster has been deleted.");
 
     /// <summary>Records that the newest revision is in use, once for each revision. It never delays a report.</summary>
     public void Reported(ClusterHead head, NodeReport report)

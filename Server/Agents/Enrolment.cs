@@ -41,7 +41,7 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
     {
         ArgumentNullException.ThrowIfNull(request);
         if (!IsP256(request.PublicKey))
-            return Answers.Not<EnrollResponse>(Codes.Invalid, $"publicKey is no ECDSA P-256 key (SubjectPublicKeyInfo, base64).", [ValidationProblem.Of("/publicKey", "not-a-key", $"An ECDSA P-256 key is needed, as SubjectPublicKeyInfo in base64.")]);
+            return Answers.Not<EnrollResponse>(Codes.Invalid, $"publicKey is not a valid ECDSA P-256 key (SubjectPublicKeyInfo, base64).", [ValidationProblem.Of("/publicKey", "not-a-key", $"An ECDSA P-256 key is needed, as SubjectPublicKeyInfo in base64.")]);
         var token = await store.FindTokenAsync(request.Token ?? "", cancellationToken);
         var head = token is null ? null : live.Find(token.ClusterId)?.Head;
         if (Refusal(token, head, request.Node) is { } refusal)
@@ -49,7 +49,7 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
         if (token!.Kind == AgentKinds.Adopt)
             return await adoption.AdoptAsync(token, request, cancellationToken);
         if (request.State is not null)
-            return Refused($"This is no adoption token. Create one: clusterportal create adoption-command.");
+            return Refused($"This is not an adoption token. Create one: clusterportal create adoption-command.");
         if (await store.EnrolAsync(token, head!.Name, request.Node, request.PublicKey, cancellationToken) is not { } agent)
             return Refused(AgentStore.TokenGone);
         await loader.ReadAgentsAsync(cancellationToken); // known at once, and the connection of the agent it replaces ends
@@ -63,19 +63,19 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
     private Sentence? Refusal(EnrollmentTokenRow? token, ClusterHead? head, string node)
     {
         if (token is null || (head is null && token.Kind != AgentKinds.Adopt))
-            return (Sentence)$"The enrolment token is unknown. Make a new one: POST /api/v1/enrollment-tokens.";
+            return (Sentence)$"The enrolment token is unknown. Create a new one: POST /api/v1/enrollment-tokens.";
         if (token.UsedAt is not null)
-            return (Sentence)$"The enrolment token was used already; each is good for one node. Make a new one.";
+            return (Sentence)$"The enrolment token was used already; each is valid for one node. Create a new one.";
         if (token.ExpiresAt <= time.GetUtcNow())
-            return (Sentence)$"The enrolment token ran out at {token.ExpiresAt:u}. Make a new one.";
+            return (Sentence)$"The enrolment token expired at {token.ExpiresAt:u}. Create a new one.";
         if (token.Node is { } only && only != node)
             return (Sentence)$"The enrolment token is for node \"{only}\", not for \"{node}\". The node's name must be as in uname -n.";
         if (token.Kind == AgentKinds.Agent && head!.Topology.Nodes.All(n => n.Name != node))
             return (Sentence)$"Cluster \"{head.Name}\" has no node \"{node}\". It has: {string.Join(", ", head.Topology.Nodes.Select(n => n.Name))}.";
         if (node is not { Length: > 0 and <= MaxNode } || node == PortalEvents.Portal)
-            return (Sentence)$"\"{node}\" is no node's name.";
+            return (Sentence)$"\"{node}\" is not a valid node name.";
         if (token.Kind == AgentKinds.Probe && head!.Topology.Nodes.Any(n => n.Name == node))
-            return (Sentence)$"\"{node}\" is a node of cluster \"{head.Name}\", and a probe is none: give it another name.";
+            return (Sentence)$"\"{node}\" is a node of cluster \"{head.Name}\". Give the probe a different name.";
         return null;
     }
 

@@ -62,7 +62,7 @@ public sealed class ForwardedCommands(ReplicaStore store, AgentConnections conne
                 return;
             var result = connections.Of(taken.ClusterId, taken.Node) is { } connection
                 ? await connections.ExecuteAsync(connection, taken.Command, Longest, CancellationToken.None)
-                : new CommandResult(false, $"The agent of {taken.Node} is connected no more.");
+                : new CommandResult(false, $"The agent of {taken.Node} has disconnected.");
             if (result is not null)
                 await store.AnswerAsync(id, result, CancellationToken.None);
         }

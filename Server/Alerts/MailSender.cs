@@ -38,7 +38,7 @@ public sealed class MailSender(IConfiguration configuration)
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new AlertException($"{server} did not take it within {Timeout.TotalSeconds:0} s", e);
+            throw new AlertException($"{server} did not accept it within {Timeout.TotalSeconds:0} s", e);
         }
         catch (Exception e) when (e is not AlertException && !cancellationToken.IsCancellationRequested) // a wrong setting too: it must not silence the other receivers
         {

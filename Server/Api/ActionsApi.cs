@@ -13,20 +13,20 @@ public static class ActionsApi
 
     private static readonly (string Kind, string Summary, string Example)[] Kinds =
     [
-        (OperationKind.Standby, "Put a node on standby: it stays a member and votes, and runs nothing", """{ "node": "lb1" }"""),
+        (OperationKind.Standby, "Put a node on standby: it keeps its vote and runs nothing", """{ "node": "lb1" }"""),
         (OperationKind.Online, "End a node's standby", """{ "node": "lb1" }"""),
-        (OperationKind.Maintenance, "Start, stop and move nothing on a node", """{ "node": "lb1" }"""),
+        (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved", """{ "node": "lb1" }"""),
         (OperationKind.EndMaintenance, "End a node's maintenance", """{ "node": "lb1" }"""),
         (OperationKind.Move, "Move a group to a node", """{ "group": "vip", "target": "lb2" }"""),
-        (OperationKind.Restart, "Stop and start a group where it runs", """{ "group": "vip" }"""),
-        (OperationKind.Cleanup, "Forget a group's failures", """{ "group": "vip", "node": "lb1" }"""),
-        (OperationKind.Drain, "Give a real server no new connections, and wait until the last one has ended", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
-        (OperationKind.Undrain, "Give a real server connections again", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
-        (OperationKind.Fence, "Cut a node off by its fence device", """{ "target": "lb1" }"""),
-        (OperationKind.ConfirmFenced, "Say that a node is off: somebody has looked", """{ "target": "lb1" }"""),
+        (OperationKind.Restart, "Restart a group on its current node", """{ "group": "vip" }"""),
+        (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "vip", "node": "lb1" }"""),
+        (OperationKind.Drain, "Drain a real server and wait until its last connection has closed", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
+        (OperationKind.Undrain, "Return a drained real server to service", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
+        (OperationKind.Fence, "Fence a node", """{ "target": "lb1" }"""),
+        (OperationKind.ConfirmFenced, "Confirm that a node is powered off", """{ "target": "lb1" }"""),
         (OperationKind.RunCheck, "Run a service's health checks now", """{ "service": "http", "node": "lb2" }"""),
-        (OperationKind.SelfTest, "Let the directors test a service from end to end", """{ "service": "http" }"""),
-        (OperationKind.RotateKeys, "Change the heartbeat key, node by node", """{ "why": "a laptop was lost" }"""),
+        (OperationKind.SelfTest, "Test a service end to end from the directors", """{ "service": "http" }"""),
+        (OperationKind.RotateKeys, "Rotate the heartbeat key", """{ "why": "a laptop was lost" }"""),
         (OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing", """{ "why": "before the migration" }"""),
         (OperationKind.TakeOver, "Retire keepalived, heartbeat or Pacemaker, and adopt what it runs", """{ "why": "migration" }"""),
         (OperationKind.HandBack, "Return the cluster to the software that a take-over retired", """{ "why": "migration postponed" }"""),
@@ -40,19 +40,19 @@ public static class ActionsApi
             actions.MapPost("/" + kind, (string cluster, ActionRequest body, HttpContext http, ActionService service) => Start(cluster, kind, body, http, service))
                 .WithName(kind).WithSummary(summary)
                 .RequireAuthorization(kind == OperationKind.RotateKeys || CutOverService.Handles(kind) ? Roles.Admin : Roles.Operator)
-                .WithDescription("The answer is an operation: follow its Location until it has ended.").WithMetadata(new BodyExample(example));
+                .WithDescription("Returns an operation. Poll the URL in Location until it has finished.").WithMetadata(new BodyExample(example));
         }
 
-        actions.MapPost("/demonstration", Demonstrate).WithSummary("Play with the demonstration: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
-            .WithDescription("Only where the portal was started with a demonstration.").WithMetadata(new BodyExample(Examples.Demonstration));
+        actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
+            .WithDescription("Available only if the portal was started with the demo cluster.").WithMetadata(new BodyExample(Examples.Demonstration));
 
         actions.MapPost("/{action}", (string action) => Problems.NotFound($"There is no action \"{action}\": /swagger lists them.")).ExcludeFromDescription();
 
         var operations = api.MapGroup("/clusters/{cluster}/operations").WithTags("Actions");
-        operations.MapGet("/", List).WithSummary("Operations, newest first").WithDescription("The next page: before=startedAt of the last one.").RequireAuthorization(Roles.Viewer);
-        operations.MapGet("/{operation:guid}", Get).WithSummary("One operation with its progress").RequireAuthorization(Roles.Viewer);
+        operations.MapGet("/", List).WithSummary("List operations, newest first").WithDescription("For the next page, set before to the startedAt of the last operation.").RequireAuthorization(Roles.Viewer);
+        operations.MapGet("/{operation:guid}", Get).WithSummary("Get an operation and its progress").RequireAuthorization(Roles.Viewer);
         operations.MapPost("/{operation:guid}/cancel", Cancel).WithSummary("Cancel an operation").RequireAuthorization(Roles.Operator)
-            .WithDescription("A change on trial is taken back, a drill heals at once; of an action only the watching ends.");
+            .WithDescription("A staged rollout is rolled back, and a drill ends at once. Any other action continues but is no longer tracked.");
     }
 
     /// <summary>202 with the place where its progress is told.</summary>
@@ -92,16 +92,16 @@ public static class ActionsApi
         return asked.Error is { } error ? Problems.Of(error) : Accepted(cluster, asked.Value!);
     }
 
-    /// <param name="Node">For standby, online, maintenance, end-maintenance, cleanup; for run-check: from where, else from every director.</param>
+    /// <param name="Node">For standby, online, maintenance, end-maintenance, cleanup; for run-check, the node to check from (default: every director).</param>
     /// <param name="Group">For move, restart and cleanup.</param>
-    /// <param name="Target">For move: where to; for fence and confirm-fenced: whom.</param>
+    /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
     /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>
     /// <param name="RealServer">address:port.</param>
-    /// <param name="Why">For the audit log and those who come after you.</param>
+    /// <param name="Why">The reason, for the history and the audit log.</param>
     public sealed record ActionRequest(string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null, string Why = "");
 
     public sealed record DemonstrationRequest(string Verb, string Node);
 
-    /// <param name="Status">asked: handed on.</param>
+    /// <param name="Status">Always asked: the request was passed to the demo.</param>
     public sealed record ActionResult(string Status);
 }

@@ -16,7 +16,7 @@ public static class AgentsApi
     {
         var agents = api.MapGroup("").WithTags("Agents");
         agents.MapPost("/enroll", Enrol).WithSummary("Enrol a node with a one-time token").AllowAnonymous()
-            .WithDescription("Called by the agent. A node that was enrolled before gets a new identity; the older one ends.").WithMetadata(new BodyExample(Examples.Enroll));
+            .WithDescription("Called by the agent. A node that was enrolled before gets a new identity, and the old one is revoked.").WithMetadata(new BodyExample(Examples.Enroll));
         agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("The nonce an agent signs to connect").AllowAnonymous();
         agents.MapGet("/enrollment-tokens", Tokens).WithSummary("The newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin);
         agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Make an enrolment token").RequireAuthorization(Roles.Admin)

@@ -11,7 +11,7 @@ public static class AlertsApi
     public static void Map(RouteGroupBuilder api)
     {
         var alerts = api.MapGroup("/clusters/{cluster}/alerts").WithTags("Events");
-        alerts.MapGet("/", Get).WithSummary("Open alerts and the latest deliveries").RequireAuthorization(Roles.Viewer);
+        alerts.MapGet("/", Get).WithSummary("List open alerts and the latest deliveries").RequireAuthorization(Roles.Viewer);
         alerts.MapPost("/test", Test).WithSummary("Send a test alert to every recipient").RequireAuthorization(Roles.Operator)
             .WithDescription("The messages are queued. Read the alerts again to see whether they were delivered.");
     }

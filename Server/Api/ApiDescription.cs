@@ -17,7 +17,7 @@ public static class ApiDescription
             {
                 Title = "ClusterPortal",
                 Version = "v1",
-                Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json; what can change has an ETag and wants If-Match; a write may carry an Idempotency-Key.",
+                Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key.",
                 Contact = new OpenApiContact { Name = "Whoever runs this portal" },
             });
             o.AddServer(new OpenApiServer { Url = "/", Description = "This portal" });

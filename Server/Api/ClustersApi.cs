@@ -14,11 +14,11 @@ public static class ClustersApi
         var clusters = api.MapGroup("/clusters").WithTags("Clusters");
         clusters.MapGet("/", List).WithSummary("All clusters, the worst first").RequireAuthorization(Roles.Viewer);
         clusters.MapPost("/", Create).WithSummary("Create a cluster from its topology").RequireAuthorization(Roles.Admin)
-            .WithDescription("The body is the whole topology document; its name is the cluster's. It becomes revision 1.")
+            .WithDescription("The body is a complete topology, which names the cluster and becomes revision 1.")
             .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new TakesReason());
-        clusters.MapGet("/{cluster}", Get).WithSummary("One cluster").RequireAuthorization(Roles.Viewer);
+        clusters.MapGet("/{cluster}", Get).WithSummary("Get a cluster").RequireAuthorization(Roles.Viewer);
         clusters.MapDelete("/{cluster}", Delete).WithSummary("Delete a cluster").RequireAuthorization(Roles.Admin)
-            .WithDescription("Its agents are revoked and its history stays. Refused while it serves addresses, unless force=true.").WithMetadata(new WantsIfMatch());
+            .WithDescription("Revokes its agents and keeps its history. Refused while it holds VIPs, unless force=true.").WithMetadata(new WantsIfMatch());
     }
 
     private static Ok<IReadOnlyList<ClusterSummary>> List(LiveClusters live) => TypedResults.Ok(live.Overview);

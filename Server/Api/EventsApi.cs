@@ -13,8 +13,8 @@ public static class EventsApi
     private const int StreamBatch = 500;
 
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/clusters/{cluster}/events", Events).WithTags("Events").WithSummary("What happened, newest first").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Filtered by node, kind and least severity; the next page by cursor; at: what had happened by then. With Accept: text/event-stream every such event from now on as it is stored, or from the one after Last-Event-ID.")
+        api.MapGet("/clusters/{cluster}/events", Events).WithTags("Events").WithSummary("List events, newest first").RequireAuthorization(Roles.Viewer)
+            .WithDescription("With Accept: text/event-stream, streams matching events as they are stored, starting now or after Last-Event-ID.")
             .Produces<EventPage>().WithMetadata(new Streams());
 
     private static async Task<IResult> Events(
@@ -24,12 +24,12 @@ public static class EventsApi
         if (live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);
         if (cursor is { Length: > 0 } && !EventCursor.TryParse(cursor, out _))
-            return Problems.Invalid("The cursor is none of ours: take it as the last page gave it.", "/cursor", "bad-cursor");
+            return Problems.Invalid("The cursor is not valid. Pass it exactly as the previous page returned it.", "/cursor", "bad-cursor");
         if (limit is < 1 or > EventStore.MaxPage)
-            return Problems.Invalid($"limit is 1 to {EventStore.MaxPage}.", "/limit", "out-of-range");
+            return Problems.Invalid($"limit must be from 1 to {EventStore.MaxPage}.", "/limit", "out-of-range");
         var least = EventSeverity.Debug;
         if (severity is not null && !(Enum.TryParse(severity, ignoreCase: true, out least) && Enum.IsDefined(least)))
-            return Problems.Invalid($"\"{severity}\" is none of debug, info, warning, error.", "/severity", "unknown-severity");
+            return Problems.Invalid($"\"{severity}\" is not a valid severity. Use debug, info, warning or error.", "/severity", "unknown-severity");
         if (http.Request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.OrdinalIgnoreCase))
             return await StreamAsync(there, e => (node is null || e.Node == node) && (kind is null || e.Kind == kind) && e.Severity >= least, http, store);
         return TypedResults.Ok(await store.PageAsync(there.Head.Id, there.Head.Name, new(node, kind, severity is null ? null : least, cursor, limit, at), http.RequestAborted));
@@ -39,7 +39,7 @@ public static class EventsApi
     {
         var header = http.Request.Headers["Last-Event-ID"].ToString();
         if (header.Length > 0 && !long.TryParse(header, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            return Problems.Invalid("Last-Event-ID is the id of the last event that was received.", "/Last-Event-ID", "bad-cursor");
+            return Problems.Invalid("Last-Event-ID must be the id of the last event that you received.", "/Last-Event-ID", "bad-cursor");
         var last = header.Length > 0 ? long.Parse(header, CultureInfo.InvariantCulture) : await store.LastIdAsync(cluster.Head.Id, http.RequestAborted);
         return new EventStream<ClusterEvent>(ending => FollowAsync(cluster, wanted, last, store, ending));
     }

@@ -9,7 +9,7 @@ public static class ExportApi
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/clusters/{cluster}/export/{format}", Export).WithTags("Import").WithSummary("Export a revision").RequireAuthorization(Roles.Viewer)
-            .WithDescription($"format: {string.Join(", ", ExportService.Formats)}. revision: the newest unless given. Secrets are placeholders.");
+            .WithDescription($"format: {string.Join(", ", ExportService.Formats)}. By default the newest revision is exported. Secrets are replaced by placeholders.");
 
     private static async Task<Results<Ok<IReadOnlyList<ExportedFile>>, ProblemHttpResult>> Export(string cluster, string format, ExportService exports, CancellationToken cancellationToken, long? revision = null)
     {

@@ -52,14 +52,14 @@ public sealed class Idempotency(RequestDelegate next, IdempotencyStore store, ID
     {
         if (before.Path != path || before.BodyHash != hash)
         {
-            await Problems.Of(StatusCodes.Status422UnprocessableEntity, "idempotency-mismatch", "This Idempotency-Key was used for another request. Each request has a key of its own.").ExecuteAsync(http);
+            await Problems.Of(StatusCodes.Status422UnprocessableEntity, "idempotency-mismatch", "This Idempotency-Key was used for a different request. Use a new key for each request.").ExecuteAsync(http);
             return;
         }
 
         if (before.SealedAnswer is not { } sealedAnswer)
         {
             http.Response.Headers.RetryAfter = "1";
-            await Problems.Of(StatusCodes.Status409Conflict, "idempotency-under-way", "The first request with this Idempotency-Key is still under way.").ExecuteAsync(http);
+            await Problems.Of(StatusCodes.Status409Conflict, "idempotency-under-way", "The first request with this Idempotency-Key is still in progress. Try again shortly.").ExecuteAsync(http);
             return;
         }
 

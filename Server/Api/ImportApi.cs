@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Api;
 public static class ImportApi
 {
     public static void Map(RouteGroupBuilder api) =>
-        api.MapPost("/import", Import).WithTags("Import").WithSummary("Import the files of a predecessor").RequireAuthorization(Roles.Admin)
+        api.MapPost("/import", Import).WithTags("Import").WithSummary("Create a cluster from keepalived, heartbeat, ldirectord, ipvsadm or Pacemaker files").RequireAuthorization(Roles.Admin)
             .WithDescription(
             "dryRun=true accounts for every line of every file and creates nothing. "
             + "JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and "
@@ -26,7 +26,7 @@ public static class ImportApi
         }
         catch (Exception e) when (e is JsonException or InvalidDataException)
         {
-            return Problems.Invalid($"The body is not understood: {e.Message}", "", "not-understood");
+            return Problems.Invalid($"The body cannot be parsed: {e.Message}", "", "not-understood");
         }
 
         if (request is null)

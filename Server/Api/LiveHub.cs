@@ -39,7 +39,7 @@ public sealed class LiveHub(LiveClusters live) : Hub
         try
         {
             if (Interlocked.Increment(ref streams.Value) > MostStreams)
-                throw new HubException($"A connection follows at most {MostStreams} streams: end one, or open another connection.");
+                throw new HubException($"A connection can have at most {MostStreams} streams. Close one, or open another connection.");
             yield return feed.Now;
             await foreach (var newer in feed.Next.WithCancellation(cancellationToken))
                 yield return newer;

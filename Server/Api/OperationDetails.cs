@@ -32,26 +32,26 @@ public sealed class OperationDetails : IOperationFilter
     private static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
         ["cluster"] = "The cluster's name.",
-        ["name"] = "The part's name; a real server's address:port.",
+        ["name"] = "The item's name. For a real server, its address:port.",
         ["service"] = "The virtual service's name.",
         ["node"] = "A node's name, as in uname -n.",
         ["number"] = "The revision's number.",
         ["operation"] = "The operation's id.",
-        ["limit"] = "How many at most.",
-        ["cursor"] = "As the page before gave it.",
-        ["before"] = "Only what is older than this.",
-        ["since"] = "The last revision that you know; the newest unless given.",
-        ["from"] = "The older revision; the one before unless given.",
-        ["revision"] = "The revision's number; the newest unless given.",
-        ["format"] = "One of the forms named above.",
+        ["limit"] = "The maximum number of results.",
+        ["cursor"] = "The cursor that the previous page returned.",
+        ["before"] = "Return only entries older than this.",
+        ["since"] = "Stream the revisions after this one. Default: the newest.",
+        ["from"] = "The revision to compare with. Default: the previous one.",
+        ["revision"] = "The revision's number. Default: the newest.",
+        ["format"] = "One of the formats listed above.",
         ["kind"] = "Only events of this kind.",
-        ["severity"] = "Only events at least as severe: debug, info, warning or error.",
+        ["severity"] = "The minimum severity: debug, info, warning or error.",
         ["id"] = "The token's id.",
-        ["agent"] = "The agent's id, as enrolment gave it.",
-        ["at"] = "A moment of the past (RFC 3339).",
-        ["dryRun"] = "True: says what would happen, and changes nothing.",
-        ["trial"] = "True: one node after the other takes it, and it is taken back when it does harm.",
-        ["force"] = "True: also when addresses are held.",
+        ["agent"] = "The id that the agent received at enrolment.",
+        ["at"] = "Return the state at this past time (RFC 3339).",
+        ["dryRun"] = "Report what would happen, and change nothing.",
+        ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",
+        ["force"] = "Proceed even if VIPs are up.",
     };
 
     public void Apply(OpenApiOperation operation, OperationFilterContext context)
@@ -80,28 +80,28 @@ public sealed class OperationDetails : IOperationFilter
         }
         else
         {
-            Refuse(operation, context, StatusCodes.Status401Unauthorized, "Who are you?");
-            Refuse(operation, context, StatusCodes.Status403Forbidden, "Your role does not allow it.");
+            Refuse(operation, context, StatusCodes.Status401Unauthorized, "The token or session is missing or not valid.");
+            Refuse(operation, context, StatusCodes.Status403Forbidden, "Your role does not allow this operation.");
         }
 
         if (metadata.OfType<WantsIfMatch>().FirstOrDefault() is { } wants)
         {
-            AddHeader(operation, "If-Match", "The ETag of what you have read.", required: !wants.OrNew);
+            AddHeader(operation, "If-Match", "The ETag of the version that you are changing.", required: !wants.OrNew);
             if (wants.OrNew)
-                AddHeader(operation, "If-None-Match", "* instead of If-Match: there is none of that name yet.", required: false);
-            Refuse(operation, context, StatusCodes.Status409Conflict, "It stands against what is there, or a revision is on trial.");
-            Refuse(operation, context, StatusCodes.Status412PreconditionFailed, "Someone else was first: changes has what they did, ETag what to read next.");
+                AddHeader(operation, "If-None-Match", "Send * instead of If-Match to create a new item.", required: false);
+            Refuse(operation, context, StatusCodes.Status409Conflict, "The request conflicts with the current state, or a staged rollout is in progress.");
+            Refuse(operation, context, StatusCodes.Status412PreconditionFailed, "Someone else changed it first. changes lists what they changed, and ETag is the current version.");
             Refuse(operation, context, StatusCodes.Status428PreconditionRequired, "If-Match is missing.");
         }
 
         if (metadata.OfType<TakesReason>().Any())
-            AddHeader(operation, Requests.WhyHeader, "Why; it stands in the revision and in the audit log.", required: false);
+            AddHeader(operation, Requests.WhyHeader, "The reason for the change, stored in the revision and the audit log.", required: false);
         if (metadata.OfType<TakesIdempotencyKey>().Any())
-            AddHeader(operation, "Idempotency-Key", "Any word of your own: the same request sent again with it is done once.", required: false);
+            AddHeader(operation, "Idempotency-Key", "A unique value of your choice. A request that is repeated with the same key is executed only once.", required: false);
         if (metadata.OfType<Streams>().Any())
-            AddHeader(operation, "Last-Event-ID", "The id of the last event that was received: the stream goes on after it.", required: false);
-        Refuse(operation, context, StatusCodes.Status429TooManyRequests, "Too many requests: Retry-After says in how many seconds to try again.");
-        Refuse(operation, context, null, "A problem (RFC 9457) with a type that never changes: see docs/api.md.");
+            AddHeader(operation, "Last-Event-ID", "The id of the last event that you received. The stream resumes after it.", required: false);
+        Refuse(operation, context, StatusCodes.Status429TooManyRequests, "Too many requests. Retry-After gives the seconds to wait.");
+        Refuse(operation, context, null, "An error (RFC 9457) with a stable type. See docs/api.md.");
     }
 
     private static void Refuse(OpenApiOperation operation, OperationFilterContext context, int? status, string description) =>

@@ -24,7 +24,7 @@ public static class PartsApi
         Map<PingGroup>(api, "ping-groups", "pingGroups", "ping group");
         var servers = api.MapGroup("/clusters/{cluster}/virtual-services/{service}/real-servers").WithTags("Topology parts");
         servers.MapGet("/", (string cluster, string service, LiveClusters live, HttpContext http) => All(cluster, RealServers, service, live, http))
-            .WithSummary("Every real server of a virtual service").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<RealServer>>();
+            .WithSummary("List the real servers of a virtual service").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<RealServer>>();
         MapOne<RealServer>(servers, "real server", (name, route) => new(RealServers, name, route["service"]?.ToString()));
     }
 
@@ -33,7 +33,7 @@ public static class PartsApi
     {
         var parts = api.MapGroup($"/clusters/{{cluster}}/{route}").WithTags("Topology parts");
         parts.MapGet("/", (string cluster, LiveClusters live, HttpContext http) => All(cluster, list, parent: null, live, http))
-            .WithSummary($"Every {what}").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<T>>();
+            .WithSummary($"List each {what}").RequireAuthorization(Roles.Viewer).Produces<IReadOnlyList<T>>();
         MapOne<T>(parts, what, (name, _) => new(list, name));
     }
 
@@ -41,7 +41,7 @@ public static class PartsApi
         where T : notnull
     {
         parts.MapGet("/{name}", (string cluster, string name, LiveClusters live, HttpContext http) => One(cluster, at(name, http.Request.RouteValues), live, http))
-            .WithSummary($"One {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
+            .WithSummary($"Get a {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
         parts.MapPut("/{name}",
             (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
                 ChangeAsync(cluster, http, live, loader, topologies, (document, body) =>
@@ -57,7 +57,7 @@ public static class PartsApi
             ClusterLoader loader, TopologyService topologies, bool force = false) =>
                 ChangeAsync(cluster, http, live, loader, topologies, (document, _) =>
                     Remove(document, at(name, http.Request.RouteValues), force ? null : live.Find(cluster)?.Snapshots.Now)))
-            .WithSummary($"Remove a {what}").WithDescription("Refused while it holds addresses, with what would become of them, unless force=true.").RequireAuthorization(Roles.Admin).Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
+            .WithSummary($"Remove a {what}").WithDescription("Refused while it holds VIPs, unless force=true. The error says what would happen to them.").RequireAuthorization(Roles.Admin).Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
     }
 
     private static IResult All(string cluster, string list, string? parent, LiveClusters live, HttpContext http)
@@ -117,7 +117,7 @@ public static class PartsApi
         {
             return JsonNode.Parse(text.Value!, documentOptions: new() { AllowDuplicateProperties = false }) is JsonObject body
                 ? new(body, null)
-                : Answers.Not<JsonObject?>(Codes.Invalid, $"The body is no JSON object.", [ValidationProblem.Of("", "not-json", $"The body is no JSON object.")]);
+                : Answers.Not<JsonObject?>(Codes.Invalid, $"The body must be a JSON object.", [ValidationProblem.Of("", "not-json", $"The body must be a JSON object.")]);
         }
         catch (JsonException e)
         {
@@ -133,7 +133,7 @@ public static class PartsApi
         if (document.List(address.List, address.Parent) is null)
             return PortalError.Of(Codes.NotFound, $"There is no virtual service \"{address.Parent}\".");
         if (document.KeyOf(body, address.Parent) != address.Name)
-            return PortalError.Of(Codes.Invalid, $"The path says \"{address.Name}\", the body \"{document.KeyOf(body, address.Parent)}\".", [ValidationProblem.Of("/name", "name-mismatch", $"The name in the path and in the body are the same, or the body has none.")]);
+            return PortalError.Of(Codes.Invalid, $"The name is \"{address.Name}\" in the path, but \"{document.KeyOf(body, address.Parent)}\" in the body.", [ValidationProblem.Of("/name", "name-mismatch", $"Use the same name in the path and the body, or omit it from the body.")]);
         document.Put(address, body);
         return null;
     }

@@ -56,7 +56,7 @@ public static class Problems
             return;
         var word = WordOf(problem.Status ?? context.HttpContext.Response.StatusCode);
         if (HoldsNul(context.Exception))
-            problem.Detail = "Text may not hold the character U+0000.";
+            problem.Detail = "Text must not contain the character U+0000.";
         problem.Type = Root + word;
         problem.Title = Title(word);
         if (problem.Status == StatusCodes.Status400BadRequest)
@@ -126,27 +126,27 @@ public static class Problems
 
     private static string Title(string word) => word switch
     {
-        "bad-request" => "The request is not understood",
-        "unauthenticated" => "Sign in first",
-        "csrf" => "The request may come from another site",
-        "method-not-allowed" => "This cannot be done here",
+        "bad-request" => "Bad request",
+        "unauthenticated" => "Authentication required",
+        "csrf" => "Possible cross-site request",
+        "method-not-allowed" => "Method not allowed",
         "too-large" => "The request is too large",
-        "unsupported-media-type" => "The body's type is not read here",
+        "unsupported-media-type" => "Unsupported media type",
         "too-many-requests" => "Too many requests",
-        "unavailable" => "Not now",
+        "unavailable" => "Service unavailable",
         Codes.Forbidden => "Your role does not allow this",
         Codes.Refused => "Refused",
-        Codes.NotFound => "There is no such thing",
+        Codes.NotFound => "Not found",
         Codes.Invalid => "The document is not valid",
-        Codes.PreconditionFailed => "Someone else was first",
-        Codes.PreconditionRequired => "Say what you have read",
-        Codes.Conflict => "It stands against what is there",
-        Codes.Unreachable => "The agent does not answer",
-        Codes.DatabaseAway => "The database is away",
+        Codes.PreconditionFailed => "Changed by someone else",
+        Codes.PreconditionRequired => "If-Match is required",
+        Codes.Conflict => "Conflict with the current state",
+        Codes.Unreachable => "The agent is unreachable",
+        Codes.DatabaseAway => "The database is unreachable",
         Codes.DatabaseFull => "The database's disk is full",
         Codes.CommitUnknown => "The change may or may not be stored",
         "idempotency-mismatch" => "The key was used for another request",
-        "idempotency-under-way" => "The first request with that key is under way",
-        _ => "The portal failed",
+        "idempotency-under-way" => "The first request with that key is still in progress",
+        _ => "Internal error in the portal",
     };
 }

@@ -27,7 +27,7 @@ public static class Requests
         var header = http.Request.Headers.IfMatch.ToString().Trim();
         return header.Length > 0
             ? Answers.Ok(header)
-            : Answers.Not<string>(Codes.PreconditionRequired, $"A change needs If-Match with the ETag of what you have read (GET it first), so that nobody's change is lost.");
+            : Answers.Not<string>(Codes.PreconditionRequired, $"A change requires If-Match, so that it cannot overwrite someone else's. GET the resource first and send its ETag.");
     }
 
     /// <summary>The same, or null for who adds what must not be there yet (If-None-Match: *).</summary>

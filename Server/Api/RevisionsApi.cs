@@ -15,10 +15,10 @@ public static class RevisionsApi
     public static void Map(RouteGroupBuilder api)
     {
         var revisions = api.MapGroup("/clusters/{cluster}/revisions").WithTags("Revisions");
-        revisions.MapGet("/", List).WithSummary("Revisions, newest first").WithDescription("The next page: before=the lowest number of this one.").RequireAuthorization(Roles.Viewer);
-        revisions.MapGet("/{number:long}", Get).WithSummary("One revision with its topology").RequireAuthorization(Roles.Viewer);
-        revisions.MapGet("/{number:long}/diff", Diff).WithSummary("What changed up to a revision").WithDescription("from: the older one; the one before unless given.").RequireAuthorization(Roles.Viewer);
-        revisions.MapPost("/{number:long}/rollback", Rollback).WithSummary("Make an older topology the newest revision").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
+        revisions.MapGet("/", List).WithSummary("List revisions, newest first").WithDescription("For the next page, set before to the lowest number on this page.").RequireAuthorization(Roles.Viewer);
+        revisions.MapGet("/{number:long}", Get).WithSummary("Get a revision and its topology").RequireAuthorization(Roles.Viewer);
+        revisions.MapGet("/{number:long}/diff", Diff).WithSummary("Compare two revisions").WithDescription("Lists the changes between the revision in from and this one.").RequireAuthorization(Roles.Viewer);
+        revisions.MapPost("/{number:long}/rollback", Rollback).WithSummary("Roll back: save an older topology as a new revision").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
     }
 
     private static async Task<Results<Ok<IReadOnlyList<RevisionInfo>>, ProblemHttpResult>> List(string cluster, TopologyService topologies, CancellationToken cancellationToken, long? before = null, int limit = 200) =>

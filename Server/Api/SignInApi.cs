@@ -17,7 +17,7 @@ public static class SignInApi
         access.MapPost("/sign-out", (Delegate)SignOut).WithSummary("End the session").RequireAuthorization(Roles.Viewer);
         access.MapGet("/me", Me).WithSummary("Who you are").RequireAuthorization(Roles.Viewer);
         access.MapPost("/sign-in-links", CreateLink).WithSummary("Make a one-time sign-in link").RequireAuthorization(Roles.Admin)
-            .WithDescription("Good once, for 24 hours. Without a name: for the first admin. A person who is not there yet is made, with the role.").WithMetadata(new BodyExample(Examples.SignInLink));
+            .WithDescription("Valid once, for 24 hours. The default user is admin. A user who does not exist yet is created with the given role.").WithMetadata(new BodyExample(Examples.SignInLink));
     }
 
     private static async Task<Results<NoContent, ProblemHttpResult>> SignIn(Credentials body, HttpContext http, SignInGuard guard, AccessStore store, AuditLog audit)

@@ -10,12 +10,12 @@ public static class StatusApi
     public static void Map(RouteGroupBuilder api)
     {
         var cluster = api.MapGroup("/clusters/{cluster}").WithTags("Status");
-        cluster.MapGet("/status", Status).WithSummary("All that is known of a cluster right now").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Every part says from which node it is, and when the portal heard it; nothing is guessed. at: as it was known at that moment.");
-        cluster.MapGet("/ipvs", Tables).WithSummary("The directors' IPVS tables with counters and rates").RequireAuthorization(Roles.Viewer)
-            .WithDescription("at: as they were at that moment.");
-        cluster.MapGet("/drift", Drift).WithSummary("What is not as it was declared").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Nodes on another revision, tables that someone has changed by hand, and what agents warn of.");
+        cluster.MapGet("/status", Status).WithSummary("Get a cluster's status").RequireAuthorization(Roles.Viewer)
+            .WithDescription("Each part names the node that reported it and the time of the report. Use at for the status at a past time.");
+        cluster.MapGet("/ipvs", Tables).WithSummary("Get the directors' IPVS tables with counters and rates").RequireAuthorization(Roles.Viewer)
+            .WithDescription("Use at for the tables at a past time.");
+        cluster.MapGet("/drift", Drift).WithSummary("List differences from the topology").RequireAuthorization(Roles.Viewer)
+            .WithDescription("Nodes on another revision, IPVS tables that were changed by hand, and the agents' warnings.");
     }
 
     private static async Task<Results<Ok<ClusterStatus>, ProblemHttpResult>> Status(string cluster, LiveClusters live, Past past, CancellationToken cancellationToken, DateTimeOffset? at = null)

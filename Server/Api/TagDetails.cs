@@ -8,17 +8,17 @@ public sealed class TagDetails : IDocumentFilter
 {
     private static readonly Dictionary<string, string> Descriptions = new(StringComparer.Ordinal)
     {
-        ["Access"] = "People, API tokens, sign-in and the audit log.",
-        ["Actions"] = "What operators do to a running cluster, as operations with progress, result and cancel.",
-        ["Agents"] = "How a node becomes one that the portal knows, and ceases to be.",
-        ["Clusters"] = "The clusters themselves.",
-        ["Events"] = "What happened, by page or as a stream.",
-        ["Import"] = "From the files of heartbeat, ldirectord, keepalived and ipvsadm, and back.",
-        ["Revisions"] = "Every change ever made, by whom and why, and the way back.",
-        ["Status"] = "What is now, or was at a moment of the past.",
-        ["Topology"] = "The whole document of what is declared.",
-        ["Topology parts"] = "Its parts, one by one.",
-        ["What if"] = "What would happen if, and the same for real.",
+        ["Access"] = "Users, API tokens, sign-in and the audit log.",
+        ["Actions"] = "Actions on a running cluster. Each is an operation that you can follow and cancel.",
+        ["Agents"] = "Enrol and revoke the agents of nodes.",
+        ["Clusters"] = "Create, list and delete clusters.",
+        ["Events"] = "A cluster's events, paged or streamed.",
+        ["Import"] = "Import and export the configuration of heartbeat, ldirectord, keepalived and ipvsadm.",
+        ["Revisions"] = "The history of a topology: who changed what and why, and rollback.",
+        ["Status"] = "Current and past status.",
+        ["Topology"] = "A cluster's configuration as one document.",
+        ["Topology parts"] = "Individual nodes, groups, services and other parts of a topology.",
+        ["What if"] = "Predict the effect of a failure, or test it in a drill.",
     };
 
     public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)

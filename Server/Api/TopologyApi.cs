@@ -15,13 +15,13 @@ public static class TopologyApi
     public static void Map(RouteGroupBuilder api)
     {
         var topology = api.MapGroup("/clusters/{cluster}/topology").WithTags("Topology");
-        topology.MapGet("/", Get).WithSummary("The topology").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Canonical, indented JSON with its ETag; 304 when If-None-Match names it.").Produces<ClusterTopology>();
+        topology.MapGet("/", Get).WithSummary("Get the topology").RequireAuthorization(Roles.Viewer)
+            .WithDescription("Returns canonical, indented JSON and its ETag, or 304 if If-None-Match matches.").Produces<ClusterTopology>();
         topology.MapPut("/", Put).WithSummary("Change the topology").RequireAuthorization(Roles.Admin)
-            .WithDescription("Validated as a whole; a new revision, signed and sent to the agents. "
-                + "dryRun=true answers the plan and changes nothing; with If-None-Match: * also for a cluster that does not exist yet. "
-                + "trial=true gives it to the agents one after the other and takes it back when it does harm: "
-                + "the answer is the operation.")
+            .WithDescription("Validates the whole topology, saves it as a signed revision and sends it to the agents. "
+                + "dryRun=true returns the plan and changes nothing; with If-None-Match: * it also plans a new cluster. "
+                + "trial=true starts a staged rollout, which is rolled back if it causes a failure; "
+                + "the response is then the operation.")
             .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new WantsIfMatch(), new TakesReason(), new AlsoAnswers(typeof(RevisionInfo)));
     }
 

@@ -11,15 +11,15 @@ public static class UsersApi
     public static void Map(RouteGroupBuilder api)
     {
         var access = api.MapGroup("").WithTags("Access");
-        access.MapGet("/users", Users).WithSummary("People who may sign in").RequireAuthorization(Roles.Admin);
-        access.MapGet("/users/{name}", User).WithSummary("One person").RequireAuthorization(Roles.Admin);
-        access.MapPut("/users/{name}", Save).WithSummary("Add a person, or give one a new role or password").RequireAuthorization(Roles.Admin)
+        access.MapGet("/users", Users).WithSummary("List users").RequireAuthorization(Roles.Admin);
+        access.MapGet("/users/{name}", User).WithSummary("Get a user").RequireAuthorization(Roles.Admin);
+        access.MapPut("/users/{name}", Save).WithSummary("Create a user, or change a user's role or password").RequireAuthorization(Roles.Admin)
             .WithDescription("Their sessions end when either changes.").WithMetadata(new BodyExample(Examples.User), new WantsIfMatch(OrNew: true));
-        access.MapDelete("/users/{name}", Delete).WithSummary("Remove a person").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
-        access.MapGet("/tokens", Tokens).WithSummary("API tokens, without their secrets").RequireAuthorization(Roles.Admin);
-        access.MapGet("/tokens/{id:guid}", Token).WithSummary("One API token, without its secret").RequireAuthorization(Roles.Admin);
-        access.MapPost("/tokens", CreateToken).WithSummary("Make an API token").RequireAuthorization(Roles.Admin)
-            .WithDescription("The secret is shown once. days=0: it does not expire.").WithMetadata(new BodyExample(Examples.Token));
+        access.MapDelete("/users/{name}", Delete).WithSummary("Delete a user").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
+        access.MapGet("/tokens", Tokens).WithSummary("List API tokens, without their secrets").RequireAuthorization(Roles.Admin);
+        access.MapGet("/tokens/{id:guid}", Token).WithSummary("Get an API token, without its secret").RequireAuthorization(Roles.Admin);
+        access.MapPost("/tokens", CreateToken).WithSummary("Create an API token").RequireAuthorization(Roles.Admin)
+            .WithDescription("The secret is shown only once. With days=0 the token never expires.").WithMetadata(new BodyExample(Examples.Token));
         access.MapDelete("/tokens/{id:guid}", Revoke).WithSummary("Revoke an API token").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
     }
 

@@ -13,7 +13,7 @@ public static class WatchApi
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/clusters/{cluster}/watch", Watch).WithTags("Revisions").WithSummary("Follow the revisions of a cluster").RequireAuthorization(Roles.Viewer)
-            .WithDescription("A stream (text/event-stream) of every revision after since, or after Last-Event-ID: each once, in order, none left out, and then each new one. The id of an event is the revision's number. A bookmark without data begins it.")
+            .WithDescription("Streams (text/event-stream) every revision after since or Last-Event-ID, exactly once and in order. An event's id is the revision number. The first event is a bookmark without data.")
             .Produces<WatchedRevision>(StatusCodes.Status200OK, "text/event-stream").WithMetadata(new Streams());
 
     private static IResult Watch(string cluster, HttpContext http, LiveClusters live, RevisionStore store, long? since = null)
@@ -22,7 +22,7 @@ public static class WatchApi
             return Problems.NoCluster(cluster);
         var header = http.Request.Headers["Last-Event-ID"].ToString();
         if (header.Length > 0 && !long.TryParse(header, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            return Problems.Invalid("Last-Event-ID is the number of the last revision that was received.", "/Last-Event-ID", "bad-cursor");
+            return Problems.Invalid("Last-Event-ID must be the number of the last revision that you received.", "/Last-Event-ID", "bad-cursor");
         var last = header.Length > 0 ? long.Parse(header, CultureInfo.InvariantCulture) : since ?? there.Head.Revision.Number;
         if (last < 0 || last > there.Head.Revision.Number)
             return Problems.Invalid($"The newest revision is {there.Head.Revision.Number}.", "/since", "out-of-range");
@@ -48,5 +48,5 @@ public static class WatchApi
     }
 }
 
-/// <param name="Changes">Since the revision before; of the first revision everything is added.</param>
+/// <param name="Changes">Compared with the previous revision. In the first revision everything is added.</param>
 public sealed record WatchedRevision(RevisionInfo Revision, IReadOnlyList<TopologyChange> Changes);

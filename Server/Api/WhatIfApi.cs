@@ -11,12 +11,12 @@ public static class WhatIfApi
     public static void Map(RouteGroupBuilder api)
     {
         var cluster = api.MapGroup("/clusters/{cluster}").WithTags("What if");
-        cluster.MapPost("/preview", Preview).WithSummary("What would happen if").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Plays the agents' own decisions on from how the cluster stands: nodes without power, links cut, real servers that no longer answer, another topology. Changes nothing.")
+        cluster.MapPost("/preview", Preview).WithSummary("Predict the effect of a failure or a change").RequireAuthorization(Roles.Viewer)
+            .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, failed real servers or another topology. Changes nothing.")
             .WithMetadata(new BodyExample("""{ "nodesLost": ["lb1"], "cuts": [{ "from": "lb2", "to": "web1" }], "seconds": 60 }"""));
         cluster.MapGet("/drills", Presets).WithSummary("Drills that fit the cluster as it is").RequireAuthorization(Roles.Viewer);
-        cluster.MapPost("/actions/drill", Drill).WithSummary("Drop heartbeats for real, for a time").RequireAuthorization(Roles.Operator)
-            .WithDescription("Step by step, with what was predicted beside what happened. Agents take heartbeats again by themselves, even when the portal is gone.")
+        cluster.MapPost("/actions/drill", Drill).WithSummary("Start a drill: drop real heartbeats for a limited time").RequireAuthorization(Roles.Operator)
+            .WithDescription("Reports the prediction and the result of each step. Agents end the drill by themselves, even if the portal is down.")
             .WithMetadata(new BodyExample("""{ "name": "isolate lb1", "steps": [{ "name": "alone", "cuts": [{ "from": "lb1", "to": "lb2" }, { "from": "lb1", "to": "web1" }], "seconds": 15 }] }"""));
     }
 

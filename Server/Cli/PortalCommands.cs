@@ -36,7 +36,7 @@ public static class PortalCommands
                 ["restore", var file, ..] when IsWord(file) => await DatabaseDump.ReadAsync(direct, file, cancellationToken),
                 ["admin-link", ..] => await LinkAsync(provider, configuration, args is [_, var name, ..] && IsWord(name) ? name : Bootstrap.FirstAdmin, cancellationToken),
                 ["verify-audit", ..] => await VerifyAsync(provider, cancellationToken),
-                _ => await SayAsync($"{args[0]} wants the name of a file."),
+                _ => await SayAsync($"{args[0]} requires a file name."),
             };
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or CryptographicException || Database.IsAway(e))
@@ -65,16 +65,16 @@ public static class PortalCommands
     {
         var (audit, head) = (provider.GetRequiredService<AuditLog>(), provider.GetRequiredService<AuditHead>());
         if (await audit.FirstBrokenAsync(cancellationToken) is { } broken)
-            return await SayAsync($"The audit log was changed: entry {broken} does not follow from the one before.");
+            return await SayAsync($"The audit log was changed: its hash chain breaks at entry {broken}.");
         if (head.Read() is not { } seen)
         {
-            await Console.Out.WriteLineAsync("Every entry of the audit log follows from the one before. Whether the newest are there is not known: that takes the portal's SealingKey or DataDirectory.");
+            await Console.Out.WriteLineAsync("The audit log's hash chain is intact. To check that the newest entries were not removed, give the portal's SealingKey or DataDirectory.");
             return 0;
         }
 
         if (!await audit.HasAsync(seen, cancellationToken))
-            return await SayAsync($"The audit log was changed: entry {seen.Id}, which the portal has seen, is missing or is another one. After the restore of an older backup that is so: delete {head.File}, and the portal begins anew.");
-        await Console.Out.WriteLineAsync("The audit log is whole.");
+            return await SayAsync($"The audit log was changed: entry {seen.Id}, which the portal recorded, is missing or different. This is expected after restoring an older backup; in that case, delete {head.File}.");
+        await Console.Out.WriteLineAsync("The audit log is intact.");
         return 0;
     }
 

@@ -225,7 +225,7 @@ public sealed class AccessStore(IDbContextFactory<PortalDb> databases, IPassword
 
     private static string ETagOf(string stamp) => $"\"{Convert.ToHexStringLower(TokenSecrets.Hash(stamp)[..6])}\"";
 
-    private static Answer<T> Stale<T>(string name) => Answers.Not<T>(Codes.PreconditionFailed, $"Someone else was first: \"{name}\" is not what you have read. Read it again, and change that.");
+    private static Answer<T> Stale<T>(string name) => Answers.Not<T>(Codes.PreconditionFailed, $"Someone else has changed \"{name}\" since you read it. Reload it and repeat your change.");
 
     private static readonly Account Nobody = new() { Role = "" };
 

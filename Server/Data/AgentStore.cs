@@ -6,7 +6,7 @@ namespace ClusterPortal.Server.Data;
 /// <summary>Agents and the one-time tokens that make them.</summary>
 public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog audit, TimeProvider time)
 {
-    public static Sentence TokenGone => $"The enrolment token was used by someone else just now, or has run out. Make a new one.";
+    public static Sentence TokenGone => $"The enrolment token has just been used or has expired. Create a new one.";
 
     public async Task<IReadOnlyList<AgentRecord>> AllAsync(CancellationToken cancellationToken)
     {

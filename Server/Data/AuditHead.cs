@@ -85,6 +85,6 @@ public sealed partial class AuditHead(AuditLog audit, SealingKey sealing, Databa
         _told = true;
     }
 
-    [LoggerMessage(LogLevel.Error, "The audit log does not go on from what was seen of it: {Trouble}. verify-audit says more; {File} stays as it is")]
+    [LoggerMessage(LogLevel.Error, "The audit log no longer matches its recorded head: {Trouble}. Run verify-audit. {File} is left unchanged")]
     private static partial void Broken(ILogger log, string trouble, string file);
 }

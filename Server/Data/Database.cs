@@ -49,7 +49,7 @@ public sealed class Database
             ? PortalError.Of(Codes.DatabaseFull, $"The database's disk is full. Nothing was changed, and the clusters keep running. "
                 + $"Free some space and try again.")
             : PortalError.Of(Codes.DatabaseAway,
-            $"The portal cannot reach its database. Nothing was changed; the clusters go on by themselves.");
+            $"The portal cannot reach its database. Nothing was changed, and the clusters keep running.");
 
     /// <summary>True when the database cannot be reached or take writes for now, as opposed to having refused what was asked.</summary>
     public static bool IsAway(Exception? e) => e switch

@@ -34,7 +34,7 @@ public static class DatabaseDump
         await using var holds =
             new NpgsqlCommand("SELECT coalesce(to_regclass('clusters'), to_regclass('public.clusters')) IS NOT NULL", connection);
         if ((bool)(await holds.ExecuteScalarAsync(cancellationToken))!)
-            throw new InvalidOperationException("This database holds a portal already. Restore into an empty one: another DataDirectory, or a new database.");
+            throw new InvalidOperationException("This database already contains a portal's data. Restore into an empty one: another DataDirectory, or a new database.");
         return await RunAsync(connectionString, "pg_restore", ["--exit-on-error", "--single-transaction", "--no-owner", "--dbname=" + connection.Database, Path.GetFullPath(file)], cancellationToken);
     }
 

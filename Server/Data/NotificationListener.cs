@@ -89,12 +89,12 @@ public sealed partial class NotificationListener(
         + "The portal is not ready: set ConnectionStrings:Direct to PostgreSQL itself or to a pool in session mode")]
     private static partial void Deaf(ILogger log);
 
-    [LoggerMessage(LogLevel.Warning, "The database is away: {Reason}. Agents stay connected and keep their events; trying again.")]
+    [LoggerMessage(LogLevel.Warning, "The database is unreachable: {Reason}. Agents stay connected and keep their events; trying again.")]
     private static partial void Lost(ILogger log, string reason);
 
-    [LoggerMessage(LogLevel.Error, "What the database holds could not be taken over; trying again")]
+    [LoggerMessage(LogLevel.Error, "Could not load the state from the database; trying again")]
     private static partial void Failed(ILogger log, Exception e);
 
-    [LoggerMessage(LogLevel.Information, "The database is here.")]
+    [LoggerMessage(LogLevel.Information, "Connected to the database.")]
     private static partial void Found(ILogger log);
 }

@@ -28,7 +28,7 @@ public sealed class SealingKey(IConfiguration configuration)
     public void Prepare(bool isNeeded)
     {
         if (isNeeded && (File is null || !System.IO.File.Exists(File)))
-            throw new InvalidOperationException($"The database is sealed by a key that is not here ({File ?? "SealingKey names no file"}). Bring back the file sealing.key that belongs to it.");
+            throw new InvalidOperationException($"The database is encrypted with a key that is missing ({File ?? "SealingKey names no file"}). Restore the sealing.key that belongs to it.");
         if (File is null || System.IO.File.Exists(File))
             return;
         Directory.CreateDirectory(Path.GetDirectoryName(File)!);

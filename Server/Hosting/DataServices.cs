@@ -19,7 +19,7 @@ public static class DataServices
         if (configuration.GetConnectionString("Portal") is { Length: > 0 } configured)
             return (configured, null);
         if (configuration["DataDirectory"] is not { Length: > 0 } directory)
-            throw new InvalidOperationException("Say where the portal keeps its data: --DataDirectory FOLDER for a PostgreSQL of its own, or --ConnectionStrings:Portal for one that is there.");
+            throw new InvalidOperationException("No database is configured. Use --DataDirectory DIRECTORY for a private PostgreSQL, or --ConnectionStrings:Portal for an existing one.");
         var own = await PrivatePostgres.StartAsync(Path.Combine(directory, "pg"), durable: !configuration.GetValue("DataDirectory:Volatile", false), cancellationToken: cancellationToken);
         return (own.ConnectionString, own);
     }

@@ -19,7 +19,7 @@ public static class SameSiteWrites
         var byCookie = http.User.Identity?.AuthenticationType == Sessions.SchemeName;
         if (isWrite && byCookie && request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase) && request.Headers[Header] != Value)
         {
-            await Problems.Of(StatusCodes.Status403Forbidden, "csrf", $"A change by cookie needs the header {Header}: {Value}. Programs use an API token instead.").ExecuteAsync(http);
+            await Problems.Of(StatusCodes.Status403Forbidden, "csrf", $"A write with a session cookie requires the header {Header}: {Value}. In scripts, use an API token instead.").ExecuteAsync(http);
             return;
         }
 

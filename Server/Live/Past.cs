@@ -66,6 +66,6 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         + $"{string.Join(' ', r.Groups.Select(g => $"{g.Group}:{g.State}"))} {string.Join(' ', r.Addresses.Select(a => $"{a.Address}:{a.GateOpen}"))} {string.Join(' ', r.Checks.Where(c => c.State != CheckState.Up).Select(c => $"{c.Service}:{c.RealServer}:{c.State}"))}"))
         + $"\n{status.Cluster.Revision} {string.Join(' ', status.Operations.Select(o => $"{o.Id}:{o.State}"))}";
 
-    [LoggerMessage(LogLevel.Debug, "No picture was taken: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "Could not store a status snapshot: {Reason}")]
     private static partial void NotTaken(ILogger log, string reason);
 }

@@ -31,6 +31,6 @@ public sealed partial class Retention(EventStore events, PictureStore pictures, 
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "Old events are forgotten later: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Could not delete old events; trying again later: {Reason}")]
     private static partial void Later(ILogger log, string reason);
 }

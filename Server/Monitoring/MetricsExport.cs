@@ -55,7 +55,7 @@ public static partial class MetricsExport
         if (!isScraper && Actor.Of(http.User)?.Has(Roles.Viewer) != true)
         {
             return Problems.Of(StatusCodes.Status401Unauthorized, "unauthenticated",
-                "Metrics want the scrape token (Metrics:Token) or an API token.").ExecuteAsync(http);
+                "Metrics require the scrape token (Metrics:Token) or an API token.").ExecuteAsync(http);
         }
 
         return export(http);

@@ -28,22 +28,22 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.ConfirmFenced => ForTarget(ConfirmFenced),
         OperationKind.RunCheck => ForService(RunCheck),
         OperationKind.SelfTest => ForService(SelfTest),
-        _ => Invalid("/kind", "unknown-kind", $"\"{request.Kind}\" is no action."),
+        _ => Invalid("/kind", "unknown-kind", $"\"{request.Kind}\" is not a valid action."),
     };
 
     private Answer<ActionPlan> ForNode(Func<string, ActionPlan> plan) =>
-        request.Node is not { } node ? Missing("/node", $"Say which node.") : NoNode("/node", node) ?? Answers.Ok(plan(node));
+        request.Node is not { } node ? Missing("/node", $"Specify a node.") : NoNode("/node", node) ?? Answers.Ok(plan(node));
 
     private Answer<ActionPlan> ForTarget(Func<string, Answer<ActionPlan>> plan) =>
-        (request.Target ?? request.Node) is not { } target ? Missing("/target", $"Say which node.") : NoNode("/target", target) ?? plan(target);
+        (request.Target ?? request.Node) is not { } target ? Missing("/target", $"Specify a node.") : NoNode("/target", target) ?? plan(target);
 
     private Answer<ActionPlan> ForGroup(Func<string, Answer<ActionPlan>> plan) =>
-        request.Group is not { } group ? Missing("/group", $"Say which group.")
+        request.Group is not { } group ? Missing("/group", $"Specify a group.")
         : status.Topology.Groups.All(g => g.Name != group) ? Invalid("/group", "unknown-group", $"There is no group \"{group}\".")
         : plan(group);
 
     private Answer<ActionPlan> ForService(Func<VirtualService, Answer<ActionPlan>> plan) =>
-        request.Service is not { } name ? Missing("/service", $"Say which virtual service.")
+        request.Service is not { } name ? Missing("/service", $"Specify a virtual service.")
         : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service ? Invalid("/service", "unknown-service", $"There is no virtual service \"{name}\".")
         : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server) ? Invalid("/realServer", "unknown-server", $"{name} has no real server \"{server}\".")
         : plan(service);
@@ -52,8 +52,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         Nodes = [node],
         Command = new(default, request.Kind),
-        WaitsFor = now => Report(now, node) is not { } report ? (Sentence)$"{node} does not report"
-            : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not said so yet"
+        WaitsFor = now => Report(now, node) is not { } report ? (Sentence)$"{node} is not reporting"
+            : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
             : isStandby && report.Groups.FirstOrDefault(g => g.State is not (GroupState.Stopped or GroupState.Failed)) is { } group ? (Sentence)$"{group.Group} still runs on {node}"
             : null,
         ThroughWithin = MovesWithin(status.Topology.Groups.Where(group => Runs(status, group.Name, node))),
@@ -63,7 +63,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         Why = isOn ? (Sentence)$"maintenance of {node}" : $"end of the maintenance of {node}",
         Change = topology => topology with { Nodes = [.. topology.Nodes.Select(n => n.Name == node ? n with { Maintenance = isOn } : n)] },
-        WaitsFor = now => now.Nodes.Where(n => n.Connected && n.Report?.RevisionNumber < now.Cluster.Revision).Select(n => (Sentence)$"{n.Name} has not taken the revision yet").FirstOrDefault(),
+        WaitsFor = now => now.Nodes.Where(n => n.Connected && n.Report?.RevisionNumber < now.Cluster.Revision).Select(n => (Sentence)$"{n.Name} has not applied the revision yet").FirstOrDefault(),
     };
 
     private Answer<ActionPlan> Move(string group)
@@ -103,19 +103,19 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             return unknown;
         var failed = status.Nodes.Where(n => request.Node is null ? NeedsCleanup(status, n.Name, group) : n.Name == request.Node)
             .Select(n => n.Name).ToList();
-        return failed.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"No node has a failure of {group} on record.") : Answers.Ok(new ActionPlan($"{group} ({string.Join(", ", failed)})")
+        return failed.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"No node has a recorded failure of {group}.") : Answers.Ok(new ActionPlan($"{group} ({string.Join(", ", failed)})")
         {
             Nodes = failed,
             Command = new(default, request.Kind, group),
             WaitsFor = now => failed.Where(n => NeedsCleanup(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
-                .Select(n => (Sentence)$"{n} still has it on record").FirstOrDefault(),
+                .Select(n => (Sentence)$"{n} has not cleared the failure yet").FirstOrDefault(),
         });
     }
 
-    private Answer<ActionPlan> ForServer(bool drain) => request.RealServer is not { } server ? Missing("/realServer", $"Say which real server, as address:port.") : ForService(service =>
+    private Answer<ActionPlan> ForServer(bool drain) => request.RealServer is not { } server ? Missing("/realServer", $"Specify a real server as address:port.") : ForService(service =>
         Answers.Ok(new ActionPlan($"{service.Name}/{server}")
         {
-            Why = drain ? (Sentence)$"{service.Name}/{server} is drained" : $"{service.Name}/{server} takes new connections again",
+            Why = drain ? (Sentence)$"{service.Name}/{server} is drained" : $"{service.Name}/{server} accepts new connections again",
             Change = topology => topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s.Name == service.Name ? s with { RealServers = [.. s.RealServers.Select(r => IpvsCompiler.ServerName(s, r) == server ? r with { Drain = drain } : r)] } : s)] },
             WaitsFor = now => drain && Connections(now, service.Name, server) is > 0 and var open ? open == 1 ? (Sentence)$"one connection is still open" : $"{open} connections are still open" : null,
             ThroughWithin = ConnectionsEnd,
@@ -125,7 +125,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         var levels = FencePlan.Levels(status.Topology, target);
         if (levels.Count == 0)
-            return Answers.Not<ActionPlan>(Codes.Conflict, $"No fence device is declared for {target}.");
+            return Answers.Not<ActionPlan>(Codes.Conflict, $"No fence device is configured for {target}.");
         // Who coordinates is cut off by the best of the others, who know by themselves which of them that is.
         var by = Coordinator() is { } coordinator && coordinator != target ? [coordinator] : status.Nodes.Where(n => n.Connected && n.Name != target).Select(n => n.Name).ToList();
         var before = NewestEvent();
@@ -144,8 +144,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         now.RecentEvents.Where(e => e.Id > before && e.Kind is EventKind.NodeFenced or EventKind.FencingFailed && e.Data.GetValueOrDefault("target") == target).MaxBy(e => e.Id) switch
         {
             { Kind: EventKind.NodeFenced } => null,
-            { } failed => $"{KeyedText.OrLegacy(failed.Data.GetValueOrDefault("reason"))}: it is tried again",
-            null => $"no device says yet that {target} is off",
+            { } failed => $"{KeyedText.OrLegacy(failed.Data.GetValueOrDefault("reason"))}; retrying",
+            null => $"no device has confirmed yet that {target} is off",
         };
 
     private Answer<ActionPlan> ConfirmFenced(string target)
@@ -153,7 +153,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         // Also one without quorum: it may wait for this very word.
         var coordinators = status.Nodes.Where(n => n.Connected && n.Name != target && n.Report?.Membership.Coordinator == n.Name).Select(n => n.Name).ToList();
         return status.Nodes.Any(n => n.Name == target && n.Connected)
-            ? Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected: the node is not off.")
+            ? Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.")
             : coordinators.Count == 0 ? NoCoordinator()
             : Answers.Ok(new ActionPlan(target) { Nodes = coordinators, Command = new(default, request.Kind, Target: target) });
     }
@@ -204,7 +204,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
         : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");
 
-    private static Answer<ActionPlan> NoCoordinator() => Answers.Not<ActionPlan>(Codes.Unreachable, $"No connected node coordinates the cluster right now.");
+    private static Answer<ActionPlan> NoCoordinator() => Answers.Not<ActionPlan>(Codes.Unreachable, $"No connected node is the cluster's coordinator right now.");
 
     private static Answer<ActionPlan> Missing(string pointer, Sentence message) => Invalid(pointer, "missing", message);
 

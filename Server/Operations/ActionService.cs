@@ -61,8 +61,8 @@ public sealed class ActionService(
             run.Step(InCluster, OperationState.Running, waiting);
             if (time.GetUtcNow() > until)
                 throw new OperationFailedException(plan.ThroughWithin < TimeSpan.FromHours(1)
-                    ? (Sentence)$"It was asked for and is not through after {plan.ThroughWithin.TotalMinutes:0} minutes: {waiting}."
-                    : $"It was asked for and is not through after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
+                    ? (Sentence)$"The action was requested but has not finished after {plan.ThroughWithin.TotalMinutes:0} minutes: {waiting}."
+                    : $"The action was requested but has not finished after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
             await run.PauseAsync(LookEvery);
         }
 

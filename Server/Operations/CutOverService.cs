@@ -32,7 +32,7 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may take over or hand back.");
         if (status.Operations.Any(o => o.State == OperationState.Running && (Handles(o.Kind) || o.Kind == OperationKind.Apply)))
-            return Answers.Not<ClusterOperation>(Codes.Conflict, $"A take-over, hand-back or rollout is under way. Wait for its end.");
+            return Answers.Not<ClusterOperation>(Codes.Conflict, $"A take-over, hand-back or rollout is in progress. Wait until it has finished.");
         if (Absent(status) is { } absent)
             return Answers.Not<ClusterOperation>(Codes.Conflict, absent);
         var operation = new ClusterOperation

@@ -21,15 +21,15 @@ public sealed class DemonstrationService(LiveClusters live, AuditLog audit, Port
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<bool>(cluster);
         if (demonstration.Control is not { } fifo)
-            return Answers.Not<bool>(Codes.NotFound, $"This portal drives no demonstration.");
+            return Answers.Not<bool>(Codes.NotFound, $"This portal was started without the demo cluster.");
         if (!Verbs.Contains(verb, StringComparer.Ordinal))
-            return Invalid("/verb", "unknown-verb", $"\"{verb}\" is none of: {string.Join(", ", Verbs)}.");
+            return Invalid("/verb", "unknown-verb", $"\"{verb}\" must be one of: {string.Join(", ", Verbs)}.");
         if (head.Topology.Nodes.All(n => n.Name != node))
             return Invalid("/node", "unknown-node", $"Cluster \"{head.Name}\" has no node \"{node}\". It has: {string.Join(", ", head.Topology.Nodes.Select(n => n.Name))}.");
         events.Say(head.Id, EventKind.OperatorAction, EventSeverity.Warning, ("verb", verb), ("target", node), ("by", actor.Name));
         var isWritten = await TryWriteAsync(fifo, $"{verb} {node}\n", cancellationToken);
         await audit.TryWriteAsync(actor.Name, AuditAction.Demonstration, cluster, $"{verb} {node}", isWritten ? "ok" : Codes.Unreachable, cancellationToken);
-        return isWritten ? Answers.Ok(true) : Answers.Not<bool>(Codes.Unreachable, $"The demonstration does not listen: it has ended, or was never started.");
+        return isWritten ? Answers.Ok(true) : Answers.Not<bool>(Codes.Unreachable, $"The demo is not running.");
     }
 
     private static Answer<bool> Invalid(string pointer, string code, Sentence message) => Answers.Not<bool>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);

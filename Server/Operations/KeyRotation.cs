@@ -24,9 +24,9 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         ArgumentNullException.ThrowIfNull(actor);
         ArgumentNullException.ThrowIfNull(cluster);
         if (!actor.Has(Roles.Admin))
-            return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Keys are changed by an admin.");
+            return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may rotate keys.");
         if (cluster.Snapshots.Now.Operations.Any(o => o.Kind == Kind && o.State == OperationState.Running))
-            return Answers.Not<ClusterOperation>(Codes.Conflict, $"The keys are being changed already.");
+            return Answers.Not<ClusterOperation>(Codes.Conflict, $"A key rotation is already in progress.");
         if (cluster.Head.Unknown.Count > 0)
             return new(null, RevisionStore.Refusal(cluster.Head.Unknown.Values));
         var held = cluster.Head.Keys.Keys.Select(k => k.Id).ToHashSet();
@@ -51,9 +51,9 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
     {
         ArgumentNullException.ThrowIfNull(run);
         var id = byte.Parse(run.Context!, CultureInfo.InvariantCulture);
-        await StepAsync(run, $"everybody gets it", ring => ring.Keys.Any(k => k.Id == id) ? null : ring with { Keys = [.. ring.Keys, ClusterKeys.NewKey(id)] }, ids => ids.Contains(id));
-        await StepAsync(run, $"everybody sends with it", ring => ring.SendWith == id ? null : ring with { SendWith = id }, SendsWithIt);
-        Sentence last = $"the old ones are taken away";
+        await StepAsync(run, $"all nodes receive the new key", ring => ring.Keys.Any(k => k.Id == id) ? null : ring with { Keys = [.. ring.Keys, ClusterKeys.NewKey(id)] }, ids => ids.Contains(id));
+        await StepAsync(run, $"all nodes send with the new key", ring => ring.SendWith == id ? null : ring with { SendWith = id }, SendsWithIt);
+        Sentence last = $"the old keys are removed";
         await WaitAsync(run, last, SendsWithIt, alsoForAway: true);
         await ChangeAsync(run, last, ring => ring.Keys.Count == 1 ? null : ring with { Keys = [.. ring.Keys.Where(k => k.Id == id)] });
         await WaitAsync(run, last, ids => ids is [var only] && only == id, alsoForAway: true);

@@ -45,8 +45,8 @@ public sealed partial class OperationAdopter(OperationStore store, OperationRunn
     }
 
     private static Task Close(OperationRun run) =>
-        throw new OperationFailedException($"The portal that watched over it ended meanwhile. The cluster's own picture shows what came of it.");
+        throw new OperationFailedException($"The portal that tracked this operation has stopped. Check the cluster's status for the result.");
 
-    [LoggerMessage(LogLevel.Information, "Going on with {Kind} of {Subject}, which another portal has left")]
+    [LoggerMessage(LogLevel.Information, "Resuming {Kind} of {Subject}, which another portal left unfinished")]
     private static partial void Adopted(ILogger log, string kind, string subject);
 }

@@ -53,11 +53,11 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         if (known is null)
             return Answers.Not<ClusterOperation>(Codes.NotFound, $"Cluster \"{cluster}\" has no operation {id}.");
         if (known.State != OperationState.Running || !known.MayCancel)
-            return Answers.Not<ClusterOperation>(Codes.Conflict, known.State == OperationState.Running ? (Sentence)$"This operation cannot be cancelled." : $"The operation has ended already.");
+            return Answers.Not<ClusterOperation>(Codes.Conflict, known.State == OperationState.Running ? (Sentence)$"This operation cannot be cancelled." : $"The operation has already finished.");
         if (run is not null)
             run.Cancel(actor.Name);
         else if (!await store.AskToCancelAsync(head.Id, id, actor.Name, cancellationToken))
-            return Answers.Not<ClusterOperation>(Codes.Conflict, $"The operation has ended already.");
+            return Answers.Not<ClusterOperation>(Codes.Conflict, $"The operation has already finished.");
         return Answers.Ok(known);
     }
 
@@ -108,7 +108,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         {
             // Whatever went wrong, the person who waits is told, and the portal goes on.
             Broken(log, run.Now.Kind, e);
-            run.Tell(o => o with { State = OperationState.Failed, Error = Sentence.Text(Database.IsAway(e) ? (Sentence)$"The database went away." : $"The portal failed; its log says more.") });
+            run.Tell(o => o with { State = OperationState.Failed, Error = Sentence.Text(Database.IsAway(e) ? (Sentence)$"The database became unreachable." : $"An internal error occurred. See the portal's log.") });
         }
 
         await over.CancelAsync();

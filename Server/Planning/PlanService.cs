@@ -52,5 +52,5 @@ public sealed class PlanService(TopologyService topologies, WhatIfService whatIf
     private static IEnumerable<ValidationProblem> TooTight(TimingReview timing) => timing.Lateness
         .Where(l => l.LongestMs >= timing.Proposed.DeadtimeMs)
         .Select(l => ValidationProblem.Of("/timing/deadtimeMs", "deadtime-below-lateness",
-            $"{l.Node} once heard nothing of {l.Peer} for {l.LongestMs:0} ms, and {l.Peer} was alive: with a deadtime of {timing.Proposed.DeadtimeMs} ms that is a death.", "warning"));
+            $"{l.Node} once received no heartbeat from {l.Peer} for {l.LongestMs:0} ms while {l.Peer} was running. With a deadtime of {timing.Proposed.DeadtimeMs} ms it would have been declared dead.", "warning"));
 }

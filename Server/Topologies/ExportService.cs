@@ -27,7 +27,7 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<IReadOnlyList<ExportedFile>>(cluster);
         if (!Writers.TryGetValue(format, out var write))
-            return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"\"{format}\" is none of: {string.Join(", ", Formats)}.");
+            return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"\"{format}\" must be one of: {string.Join(", ", Formats)}.");
         var topology = revision is null or 0 ? head.Topology : (await revisions.FindAsync(head.Id, revision.Value, cancellationToken))?.Topology;
         return topology is null
             ? Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.")

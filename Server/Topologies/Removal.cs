@@ -14,11 +14,11 @@ public static class Removal
         var running = status.Nodes.SelectMany(n => (n.Report?.Groups ?? []).Where(g => g.State == GroupState.Started).Select(g => (Node: n.Name, g.Group)));
         IReadOnlyList<Sentence> held = part.List switch
         {
-            "nodes" => [.. running.Where(r => r.Node == part.Name).Select(r => (Sentence)$"{What(status.Topology, r.Group)} runs on {r.Node}, and moves to another node, or stops where there is none.")],
-            "groups" => [.. running.Where(r => r.Group == part.Name).Select(r => (Sentence)$"{What(status.Topology, r.Group)} runs on {r.Node}, and stops answering.")],
+            "nodes" => [.. running.Where(r => r.Node == part.Name).Select(r => (Sentence)$"{What(status.Topology, r.Group)} runs on {r.Node} and would move to another node, or stop if there is none.")],
+            "groups" => [.. running.Where(r => r.Group == part.Name).Select(r => (Sentence)$"{What(status.Topology, r.Group)} runs on {r.Node} and would stop answering.")],
             _ => [],
         };
-        return held.Count == 0 ? null : PortalError.Of(Codes.Conflict, $"{Sentence.Join(held)} Say force=true if that is meant.");
+        return held.Count == 0 ? null : PortalError.Of(Codes.Conflict, $"{Sentence.Join(held)} Use force=true to proceed anyway.");
     }
 
     private static string What(ClusterTopology topology, string group)

@@ -40,7 +40,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         return await store.CreateAsync(new(topology.Name, topology, null, actor.Name, Bounded(why), AuditAction.CreateCluster), cancellationToken) switch
         {
             CommitResult.Committed c => Answers.Ok((await TakeAsync(c.Head)).Info),
-            CommitResult.NameTaken => Answers.Not<ClusterInfo>(Codes.Conflict, $"There is a cluster \"{topology.Name}\" already.", [ValidationProblem.Of("/name", "name-taken", $"There is a cluster \"{topology.Name}\" already: choose another name.")]),
+            CommitResult.NameTaken => Answers.Not<ClusterInfo>(Codes.Conflict, $"A cluster named \"{topology.Name}\" already exists.", [ValidationProblem.Of("/name", "name-taken", $"A cluster named \"{topology.Name}\" already exists. Choose another name.")]),
             var other => throw new InvalidOperationException(other.ToString()),
         };
     }
@@ -85,7 +85,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             case CommitResult.Refused r:
                 return new(null, r.Error);
             case CommitResult.OnTrial t:
-                return Answers.Not<RevisionInfo>(Codes.Conflict, $"Revision {t.Number} is on trial. Wait until that has ended, or cancel it.");
+                return Answers.Not<RevisionInfo>(Codes.Conflict, $"Revision {t.Number} is being rolled out. Wait until the rollout has finished, or cancel it.");
             case CommitResult.Committed c:
                 await TakeAsync(c.Head);
                 return Answers.Ok(c.Info);
@@ -115,7 +115,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return Answers.NoCluster<bool>(cluster);
         var held = ClusterJudge.Summary(there.Snapshots.Now, time.GetUtcNow()).Addresses.Where(a => a.Node is not null).Select(a => $"{a.Address} on {a.Node}").ToList();
         if (held.Count > 0 && !force)
-            return Answers.Not<bool>(Codes.Conflict, $"The cluster still serves {string.Join(", ", held)}. Its agents would go on with the last revision they hold, without the portal. Say force=true if that is meant.");
+            return Answers.Not<bool>(Codes.Conflict, $"The cluster still serves {string.Join(", ", held)}. Its agents would keep running their last revision without the portal. Use force=true to proceed anyway.");
         if (!await store.DeleteAsync(cluster, etag, actor.Name, cancellationToken))
             return Answers.Not<bool>(Codes.PreconditionFailed, $"Someone else was first: cluster \"{cluster}\" is not what ETag {etag} names.");
         await loader.ReadAgentsAsync(cancellationToken);
@@ -143,7 +143,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     }
 
     private async Task<Answer<RevisionInfo>> StaleAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>
-        new(null, PortalError.Of(Codes.PreconditionFailed, $"Someone else was first: the newest revision is {head.Revision.Number}, with ETag {head.ETag}. Read it, and change that.", theirs: await SinceAsync(head, etag, cancellationToken)));
+        new(null, PortalError.Of(Codes.PreconditionFailed, $"Someone else has changed the topology: the newest revision is {head.Revision.Number}, with ETag {head.ETag}. Reload it and repeat your change.", theirs: await SinceAsync(head, etag, cancellationToken)));
 
     /// <summary>What was changed after the revision that an ETag names; null when it names none of this cluster's.</summary>
     private async Task<IReadOnlyList<TopologyChange>?> SinceAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>
@@ -159,7 +159,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     private static IEnumerable<ValidationProblem> NameProblems(string cluster, ClusterTopology topology)
     {
         if (topology.Name != cluster)
-            yield return new("/name", "name-fixed", $"The cluster's name is \"{cluster}\" and stays it; the document says \"{topology.Name}\".");
+            yield return new("/name", "name-fixed", $"The cluster \"{cluster}\" cannot be renamed, but the document names it \"{topology.Name}\".");
     }
 
     private static string Bounded(string why) => why.Length > MaxWhy ? why[..MaxWhy] : why;

@@ -13,7 +13,7 @@ public static class TopologyText
             ? Answers.Ok(topology)
             : Answers.Not<ClusterTopology>(
                 Codes.Invalid,
-                $"The document is no topology: {Sentence.Join(parsed.Problems.Take(3).Select(p => p.Said ?? $"{p.Message}"))}",
+                $"The document is not a valid topology: {Sentence.Join(parsed.Problems.Take(3).Select(p => p.Said ?? $"{p.Message}"))}",
                 parsed.Problems);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class YamlReader(string yaml, bool keepLines)
                 return new string([.. _json]);
         }
 
-        throw new FormatException("One YAML document is read, neither none nor several.");
+        throw new FormatException("The input must contain exactly one YAML document.");
     }
 
     /// <summary>Writes the next value; returns how many levels lie below it.</summary>

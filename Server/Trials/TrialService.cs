@@ -141,7 +141,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
             if (now - harmedSince >= baseline.Watch)
                 return harm;
             if (without.Count > 0 && now - started >= TakeTimeout)
-                return $"{string.Join(", ", without)} did not take it within {TakeTimeout.TotalSeconds:0} s";
+                return $"{string.Join(", ", without)} did not accept it within {TakeTimeout.TotalSeconds:0} s";
             if (wellSince is { } since && now - since >= baseline.Watch && TrialJudge.AllHeardSince(baseline, picture, released, since + baseline.Watch))
                 break;
             await run.PauseAsync(LookEvery);

@@ -98,9 +98,9 @@ public sealed class DrillService(LiveClusters live, WhatIfService whatIf, AgentC
         if (WhatIfService.UnknownNode(cluster.Head.Topology, plan.Steps.SelectMany((s, i) => WhatIfService.Ends($"/steps/{i}/cuts", s.Cuts))) is { } unknown)
             return unknown;
         if (plan.Steps.SelectMany(s => s.Cuts).All(c => c.From == c.To))
-            return Invalid("/steps", "missing", $"Say which links are cut.");
+            return Invalid("/steps", "missing", $"Specify the links to cut.");
         return cluster.Snapshots.Now.Operations.Any(o => o.Kind is OperationKind.Drill or OperationKind.Apply && o.State == OperationState.Running)
-            ? PortalError.Of(Codes.Conflict, $"Another drill, or a change on trial, is under way. Wait until it has ended, or cancel it.")
+            ? PortalError.Of(Codes.Conflict, $"Another drill or a staged rollout is in progress. Wait until it has finished, or cancel it.")
             : null;
     }
 

@@ -168,8 +168,8 @@ public sealed class Prediction
         _cluster.Settle();
         foreach (var (group, owner) in elsewhere.Where(e => _cluster.OwnerOf(e.Key) != e.Value))
             _notes.Add(_cluster.OwnerOf(group) is { } other
-                ? (Sentence)$"{group} runs on {owner}, and by the rules it would be on {other}: the prediction begins there."
-                : $"{group} runs on {owner}, and by the rules it would run nowhere: the prediction begins there.");
+                ? (Sentence)$"{group} runs on {owner}, but the placement rules put it on {other}. The prediction starts from that placement."
+                : $"{group} runs on {owner}, but the placement rules put it on no node. The prediction starts from that placement.");
     }
 
     private NodeReport? ReportOf(string node) => _status.Nodes.FirstOrDefault(n => n.Name == node && n.Connected)?.Report;
@@ -184,14 +184,14 @@ public sealed class Prediction
             return true;
         if (_topology.Nodes.All(n => ReportOf(n.Name) is null))
         {
-            Sentence blind = $"No agent reports: every node is taken to run as declared.";
+            Sentence blind = $"No agent is reporting, so every node is assumed to run as configured.";
             if (!_notes.Contains(blind))
                 _notes.Add(blind);
             return true;
         }
 
         var isHeard = _topology.Nodes.Any(n => ReportOf(n.Name)?.Peers.Any(p => p.Node == node.Name && p.Up) == true);
-        _notes.Add(isHeard ? (Sentence)$"{node.Name} does not report to the portal, but others hear it: it is taken to run as declared." : $"{node.Name} is taken to be off: nobody hears it.");
+        _notes.Add(isHeard ? (Sentence)$"{node.Name} is not reporting to the portal, but other nodes receive its heartbeats. It is assumed to run as configured." : $"{node.Name} is assumed to be off, because no node receives its heartbeats.");
         return isHeard;
     }
 

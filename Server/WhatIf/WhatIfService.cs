@@ -20,7 +20,7 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<WhatIfAnswer>(cluster);
         if (question.Seconds is < 1 or > MostSeconds)
-            return Invalid("/seconds", "out-of-range", $"seconds is 1 to {MostSeconds}.");
+            return Invalid("/seconds", "out-of-range", $"seconds must be from 1 to {MostSeconds}.");
         if (UnknownNode(there.Head.Topology, [.. Ends("/cuts", question.Cuts), .. question.NodesLost.Select((n, i) => ($"/nodesLost/{i}", n))]) is { } unknown)
             return new(null, unknown);
         ClusterTopology? draft = null;

@@ -27,7 +27,7 @@ public sealed class DecoderTests
     public void A_name_that_points_at_itself_ends()
     {
         byte[] message = [0, 7, 0x81, 0x80, 0, 1, 0, 0, 0, 0, 0, 0, 0xC0, 12, 0, 1, 0, 1];
-        Assert.Contains("circles", Assert.Throws<CheckFailedException>(() => DnsMessage.Read(message, 7)).Message, StringComparison.Ordinal);
+        Assert.Contains("compression loop", Assert.Throws<CheckFailedException>(() => DnsMessage.Read(message, 7)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -32,11 +32,11 @@ public sealed class SelfTestTests : IAsyncLifetime
         await _cluster.AssertSelfTestAsync(ok: true, "Only this node answers", "answers requests");
 
         Set("arp_announce", 0);
-        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) says that 10.77.0.50 is its own too");
+        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) also answers ARP for 10.77.0.50");
         Set("arp_announce", 2);
 
         Set("arp_ignore", 0);
-        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) says that 10.77.0.50 is its own too");
+        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) also answers ARP for 10.77.0.50");
         Set("arp_ignore", 1);
 
         Real.Kernel.Addresses.Remove(OnLoopback);

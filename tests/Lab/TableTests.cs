@@ -30,7 +30,7 @@ public sealed class TableTests : IAsyncLifetime
 
         _cluster["d1"].Director.Follow(With(TableDrift.Ignore));
         SetWeight(6);
-        Soon.Assert(() => _cluster["d1"].Director.Report.Drift.SequenceEqual([$"{Web}, server 10.77.0.3:80: weight is 6, wanted 1"]), "the drift is shown, field by field");
+        Soon.Assert(() => _cluster["d1"].Director.Report.Drift.SequenceEqual([$"{Web}, server 10.77.0.3:80: weight is 6, expected 1"]), "the drift is shown, field by field");
         Assert.Equal(6u, Weight());
 
         // An agent that was away sees the same, and changes nothing.

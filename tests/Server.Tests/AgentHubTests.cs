@@ -102,7 +102,7 @@ public sealed class AgentHubTests(PortalFixture portal)
         agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) => Task.FromResult(new CommandResult(false, Findings: ["web1 does not answer"])));
         await portal.UntilAsync(_cluster, s => s.Nodes[0].Connected);
         var ended = await portal.EndedAsync(_cluster, await portal.ActAsync(_cluster, OperationKind.RunCheck, new { service = "http", node = "lb1" }));
-        Assert.Equal((OperationState.Failed, "lb1 has found something wrong."), (ended.State, ended.Error));
+        Assert.Equal((OperationState.Failed, "lb1 found a problem."), (ended.State, ended.Error));
         Assert.Equal(["web1 does not answer"], ended.Findings);
     }
 

@@ -24,7 +24,7 @@ public sealed class CommandTests(PortalFixture portal)
         Assert.Equal((0, "", ""), await RunAsync(restored, "restore", file));
         var (exit, _, error) = await RunAsync(restored, "restore", file);
         Assert.Equal(1, exit);
-        Assert.Contains("holds a portal already", error, StringComparison.Ordinal);
+        Assert.Contains("already contains a portal's data", error, StringComparison.Ordinal);
         File.Delete(file);
 
         var second = await PortalFixture.OverAsync(portal, restored);
@@ -76,8 +76,8 @@ public sealed class CommandTests(PortalFixture portal)
         var (exit, _, error) = await RunAsync(portal.ConnectionString, verify);
         await DoAsync(connection, "INSERT INTO audit_entries OVERRIDING SYSTEM VALUE SELECT * FROM removed");
         Assert.Equal(1, exit);
-        Assert.Contains($"entry {newest.Id}, which the portal has seen, is missing", error, StringComparison.Ordinal);
-        Assert.Equal((0, "The audit log is whole.\n", ""), await RunAsync(portal.ConnectionString, verify)); // and the portal has not gone back meanwhile
+        Assert.Contains($"entry {newest.Id}, which the portal recorded, is missing", error, StringComparison.Ordinal);
+        Assert.Equal((0, "The audit log is intact.\n", ""), await RunAsync(portal.ConnectionString, verify)); // and the portal has not gone back meanwhile
     }
 
     private static async Task DoAsync(NpgsqlConnection connection, string text)

@@ -30,7 +30,7 @@ public sealed class EnrolmentTests(PortalFixture portal) : IDisposable
         await portal.CreateAsync(Samples.Topology(_cluster));
         var token = await TestAgent.TokenAsync(portal, _cluster, null);
         await portal.SqlAsync("UPDATE enrollment_tokens SET expires_at = now() - interval '1 second' WHERE used_at IS NULL");
-        await RefusedAsync(await TestAgent.EnrolAsync(portal, token, "lb1", _key), "ran out");
+        await RefusedAsync(await TestAgent.EnrolAsync(portal, token, "lb1", _key), "expired at");
         await RefusedAsync(await TestAgent.EnrolAsync(portal, "made-up", "lb1", _key), "unknown");
     }
 
@@ -39,7 +39,7 @@ public sealed class EnrolmentTests(PortalFixture portal) : IDisposable
     {
         await portal.CreateAsync(Samples.Topology(_cluster));
         await RefusedAsync(await TestAgent.EnrolAsync(portal, await TestAgent.TokenAsync(portal, _cluster, null), "lb9", _key), "has no node");
-        await RefusedAsync(await TestAgent.EnrolAsync(portal, await TestAgent.TokenAsync(portal, _cluster, null, "probe"), "lb1", _key), "a probe is none");
+        await RefusedAsync(await TestAgent.EnrolAsync(portal, await TestAgent.TokenAsync(portal, _cluster, null, "probe"), "lb1", _key), "Give the probe a different name");
     }
 
     [Fact]

@@ -45,9 +45,9 @@ public sealed class YamlTests
     [InlineData("a: &a [*a]", "the alias names no value")]
     [InlineData("a: 1\na: 2", "Line 2, column 1")]
     [InlineData("a: \"\\UFFFFFFFF\"", "this is not YAML")]
-    [InlineData("", "One YAML document")]
+    [InlineData("", "exactly one YAML document")]
     [InlineData("a: [1, 2\nb: 3", "this is not YAML")]
-    [InlineData("a: 1\n---\nb: 2", "One YAML document")]
+    [InlineData("a: 1\n---\nb: 2", "exactly one YAML document")]
     [InlineData("a: &a [x, x, x, x, x, x, x, x, x, x]\nb: &b [*a, *a, *a, *a, *a, *a, *a, *a, *a, *a]\nc: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b, *b]\nd: &d [*c, *c, *c, *c, *c, *c, *c, *c, *c, *c]\ne: &e [*d, *d, *d, *d, *d, *d, *d, *d, *d, *d]\nf: [*e, *e, *e, *e, *e, *e, *e, *e, *e, *e]", "too large")]
     public void What_is_no_document_is_refused_in_words(string yaml, string says) =>
         Assert.Contains(says, Assert.Throws<FormatException>(() => Yaml.ToJson(yaml)).Message, StringComparison.Ordinal);

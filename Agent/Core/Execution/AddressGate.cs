@@ -122,12 +122,12 @@ public sealed class AddressGate(IVipFilter filter, ILease lease, IEventSink even
         ArgumentNullException.ThrowIfNull(addresses);
         var left = lease.End - lease.Now;
         if (left < filter.ShortestLease)
-            return Sentence.Text($"the lease ended before the address was ready");
+            return Sentence.Text($"the lease expired before the address was ready");
         var refusal = Cover(addresses);
         if (refusal is not null || (Supported && !filter.Open(addresses, lease.End, out refusal)) || lease.Now >= lease.End)
         {
             Close(addresses, "expired");
-            return refusal ?? Sentence.Text($"the lease ended while the gate was opened");
+            return refusal ?? Sentence.Text($"the lease expired while the VIP filter was being opened");
         }
 
         _open.UnionWith(addresses);

@@ -23,7 +23,7 @@ public static class CheckNow
         if (servers.Count == 0)
             return CommandResult.Refused(command.RealServer is null ? (Sentence)$"{service.Name} has no real server." : $"{service.Name} has no real server {command.RealServer}.");
         var findings = await Task.WhenAll(servers.Take(MostServers).Select(s => RunAsync(service, s, time)));
-        return CommandResult.Found(ok: true, servers.Count > MostServers ? [.. findings, $"{servers.Count - MostServers} more were not asked: name one."] : findings);
+        return CommandResult.Found(ok: true, servers.Count > MostServers ? [.. findings, $"{servers.Count - MostServers} more were not checked. Name a real server to check it."] : findings);
     }
 
     private static async Task<Sentence> RunAsync(VirtualService service, RealServer server, TimeProvider time)
@@ -35,7 +35,7 @@ public static class CheckNow
             ? (Sentence)$"{target.Name} is up after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}"
             : $"{target.Name} is down after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}";
         if (outcome.CertificateEnds is { } ends)
-            result = $"{result}; its certificate ends on {ends:yyyy-MM-dd}";
+            result = $"{result}; its certificate expires on {ends:yyyy-MM-dd}";
         return outcome.Said.Length > 0 ? (Sentence)$"{result}; it said: {outcome.Said}" : result;
     }
 }

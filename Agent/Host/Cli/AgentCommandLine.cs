@@ -14,7 +14,7 @@ public static class AgentCommandLine
         {
             foreach (var error in parsed.Errors)
                 await Console.Error.WriteLineAsync(error.Message);
-            await Console.Error.WriteLineAsync("clusterportal-agent --help shows what there is.");
+            await Console.Error.WriteLineAsync("Run clusterportal-agent --help for usage.");
             return ExitCodes.Usage;
         }
 
@@ -56,7 +56,7 @@ public static class AgentCommandLine
     /// <summary>Shared by the commands that work in a state directory.</summary>
     internal static Option<string> StateDirOption() => new("--state-dir")
     {
-        Description = "The agent's folder: identity, keys, revision, events.",
+        Description = "The state directory, which holds identity, keys, revision and events.",
         DefaultValueFactory = _ => StateDirectory.DefaultPath,
     };
 }

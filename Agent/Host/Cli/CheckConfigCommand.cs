@@ -14,13 +14,13 @@ internal static class CheckConfigCommand
     {
         var files = new Argument<string[]>(
             "FILE")
-        { Description = "Configuration files, or folders that hold them.", Arity = ArgumentArity.OneOrMore };
+        { Description = "Configuration files, or directories that contain them.", Arity = ArgumentArity.OneOrMore };
         var answers =
             new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
         var answerFile =
             new Option<string>("--answers") { Description = "A file with one key=value a line, for secrets.", HelpName = "file" };
         var command =
-            new Command("check-config", "Read configuration files as an import would, and name file, line and column of what is wrong.")
+            new Command("check-config", "Check configuration files as an import would, and report errors with file, line and column.")
         {
             files, answers, answerFile,
         };

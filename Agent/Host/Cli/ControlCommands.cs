@@ -11,9 +11,9 @@ internal static class ControlCommands
 
     public static Command Status()
     {
-        var json = new Option<bool>("--json") { Description = "The whole report, as the portal gets it." };
+        var json = new Option<bool>("--json") { Description = "Print the full report that the portal receives, as JSON." };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("status", "Show the cluster as this node sees it, and why a group waits.") { json, directory };
+        var command = new Command("status", "Show the cluster as this node sees it, and why a group is not running.") { json, directory };
         command.SetAction(parsed =>
             Print(parsed.GetRequiredValue(directory),
                 new ControlRequest(parsed.GetValue(json) ? "report" : "status") { AskPeers = true }));
@@ -22,22 +22,22 @@ internal static class ControlCommands
 
     public static Command Drill()
     {
-        var seconds = new Argument<int>("seconds") { Description = $"How long, at most {Heartbeat.Drill.LongestSeconds}; 0 ends a drill." };
-        var nodes = new Argument<string[]>("nodes") { Description = "Nodes that are not heard meanwhile.", Arity = ArgumentArity.ZeroOrMore };
+        var seconds = new Argument<int>("seconds") { Description = $"The duration, at most {Heartbeat.Drill.LongestSeconds} seconds; 0 ends a drill." };
+        var nodes = new Argument<string[]>("nodes") { Description = "The nodes whose heartbeats are dropped.", Arity = ArgumentArity.ZeroOrMore };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("drill", "Cut the heartbeats between this node and others for practice; it ends by itself.") { seconds, nodes, directory };
+        var command = new Command("drill", "Test a partition: drop heartbeats between this node and others for a limited time.") { seconds, nodes, directory };
         command.SetAction(parsed => Print(parsed.GetRequiredValue(directory), new ControlRequest("drill") { Seconds = parsed.GetValue(seconds), Peers = parsed.GetValue(nodes) ?? [] }));
         return command;
     }
 
-    public static Command Standby() => Asking("standby", "Hand everything over and run nothing until online.");
+    public static Command Standby() => Asking("standby", "Move all groups off this node, and run nothing until online.");
 
     public static Command Online()
     {
         var force =
-            new Option<bool>("--force") { Description = "Also beside keepalived or the like, if that manages only other addresses." };
+            new Option<bool>("--force") { Description = "Join even if keepalived or similar software runs here. It must manage only other addresses." };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("online", "End standby. A node that observes joins, and adopts what runs.") { force, directory };
+        var command = new Command("online", "End standby. An observing node joins the cluster and adopts running resources.") { force, directory };
         command.SetAction(parsed =>
             Print(parsed.GetRequiredValue(directory), new ControlRequest("online") { Force = parsed.GetValue(force) }));
         return command;
@@ -46,7 +46,7 @@ internal static class ControlCommands
     public static Command Move()
     {
         var group = new Argument<string>("group") { Description = "The group." };
-        var node = new Argument<string?>("node") { Description = "Where to; without it the group goes where it belongs.", DefaultValueFactory = _ => null };
+        var node = new Argument<string?>("node") { Description = "The target node. Default: undo an earlier move.", DefaultValueFactory = _ => null };
         var directory = AgentCommandLine.StateDirOption();
         var command = new Command("move", "Move a group to a node.") { group, node, directory };
         command.SetAction(parsed => Print(parsed.GetRequiredValue(directory), new ControlRequest("move", parsed.GetRequiredValue(group), parsed.GetValue(node))));
@@ -84,7 +84,7 @@ internal static class ControlCommands
     public static Command Restart(TimeProvider time)
     {
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("restart", "Restart the agent, from a new program if there is one; everything runs on.") { directory };
+        var command = new Command("restart", "Restart the agent without downtime, using the new binary if it was upgraded.") { directory };
         command.SetAction(async (parsed, cancellation) =>
         {
             await RestartAsync(parsed.GetRequiredValue(directory), time, cancellation);
@@ -101,7 +101,7 @@ internal static class ControlCommands
         {
             if (time.GetElapsedTime(began) > LongestRestart)
                 throw new AgentException(
-                    $"After {LongestRestart.TotalSeconds} s no new process has taken over; the old one goes on. "
+                    $"After {LongestRestart.TotalSeconds} s no new process has taken over, so the old one keeps running. "
                     + $"The agent's log says why.");
             // Ever less often: on a slow machine the questions would take the processor from the new process.
             await Task.Delay(TimeSpan.FromMilliseconds(50) + (time.GetElapsedTime(began) / 5), time, cancellation);

@@ -35,14 +35,14 @@ internal static class IpvsCommands
             Verb("daemon", "--stop-daemon", "master|backup"),
         },
         Verb("zero", "--zero", $"Set the counters of a service, or of all, to zero. [{ServiceOptions}]"),
-        Verb("set", "--set", "TCP TCPFIN UDP: how long connections are remembered, in seconds; 0 leaves one as it is."),
+        Verb("set", "--set", "Set the connection timeouts TCP TCPFIN UDP, in seconds; 0 leaves one unchanged."),
         Verb("clear", "--clear", "Delete every service."),
     };
 
     private static Command List()
     {
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("list", $"The table, a service, connections (-c), timeouts or daemons. [{ServiceOptions}] [-n] [--stats|--rate|--thresholds|--persistent-conn|--tun-info] [--exact] [--nosort] [-c] [--timeout] [--daemon]")
+        var command = new Command("list", $"List the table, a service, connections (-c), timeouts or daemons. [{ServiceOptions}] [-n] [--stats|--rate|--thresholds|--persistent-conn|--tun-info] [--exact] [--nosort] [-c] [--timeout] [--daemon]")
         {
             directory,
         };
@@ -60,7 +60,7 @@ internal static class IpvsCommands
 
     private static Command Restore()
     {
-        var command = new Command("restore", "Make the table what the rules on standard input say, by its differences: connections of what stays go on.");
+        var command = new Command("restore", "Replace the table with the rules on standard input. Only differences are applied, so other connections continue.");
         command.SetAction(_ =>
         {
             var (wanted, errors) = IpvsadmRestore.Read(Console.In.ReadToEnd(), SystemNames.Address, SystemNames.Port);
@@ -106,7 +106,7 @@ internal static class IpvsCommands
     private static void Compare(IIpvs ipvs, IpvsSyncDaemon daemon)
     {
         if (ipvs.SyncDaemons().FirstOrDefault(d => d.State == daemon.State) is { } kept && !daemon.IsMetBy(kept))
-            Console.Error.Write("The kernel keeps it otherwise than asked: " + IpvsadmTools.Daemons([kept]));
+            Console.Error.Write("The kernel stored it differently: " + IpvsadmTools.Daemons([kept]));
     }
 
     private static int Apply(IIpvs ipvs, IReadOnlyList<IpvsOperation> operations)

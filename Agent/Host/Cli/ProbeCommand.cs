@@ -18,13 +18,13 @@ internal static class ProbeCommand
     {
         var (directory, config) = (AgentCommandLine.StateDirOption(), SettingsOption.Create());
         var target = new Option<Uri>("--target") { Description = "e.g. http://192.168.2.254/lvs_testpage.html", Required = true, CustomParser = ParseTarget };
-        var interval = new Option<int>("--interval-ms") { Description = "A request each so many milliseconds, 1 to 60,000.", DefaultValueFactory = _ => 20 };
+        var interval = new Option<int>("--interval-ms") { Description = "Milliseconds between requests, 1 to 60,000.", DefaultValueFactory = _ => 20 };
         interval.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 1 or > 60_000)
                 result.AddError("--interval-ms must be 1 to 60000.");
         });
-        var command = new Command("probe", "Ask a virtual service again and again and report each gap to the portal.")
+        var command = new Command("probe", "Send requests to a virtual service continuously, and report downtime to the portal.")
         {
             directory, config, target, interval,
         };

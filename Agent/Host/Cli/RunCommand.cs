@@ -32,14 +32,14 @@ internal static partial class RunCommand
     public static Command Build(TimeProvider time)
     {
         var directory = AgentCommandLine.StateDirOption();
-        var watchdog = new Option<string?>("--watchdog") { Description = "The machine's watchdog, e.g. /dev/watchdog: resets it when its agent hangs or cannot stop its services." };
+        var watchdog = new Option<string?>("--watchdog") { Description = "The watchdog device, such as /dev/watchdog. It resets the machine if the agent hangs or cannot stop a service." };
         var seconds = new Option<int>("--watchdog-seconds")
         {
-            Description = "How long after the last sign of life.",
+            Description = "The watchdog's timeout.",
             DefaultValueFactory = _ => AgentSettings.DefaultWatchdogSeconds,
         };
         var config = SettingsOption.Create();
-        var command = new Command("run", "Run the agent until SIGTERM, which hands everything over first.")
+        var command = new Command("run", "Run the agent. On SIGTERM it hands its groups over, then exits.")
         {
             directory, config, watchdog, seconds,
         };

@@ -12,9 +12,9 @@ internal static class SelfTestCommand
 {
     public static Command Build()
     {
-        var service = new Argument<string?>("service") { Description = "The virtual service; without it all that this node holds the address of.", DefaultValueFactory = _ => null };
+        var service = new Argument<string?>("service") { Description = "The virtual service. Default: all whose VIP is on this node.", DefaultValueFactory = _ => null };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("self-test", "Send a request through IPVS to each real server, and say what does not work, on which node, and why.") { service, directory };
+        var command = new Command("self-test", "Send a request through IPVS to each real server, and diagnose any failure.") { service, directory };
         command.SetAction(parsed => Run(parsed.GetRequiredValue(directory), parsed.GetValue(service)));
         return command;
     }
@@ -23,16 +23,16 @@ internal static class SelfTestCommand
     {
         var state = StateDirectory.Open(directory);
         if (state.ReadRevision() is not { } revision || CanonicalJson.Parse(revision.Document).Topology is not { } topology)
-            throw new AgentException($"There is no revision in {directory}: enrol first, or name the agent's folder with --state-dir.", ExitCodes.NotEnrolled);
+            throw new AgentException($"There is no revision in {directory}. Enrol first, or give the state directory with --state-dir.", ExitCodes.NotEnrolled);
         var services = new DeclaredServices(topology);
         if (name is not null && services.Find(name) is null)
-            throw new AgentException($"Revision {revision.Number} declares no virtual service {name}; there are: {string.Join(", ", services.All.Select(s => s.Service.Name))}.");
+            throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {string.Join(", ", services.All.Select(s => s.Service.Name))}.");
         using var kernel = new LinuxKernel();
         if (!kernel.Ipvs.Available)
             throw new AgentException(IpvsSupport.Missing);
         var tried = services.All.Where(s => name is null ? SelfTest.Holder(kernel, s) is not null : s.Service.Name == name).ToList();
         if (tried.Count == 0)
-            throw new AgentException("This node holds the address of no virtual service: ask the director that does; status names it.");
+            throw new AgentException("This node holds no VIP of a virtual service. Run this on the active director, which status shows.");
         var ok = true;
         foreach (var declared in tried)
         {

@@ -11,7 +11,7 @@ internal static class UdpEchoCommand
     public static Command Build()
     {
         var port = new Option<int>("--port") { Description = "The UDP port.", Required = true };
-        var command = new Command("udp-echo", "Answer every UDP datagram with itself.") { port };
+        var command = new Command("udp-echo", "Echo every UDP datagram back to its sender.") { port };
         command.SetAction(parsed =>
         {
             Serve(parsed.GetRequiredValue(port));

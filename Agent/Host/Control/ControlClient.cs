@@ -41,9 +41,9 @@ public static class ControlClient
             stream.Write(JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest));
             stream.Write("\n"u8);
             using var reader = new StreamReader(stream, Encoding.UTF8);
-            var line = reader.ReadLine() ?? throw new IOException("it hung up");
+            var line = reader.ReadLine() ?? throw new IOException("it closed the connection");
             var response = JsonSerializer.Deserialize(line, ControlJson.Default.ControlResponse)
-                ?? throw new IOException("it answered nothing");
+                ?? throw new IOException("its response was empty");
             return response.Ok ? response : throw new AgentException(response.Error ?? "The agent refused.");
         }
         catch (Exception e) when (e is SocketException or IOException or JsonException or ArgumentException)

@@ -60,7 +60,7 @@ internal sealed class ControlRequests(
                     : new ControlResponse(true, IpvsadmListing.Print(director.Read(), new IpvsInfo("1.2.1", 4096)),
                         Note: director.Kind == TableKind.Memory ? IpvsSupport.Simulated : null);
             default:
-                return new ControlResponse(false, Error: $"The agent does not know {request.Verb}.");
+                return new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
         }
     }
 }

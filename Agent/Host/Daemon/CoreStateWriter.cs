@@ -39,6 +39,6 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
         }
     }
 
-    [LoggerMessage(LogLevel.Error, "the core's state cannot be written, and until it is, nothing new is agreed to: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "cannot write core.json, so this node makes no new lease or vote commitments: {Reason}")]
     private partial void LogDisk(string reason);
 }

@@ -27,7 +27,7 @@ internal sealed class CutOverCommands(
     public Task<CommandResult> ExecuteAsync(AgentCommand command) => command.Verb switch
     {
         CutOverStep.Verb when memory.Topology is null =>
-            Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} takes no part in the cluster yet.")),
+            Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} has not joined the cluster yet.")),
         CutOverStep.Verb => RunAsync(command.Step ?? "", () => CarryOut(command)),
         "online" when observer.Observing => OnlineAsync(force: false, "portal"),
         _ => others.ExecuteAsync(command),
@@ -129,7 +129,7 @@ internal sealed class CutOverCommands(
                 or CutOverStep.Restore or CutOverStep.Resume:
                 break; // done already, or nothing to do on this node
             default:
-                throw new CutOverException($"The agent of {memory.Identity.Node} does not know {command.Step}.");
+                throw new CutOverException($"The agent of {memory.Identity.Node} does not support {command.Step}.");
         }
 
         return Answer();

@@ -40,7 +40,7 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
             "drill" => Practise(command),
             "fence" => OnNode(command, new FenceRequested(command.Target ?? "")),
             "confirm-fenced" => ConfirmFenced(command),
-            _ => CommandResult.Refused($"The agent of {Node} does not know {command.Verb}."),
+            _ => CommandResult.Refused($"The agent of {Node} does not support {command.Verb}."),
         });
     }
 
@@ -68,18 +68,18 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
         NoCoordinator(command) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
 
     private CommandResult ConfirmFenced(AgentCommand command) => Hears(board.Latest, command.Target)
-        ? CommandResult.Refused($"{command.Target} is not off: {Node} hears it.")
+        ? CommandResult.Refused($"{command.Target} is not off: {Node} receives its heartbeats.")
         : OnNode(command, new NodeFenced(command.Target ?? ""));
 
     private CommandResult OnNode(AgentCommand command, NodeInput input)
     {
         if (command.Target is null || command.Target == Node)
-            return CommandResult.Refused($"Name another node than {Node}, which coordinates.");
+            return CommandResult.Refused($"{Node} is the coordinator. Name a different node.");
         if (NoCoordinator(command) is { } refusal)
             return refusal;
         // Nobody cuts itself off: who coordinates is cut off by the best of the others, who are all asked.
         if (input is FenceRequested && board.Latest?.Membership.Coordinator is var best && best != Node && best != command.Target)
-            return CommandResult.Refused($"{Node} does not coordinate; {best} does. Ask that node.");
+            return CommandResult.Refused($"{Node} is not the coordinator. Send the command to {best}.");
         loop.Current?.Post(input);
         return new CommandResult(true);
     }
@@ -90,7 +90,7 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
         if (command.Target is { } target && memory.Topology?.Nodes.Any(n => n.Name == target) != true)
             return CommandResult.Refused($"There is no node {target} in revision {memory.Revision?.Number ?? 0}.");
         return board.Latest?.Membership.Coordinator is null
-            ? CommandResult.Refused($"{Node} does not coordinate, and nobody else does.")
+            ? CommandResult.Refused($"{Node} is not the coordinator, and the cluster has none right now.")
             : null;
     }
 
@@ -101,7 +101,7 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
         if (command.Peers.FirstOrDefault(peer => memory.Topology?.Nodes.Any(n => n.Name == peer) != true) is { } stranger)
             return CommandResult.Refused($"There is no node {stranger} in revision {memory.Revision?.Number ?? 0}.");
         if (loop.Current is not { } current)
-            return CommandResult.Refused($"The agent of {Node} takes no part in the cluster yet.");
+            return CommandResult.Refused($"The agent of {Node} has not joined the cluster yet.");
         _drill = new Drill(command.Peers, LeaseClock.Now + TimeSpan.FromSeconds(command.Seconds));
         current.Post(_drill);
         return new CommandResult(true);
@@ -112,7 +112,7 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
         if (memory.Topology?.Groups.Any(g => g.Name == command.Group) != true)
             return CommandResult.Refused($"There is no group {command.Group} in revision {memory.Revision?.Number ?? 0}.");
         if (loop.Current is not { } current)
-            return CommandResult.Refused($"The agent of {Node} takes no part in the cluster yet.");
+            return CommandResult.Refused($"The agent of {Node} has not joined the cluster yet.");
         current.Post(input);
         return new CommandResult(true);
     }

@@ -33,7 +33,7 @@ internal sealed partial class Replacement(
     /// <value>Ends when another process has taken the place: this one has nothing left to do, and everything runs on.</value>
     public Task Replaced => _replaced.Task;
 
-    private static ControlResponse Stopping => new(false, Error: "The agent is stopping. Start it again when it has ended.");
+    private static ControlResponse Stopping => new(false, Error: "The agent is stopping. Start it again after it has exited.");
 
     /// <summary>From now on no other process takes over. False if one already has.</summary>
     public bool TryKeepPlace()
@@ -72,7 +72,7 @@ internal sealed partial class Replacement(
             return Stopping;
         if (events.DiskRefuses)
             return new ControlResponse(false,
-                Error: "The disk refuses to write: the next process could not go on from it. Make room first.");
+                Error: "The state directory is not writable, so the new process could not resume. Free some disk space first.");
         Volatile.Write(ref _replaceableUntil, (LeaseClock.Now + LongestStart).Ticks);
         StandIn.Start();
         return new ControlResponse(true, incarnation);
@@ -80,7 +80,7 @@ internal sealed partial class Replacement(
 
     // What the next process would find of such a group is not known.
     private string Unsettled() => board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
-        ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Put that right first, then clean the group up."
+        ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Fix the cause first, then run cleanup."
         : "A group is being started or stopped here. Try again when that is done.";
 
     public ControlResponse AskedForPlace(bool replacesFilter)

@@ -140,6 +140,6 @@ internal sealed partial class RevisionFollower(
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "{Node} is not named by revision {Revision}: it takes no part until a revision names it")]
+    [LoggerMessage(LogLevel.Warning, "{Node} is not a node in revision {Revision}; it stays out of the cluster until it is added")]
     private partial void LogNotNamed(string node, long revision);
 }

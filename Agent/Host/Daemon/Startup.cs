@@ -50,6 +50,6 @@ internal static partial class Startup
         ServiceAddresses.ResolveAll([.. AddressGate.VipsOf(topology, node).Take(1).Select(r => r with { Interface = null })], kernel);
     }
 
-    [LoggerMessage(LogLevel.Warning, "the state directory is damaged and taken as empty where it is: {Damage}")]
+    [LoggerMessage(LogLevel.Warning, "ignoring damaged files in the state directory: {Damage}")]
     private static partial void LogDamage(ILogger log, string damage);
 }

@@ -23,7 +23,7 @@ internal sealed class DefaultRoutes(IRoutes routes, DirectorMemory memory)
         var known = !memory.Notes.Gateways.TryAdd(gateway.ToString(), null);
         memory.Write();
         Set(wanted, first);
-        return known ? [Sentence.Text(first is null ? (Sentence)$"the default route is missing, wanted {wanted}" : $"the default route is {first}, wanted {wanted}")] : [];
+        return known ? [Sentence.Text(first is null ? (Sentence)$"the default route is missing, expected {wanted}" : $"the default route is {first}, expected {wanted}")] : [];
     }
 
     public void Restore(IPAddress gateway)

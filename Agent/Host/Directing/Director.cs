@@ -147,9 +147,9 @@ public sealed partial class Director : IAsyncDisposable
     {
         var services = Volatile.Read(ref _declared);
         if (!Active || services.Find(service ?? "") is not { } declared)
-            return Task.FromResult(CommandResult.Refused($"{_node} directs no service {service}."));
+            return Task.FromResult(CommandResult.Refused($"{_node} is not a director of the service {service}."));
         if (Kind != TableKind.Kernel || !_hasTable)
-            return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs: there is no way to try."));
+            return Task.FromResult(CommandResult.Refused($"The kernel of {_node} has no ip_vs, so the test cannot run."));
         return Task.Factory.StartNew(new SelfTest(_kernel, _ipvs, declared, services.Nodes).Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
@@ -345,9 +345,9 @@ public sealed partial class Director : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(LogLevel.Error, "the IPVS table is not as it should be: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "the IPVS table differs from the topology: {Reason}")]
     private partial void LogKernel(string reason);
 
-    [LoggerMessage(LogLevel.Warning, "the director cannot write down what it changes: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "the director cannot record its changes in the state directory: {Reason}")]
     private partial void LogDisk(string reason);
 }

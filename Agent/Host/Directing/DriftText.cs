@@ -20,9 +20,9 @@ public static class DriftText
             case AddDestination { Destination: var d }:
                 return [Sentence.Text($"{service}, server {IpvsCompiler.Endpoint(d.Key)}: is missing")];
             case DeleteService:
-                return [Sentence.Text($"{service}: is not wanted")];
+                return [Sentence.Text($"{service}: is not in the topology")];
             case DeleteDestination { Destination: var key }:
-                return [Sentence.Text($"{service}, server {IpvsCompiler.Endpoint(key)}: is not wanted")];
+                return [Sentence.Text($"{service}, server {IpvsCompiler.Endpoint(key)}: is not in the topology")];
             case EditService { Service: var wanted } when entry is not null:
                 return Differences($"{service}", Fields(entry.Service), Fields(wanted));
             case EditDestination { Destination: var wanted } when entry?.Destinations.FirstOrDefault(d => d.Key == wanted.Key) is { } now:
@@ -33,7 +33,7 @@ public static class DriftText
     }
 
     private static IEnumerable<string> Differences(Sentence where, IEnumerable<(Sentence Name, string Value)> actual, IEnumerable<(Sentence Name, string Value)> wanted) =>
-        actual.Zip(wanted).Where(p => p.First.Value != p.Second.Value).Select(p => Sentence.Text($"{where}: {p.First.Name} is {p.First.Value}, wanted {p.Second.Value}"));
+        actual.Zip(wanted).Where(p => p.First.Value != p.Second.Value).Select(p => Sentence.Text($"{where}: {p.First.Name} is {p.First.Value}, expected {p.Second.Value}"));
 
     private static IEnumerable<(Sentence Name, string Value)> Fields(IpvsService service) =>
     [

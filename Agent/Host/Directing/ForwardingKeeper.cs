@@ -69,7 +69,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             return;
         kernel.Settings.Write(name, value);
         if (known)
-            _drift.Add(Sentence.Text($"{name} is {now}, wanted {value}"));
+            _drift.Add(Sentence.Text($"{name} is {now}, expected {value}"));
     }
 
     private void Restore(string name)
@@ -84,7 +84,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         // An IPv6 address is answered for on its own interface alone; IPv4 needs to be told.
         if (address.Address.AddressFamily is AddressFamily.InterNetwork && kernel.Settings.Read(ArpIgnore) is not ("1" or "2"))
         {
-            _trouble.Add(Sentence.Text($"{address.Address} is not on {address.Interface}, since {ArpIgnore} cannot be set and neighbours would hear of it"));
+            _trouble.Add(Sentence.Text($"{address.Address} is not on {address.Interface}, since {ArpIgnore} cannot be set and the node would answer ARP for it"));
             if (there && Changes.Addresses.Contains(Word(address)))
                 Remove(Word(address));
             return;

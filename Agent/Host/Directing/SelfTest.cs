@@ -39,7 +39,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     public CommandResult Run()
     {
         if (Holder(kernel, declared) is not { } holder)
-            return CommandResult.Refused($"{Address(declared)?.ToString() ?? Service.Name} is not on this node: ask the one that runs the group {declared.Group.Name}.");
+            return CommandResult.Refused($"{Address(declared)?.ToString() ?? Service.Name} is not on this node. Run the test on the node that runs the group {declared.Group.Name}.");
         try
         {
             AskServers(holder);
@@ -67,7 +67,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         }
 
         foreach (var other in others)
-            Wrong($"{NameOf(other, holder.Interface)} says that {holder.Address} is its own too: there the address must be on lo alone, with net.ipv4.conf.all.arp_ignore = 1 and arp_announce = 2.");
+            Wrong($"{NameOf(other, holder.Interface)} also answers ARP for {holder.Address}. On that host the address must be on lo only, with net.ipv4.conf.all.arp_ignore = 1 and arp_announce = 2.");
         kernel.Announcer.Announce(holder.Interface, holder.Address); // who heard the others learns better
     }
 
@@ -92,10 +92,10 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     {
         var table = ipvs.Read().Table.Services.FirstOrDefault(s => s.Service.Key == declared.Key);
         if (table is null)
-            Wrong($"{Service.Name} is not in the table: the node's report names the kernel's refusal.");
+            Wrong($"{Service.Name} is not in the IPVS table. The node's status shows the kernel's error.");
         if (Service.Protocol is not IpvsProtocol.Tcp)
         {
-            Good($"{Service.Protocol} has no handshake that would tell more.");
+            Good($"{Service.Protocol} has no handshake, so the real servers cannot be tested.");
             return;
         }
 
@@ -115,7 +115,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
         var port = declared.Key.Port != 0 ? declared.Key.Port : destination.Key.Port;
         if (port == 0)
         {
-            Good($"{destination.Key.Address} serves every port: name one in its check to have it tried.");
+            Good($"{destination.Key.Address} serves every port. Set a port in its check to test it.");
             return;
         }
 
@@ -155,12 +155,12 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     private static Sentence Silence(RealServer server, IpvsDestination destination, IPAddress address, string name)
     {
         if (!Connects(destination.Key))
-            return $"{name} does not answer at all, not on its own address either: it is down, or a firewall is in the way.";
+            return $"{name} does not answer, even on its own address: it is down, or a firewall blocks it.";
         return server.Forwarding switch
         {
             ForwardingMethod.Masq => (Sentence)$"{name} answers on its own address, but its answers to clients do not come back through this director: its default gateway must be an address of the director.",
-            ForwardingMethod.Ipip => $"{name} answers on its own address, but not for {address} through the tunnel: there the tunnel device must be up and hold {address}, and its rp_filter be 0 or 2.{(destination is { TunnelType: IpvsTunnelType.Gre, TunnelChecksum: not IpvsTunnelChecksum.None } ? (Sentence)$" The kernel's gre0 takes no packets with checksums." : null)}",
-            _ => $"{name} answers on its own address, but not for {address}: there the address is missing on lo.",
+            ForwardingMethod.Ipip => $"{name} answers on its own address, but not for {address} through the tunnel. Its tunnel device must be up, hold {address} and have rp_filter 0 or 2.{(destination is { TunnelType: IpvsTunnelType.Gre, TunnelChecksum: not IpvsTunnelChecksum.None } ? (Sentence)$" The kernel's gre0 takes no packets with checksums." : null)}",
+            _ => $"{name} answers on its own address, but not for {address}: the address is missing on lo of that server.",
         };
     }
 

@@ -81,7 +81,7 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
         if (shown is not null && !daemon.IsMetBy(shown))
         {
             _kept[daemon] = shown;
-            trouble.Add("the kernel keeps a sync daemon otherwise than declared: " + IpvsadmTools.Daemons([shown]).TrimEnd());
+            trouble.Add("a sync daemon in the kernel differs from the topology: " + IpvsadmTools.Daemons([shown]).TrimEnd());
         }
 
         return starts;

@@ -221,6 +221,6 @@ public sealed partial class EventLog : IEventSink, IDisposable
     [LoggerMessage(Message = "{Kind} {Data}", SkipEnabledCheck = true)]
     private partial void LogEvent(LogLevel level, string kind, string data);
 
-    [LoggerMessage(LogLevel.Error, "Events cannot be written: {Reason} They are kept in memory, at most 5,000. Make room on the disk of the state directory.")]
+    [LoggerMessage(LogLevel.Error, "Events cannot be written: {Reason} They are kept in memory, at most 5,000. Free some space on the disk of the state directory.")]
     private partial void LogDiskRefuses(string reason);
 }

@@ -127,7 +127,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
 
     private string? Attempt(FenceAgent agent, Func<string?> action)
     {
-        var refusal = Sentence.Text($"the agent ends");
+        var refusal = Sentence.Text($"the agent is stopping");
         for (var attempt = 0; refusal is not null && attempt < agent.Device.Attempts; attempt++)
         {
             if (_end.Token.WaitHandle.WaitOne(attempt > 0 ? Pause : TimeSpan.Zero))

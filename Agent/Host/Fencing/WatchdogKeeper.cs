@@ -83,7 +83,7 @@ public sealed partial class WatchdogKeeper : IDisposable
         _worker.PostAt(LeaseClock.Now + _interval, Feed);
     }
 
-    [LoggerMessage(LogLevel.Information, "the watchdog {Path} is armed: it resets this machine {Seconds} s after it was fed last")]
+    [LoggerMessage(LogLevel.Information, "the watchdog {Path} is armed: it resets this machine if it is not fed for {Seconds} s")]
     private static partial void LogArmed(ILogger log, string path, double seconds);
 
     [LoggerMessage(LogLevel.Error, "no watchdog: {Reason}")]

@@ -209,7 +209,7 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     [LoggerMessage(LogLevel.Information, "heartbeat path {Path} is open")]
     private partial void LogOpened(string path);
 
-    [LoggerMessage(LogLevel.Warning, "heartbeat path {Path} cannot be used: {Reason}. It is tried again each second.")]
+    [LoggerMessage(LogLevel.Warning, "heartbeat path {Path} cannot be used: {Reason}. Retrying every second.")]
     private partial void LogMissing(string path, string reason);
 
     private sealed class Entry(HeartbeatPath declared, string endpoints)

@@ -156,6 +156,6 @@ public sealed partial class KernelWatch : IDisposable
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "looking at the kernel: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "cannot read the kernel's network state: {Reason}")]
     private partial void LogRefused(string reason);
 }

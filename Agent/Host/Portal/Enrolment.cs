@@ -93,7 +93,7 @@ public static class Enrolment
             if (!response.IsSuccessStatusCode)
                 throw new AgentException($"The portal at {portal.Text} refused to enrol {request.Node}: {await ReasonAsync(response, cancellationToken)} Ask for a new token if this one was used or has expired.");
             return await response.Content.ReadFromJsonAsync(ContractJson.Default.EnrollResponse, cancellationToken)
-                ?? throw new AgentException($"The portal at {portal.Text} answered nothing. Is it a ClusterPortal?");
+                ?? throw new AgentException($"The server at {portal.Text} sent an empty response. Check the portal's address.");
         }
         catch (HttpRequestException e) when (portal.Trust.Refusal is { } refusal)
         {
@@ -105,7 +105,7 @@ public static class Enrolment
         }
         catch (JsonException e)
         {
-            throw new AgentException($"What answers at {portal.Text} does not speak as ClusterPortal does. Check the address.", e);
+            throw new AgentException($"The server at {portal.Text} is not a ClusterPortal. Check the address.", e);
         }
     }
 

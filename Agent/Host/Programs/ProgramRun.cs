@@ -40,7 +40,7 @@ public static class ProgramRun
             var ended = process.WaitForExit(longest) && !cancellation.IsCancellationRequested;
             if (!ended)
                 End(process);
-            var trouble = ended ? null : cancellation.IsCancellationRequested ? Sentence.Text($"was ended before it was done") : Sentence.Text($"took longer than {longest.TotalMilliseconds:0} ms and was ended");
+            var trouble = ended ? null : cancellation.IsCancellationRequested ? Sentence.Text($"was killed before it finished") : Sentence.Text($"took longer than {longest.TotalMilliseconds:0} ms and was killed");
             var lastWords = call.LeavesDaemon || !ended ? LastWordsOfDaemons : LastWords;
             var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble)
             {

@@ -14,16 +14,16 @@ public static class Preflight
         {
             machine.Name == node
                 ? Good(PreflightCheck.Name, $"{node}")
-                : Warn(PreflightCheck.Name, $"The machine calls itself {machine.Name}. hostnamectl hostname {node} makes logs and dashboard speak of the same."),
+                : Warn(PreflightCheck.Name, $"The host name is {machine.Name}. Run hostnamectl hostname {node} so that logs and dashboard use the same name."),
             machine.ClockIsSynchronised
                 ? Good(PreflightCheck.Time, $"the clock is synchronised")
-                : Warn(PreflightCheck.Time, $"The clock is not synchronised, so events of several nodes may stand in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."),
+                : Warn(PreflightCheck.Time, $"The clock is not synchronised, so events of several nodes may appear in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."),
             OfKernel(machine),
         };
         if (topology?.Nodes.FirstOrDefault(n => n.Name == node) is { } declared && (declared.Roles.Contains(NodeRole.Director) || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director))) && topology.VirtualServices.Count > 0)
         {
             findings.Add(machine.HasIpvs
-                ? Good(PreflightCheck.Modules, $"ip_vs is there")
+                ? Good(PreflightCheck.Modules, $"ip_vs is available")
                 : machine.SimulatesIpvs ? new(PreflightCheck.Modules, "warn", IpvsSupport.Simulated)
                 : new(PreflightCheck.Modules, "bad", IpvsSupport.Missing));
         }
@@ -37,7 +37,7 @@ public static class Preflight
     /// <param name="unresolved">The first node whose name has no address here; null: all have.</param>
     public static PreflightFinding OfNames(string? unresolved) => unresolved is null
         ? Good(PreflightCheck.Resolution, $"the names of all nodes resolve")
-        : Warn(PreflightCheck.Resolution, $"The name {unresolved} does not resolve here. Add the nodes to /etc/hosts or DNS where scripts or fence agents use their names. Heartbeats go by address.");
+        : Warn(PreflightCheck.Resolution, $"The name {unresolved} does not resolve here. Add the nodes to /etc/hosts or DNS where scripts or fence agents use their names. Heartbeats use addresses, not names.");
 
     /// <summary>By what has really arrived: of a firewall nothing else can be known.</summary>
     /// <param name="unusable">The warnings of paths that could not be opened.</param>
@@ -47,7 +47,7 @@ public static class Preflight
         foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial))
         {
             if (unusable.Any(warning => warning.StartsWith($"{NodeWarning.PathUnusable} {path.Name}:", StringComparison.Ordinal)))
-                return Warn(PreflightCheck.Ports, $"UDP port {path.Port} of path {path.Name} cannot be opened; the node's warning says why. ss -ulpn shows who has it.");
+                return Warn(PreflightCheck.Ports, $"UDP port {path.Port} of path {path.Name} cannot be opened; the node's warning says why. ss -ulpn shows which process uses it.");
             if (peers.Count > 0 && peers.SelectMany(peer => peer.Paths).All(heard => heard.Path != path.Name || heard.State == PathState.Unknown))
                 return Warn(PreflightCheck.Ports, $"Nothing has arrived on path {path.Name} yet. If other agents run, let UDP port {path.Port} through the firewalls.");
         }

@@ -85,7 +85,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
             if (!_kernel.Gate.Supported && !_lease.Holds)
             {
                 foreach (var late in batch)
-                    refusals[late.Address] = Sentence.Text($"the lease ended before the address was ready");
+                    refusals[late.Address] = Sentence.Text($"the lease expired before the address was ready");
                 continue;
             }
 

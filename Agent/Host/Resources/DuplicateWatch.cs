@@ -119,6 +119,6 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
         }
     }
 
-    [LoggerMessage(LogLevel.Debug, "asking the neighbours: {Reason}")]
+    [LoggerMessage(LogLevel.Debug, "cannot check for duplicate addresses: {Reason}")]
     private partial void LogRefused(string reason);
 }

@@ -247,7 +247,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "the services of {Group}, left running by an earlier life of this agent, go on")]
+    [LoggerMessage(LogLevel.Information, "the services of {Group} were running before this agent restarted, and keep running")]
     private partial void LogGoesOn(string group);
 
     [LoggerMessage(LogLevel.Error, "{Resource} may be running and could not be stopped: {Reason}")]

@@ -38,9 +38,9 @@ public static partial class LeftOvers
         AddressEvents.Emit(events, EventKind.AddressRemoved, EventSeverity.Warning, removed);
     }
 
-    [LoggerMessage(LogLevel.Warning, "the address {Address} was still set on {Interface}, left by an earlier life of this agent: removed")]
+    [LoggerMessage(LogLevel.Warning, "removed the address {Address} from {Interface}, which was left from before this agent restarted")]
     private static partial void LogAddress(ILogger log, IPAddress address, string @interface);
 
-    [LoggerMessage(LogLevel.Error, "{What} stays, left by an earlier life of this agent: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "{What} is left from before this agent restarted: {Reason}")]
     private static partial void LogStays(ILogger log, string what, string reason);
 }

@@ -24,7 +24,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
             _history.MayRun(resource.Name);
         if (refusal is not null)
             return refusal;
-        return Ask(TimeSpan.Zero, CancellationToken.None) is { Condition: not ResourceCondition.Running } word ? Sentence.Text($"its start said yes, and then it was {word.Detail}") : null;
+        return Ask(TimeSpan.Zero, CancellationToken.None) is { Condition: not ResourceCondition.Running } word ? Sentence.Text($"its start succeeded, but then its status was: {word.Detail}") : null;
     }
 
     /// <summary>Null when it is stopped for certain. Until its time is over a stop that failed is tried again.</summary>
@@ -38,7 +38,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
             if (Proves(word, refusal))
                 return Stopped();
             if (LeaseClock.Now + Pause >= until || cancellation.IsCancellationRequested)
-                return refusal ?? Sentence.Text($"its stop said yes, and then it was {word!.Detail}");
+                return refusal ?? Sentence.Text($"its stop succeeded, but then its status was: {word!.Detail}");
         }
     }
 

@@ -71,7 +71,7 @@ public static class ServiceAddresses
         IpResource resource, IPAddress? address, Dictionary<IPAddress, string?> routed, Dictionary<string, Link> links)
     {
         if (address is null)
-            return new ResolvedAddress(resource, null, null, Sentence.Text($"{resource.Address} is no address"));
+            return new ResolvedAddress(resource, null, null, Sentence.Text($"{resource.Address} is not a valid address"));
         if ((resource.Interface ?? routed[address]) is not { } name)
         {
             return new ResolvedAddress(resource, null, null,

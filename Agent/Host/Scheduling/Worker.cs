@@ -41,7 +41,7 @@ public sealed class Worker : IDisposable
             if (_ending)
                 return;
             if (_work.Count >= LongestQueue)
-                throw new InvalidOperationException($"The thread {_thread.Name} hangs: {LongestQueue} pieces of work wait for it.");
+                throw new InvalidOperationException($"The thread {_thread.Name} is stuck: {LongestQueue} tasks are queued for it.");
             _work.Enqueue(action, (at.Ticks, _number++));
             Monitor.Pulse(_work);
         }

@@ -49,5 +49,5 @@ internal static class IpvsText
     private static string? Invalid(IpvsServiceKey service, IpvsDestination destination) =>
         IpvsServiceMessage.IsIpv6(destination.Key.Address) != service.Ipv6
             ? Sentence.Text($"only a tunnel reaches a real server of the other address family, and not while a sync daemon runs")
-            : Sentence.Text($"the real server's address is no host's address");
+            : Sentence.Text($"the real server's address is not a unicast address");
 }

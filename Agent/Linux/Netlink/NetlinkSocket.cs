@@ -109,7 +109,7 @@ internal sealed class NetlinkSocket(INetlinkWire wire) : IDisposable
                 return answer;
         }
 
-        return new NetlinkAnswer(Errno.Again, $"the list changed or was cut off under way {DumpAttempts} times");
+        return new NetlinkAnswer(Errno.Again, $"the list changed or was truncated while it was read, {DumpAttempts} times");
     }
 
     /// <summary>Waits for a datagram to a multicast group; 0 or an errno.</summary>

@@ -42,6 +42,6 @@ internal unsafe struct TerminalSettings
         115_200 => 0x1002,
         230_400 => 0x1003,
         460_800 => 0x1004,
-        _ => throw new ArgumentOutOfRangeException(nameof(baud), baud, "no speed of a serial line"),
+        _ => throw new ArgumentOutOfRangeException(nameof(baud), baud, "not a valid serial speed"),
     };
 }

@@ -43,7 +43,7 @@ internal static class AccessCommands
         var cluster = new Argument<string>("name") { Description = "The cluster." };
         var force = new Option<bool>("--force")
         {
-            Description = "Also while it serves addresses. Its agents continue without the portal.",
+            Description = "Delete it even while it holds VIPs. Its agents continue without the portal.",
         };
         var node = new Argument<string>("node") { Description = "The node." };
         var token = new Argument<Guid>("id") { Description = "The token's id; \"get tokens\" lists them." };

@@ -31,7 +31,7 @@ internal static class Operations
     public static Command Cancel()
     {
         const string description =
-            "Cancel an operation: a trial is rolled back, a drill ends, any other action is just no longer watched.";
+            "Cancel an operation. A staged rollout is rolled back, a drill ends, and any other action is no longer tracked.";
         return Session.Run(new Command("cancel", description) { Id, NoWaitOption, TimeoutOption }, async session =>
         {
             var cluster = await session.ClusterAsync();

@@ -19,7 +19,7 @@ internal static class ServiceRules
             var at = JsonPointer.Append("/virtualServices", i);
             var address = Listening(service, at, findings);
             if ((address is not null || service.Fwmark is > 0 and <= uint.MaxValue) && Key(service) is { } key && !keys.TryAdd(key, service.Name))
-                findings.Error(at, "duplicate-virtual-service", $"{service.Name} listens where {keys[key]} does.");
+                findings.Error(at, "duplicate-virtual-service", $"{service.Name} uses the same address and port, or firewall mark, as {keys[key]}.");
             Scheduling(service, at, findings);
             Persistence(service, address, at, findings);
             Hanging(service, address, directed, addresses, at, findings);

@@ -29,8 +29,8 @@ public sealed class TableKeeperTests : IDisposable
     }
 
     [Theory]
-    [InlineData(TableDrift.Repair, 1u, "192.0.2.1:80, server 192.0.2.11:80: weight is 5, wanted 1")]
-    [InlineData(TableDrift.Ignore, 5u, "192.0.2.1:80, server 192.0.2.11:80: weight is 5, wanted 1")]
+    [InlineData(TableDrift.Repair, 1u, "192.0.2.1:80, server 192.0.2.11:80: weight is 5, expected 1")]
+    [InlineData(TableDrift.Ignore, 5u, "192.0.2.1:80, server 192.0.2.11:80: weight is 5, expected 1")]
     [InlineData(TableDrift.Adopt, 5u, null)]
     public void Others_changes_meet_the_policy_also_after_a_restart(TableDrift policy, uint weight, string? shown)
     {

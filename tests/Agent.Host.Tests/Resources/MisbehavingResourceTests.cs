@@ -43,7 +43,7 @@ public sealed class MisbehavingResourceTests : IDisposable
         var report = hosts.Report(1)!;
         foreach (var (name, reason) in new[]
         {
-            ("endless-start", "was ended: waiting for the database"), ("endless-output", "again [2J again"), ("denies", "(not running)"),
+            ("endless-start", "was killed: waiting for the database"), ("endless-output", "again [2J again"), ("denies", "(not running)"),
             ("failing-stop", "exit code 3: device is busy"), ("pretends", "and then it was 0"),
         })
         {

@@ -26,11 +26,11 @@ public sealed class ResourceControlTests : IDisposable
 
     [Fact]
     public void A_script_that_says_started_and_does_not_run_has_not_started() =>
-        Assert.Equal("its start said yes, and then it was 3 (not running)", Lsb("test $1 != status || exit 3").Start());
+        Assert.Equal("its start succeeded, but then its status was: 3 (not running)", Lsb("test $1 != status || exit 3").Start());
 
     [Fact]
     public void A_script_that_says_stopped_and_still_runs_has_not_stopped() =>
-        Assert.Equal("its stop said yes, and then it was 0 (running)", Lsb("exit 0").Stop(default));
+        Assert.Equal("its stop succeeded, but then its status was: 0 (running)", Lsb("exit 0").Stop(default));
 
     [Fact]
     public void A_stop_that_failed_and_left_nothing_running_is_a_stop() => Assert.Null(Lsb("test $1 != status || exit 3; exit 1").Stop(default));

@@ -107,7 +107,7 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
         await page.WaitForSelectorAsync("main[data-interactive]");
         await page.Locator("h2 a", new() { HasText = "page" }).ClickAsync();
         await Assertions.Expect(page).ToHaveURLAsync(portals.Url + "/clusters/page/map");
-        await page.Locator("a[lang='zh-Hans']").ClickAsync();
+        await page.Locator("a[lang='zh-Hans'][href*='clusters']").ClickAsync();
         await page.WaitForSelectorAsync("html[lang='zh-Hans'] main[data-interactive]");
         Assert.Equal(portals.Url + "/clusters/page/map", page.Url);
         Assert.All(await page.EvaluateAsync<string[]>("[...document.querySelectorAll('a[href], form[action]')].map(e => e.href ?? e.action)"),

@@ -27,7 +27,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         Assert.False(cluster.Job.Runs(B));
 
         await MoveToBAsync(cluster);
-        Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: c hears it", "confirm-fenced", "b")).Code);
+        Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: c receives its heartbeats", "confirm-fenced", "b")).Code);
         cluster.KillAgent(B);
         output.WriteLine((await UntilAsync(cluster, C, "then run: clusterportal-agent confirm-fenced b", "status")).Out);
         await ConfirmAsync(cluster);
@@ -40,8 +40,8 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
         cluster.Lab.Deafen(C, B);
         await cluster.UntilAsync(s =>
             s.Nodes[C - 1].Report!.Peers.Any(p => p is { Node: "b", LastHeardMs: > 2_500 }), "c does not hear b");
-        Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: a hears it", "confirm-fenced", "b")).Code);
-        Assert.Equal(1, (await UntilAsync(cluster, B, "c is not off: b hears it", "confirm-fenced", "c")).Code);
+        Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: a receives its heartbeats", "confirm-fenced", "b")).Code);
+        Assert.Equal(1, (await UntilAsync(cluster, B, "c is not off: b receives its heartbeats", "confirm-fenced", "c")).Code);
         cluster.Lab.HearAgain(C);
         await cluster.WholeAsync();
 

@@ -28,7 +28,7 @@ public sealed class SealingKeyTests : IDisposable
 
     [Fact]
     public void A_lost_file_is_never_replaced_by_a_new_key() =>
-        Assert.Contains("Bring back", Assert.Throws<InvalidOperationException>(() => Key("lost.key").Prepare(isNeeded: true)).Message, StringComparison.Ordinal);
+        Assert.Contains("Restore the sealing.key", Assert.Throws<InvalidOperationException>(() => Key("lost.key").Prepare(isNeeded: true)).Message, StringComparison.Ordinal);
 
     private SealingKey Key(string file) => new(new ConfigurationBuilder().AddInMemoryCollection([new("SealingKey", Path.Combine(_directory, file))]).Build());
 }

@@ -64,7 +64,7 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         var token = await TestAgent.TokenAsync(portal, _cluster, "lb1");
 
         await RefusedAsync("a different cluster named", () => AdoptAsync(node, _cluster));
-        await RefusedAsync("no adoption token", () => Enrolment.AdoptAsync(node, Address, token, default));
+        await RefusedAsync("not an adoption token", () => Enrolment.AdoptAsync(node, Address, token, default));
         await RefusedAsync("--replace", () => Enrolment.EnrollAsync(node, Address, token, "lb1", "agent", default));
 
         Assert.Equal(_id, node.ReadIdentity()!.ClusterId);

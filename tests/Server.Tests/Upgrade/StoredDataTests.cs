@@ -66,7 +66,7 @@ public sealed class StoredDataTests(UpgradedPortal.FromDatabase portal) : IClass
     {
         using var admin = portal.With(Release.Token("admin"));
         (await admin.PostAsJsonAsync("/api/v1/tokens", new { name = "new", role = Roles.Viewer })).EnsureSuccessStatusCode();
-        Assert.Contains("The audit log is whole.", await portal.RunAsync("verify-audit"), StringComparison.Ordinal);
+        Assert.Contains("The audit log is intact.", await portal.RunAsync("verify-audit"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal ref struct AnswerReader(ReadOnlySpan<byte> answer)
     public ReadOnlySpan<byte> Bytes(int count)
     {
         if (count < 0 || count > _rest.Length)
-            throw new CheckFailedException($"the answer is cut short");
+            throw new CheckFailedException($"the response is truncated");
         var taken = _rest[..count];
         _rest = _rest[count..];
         return taken;

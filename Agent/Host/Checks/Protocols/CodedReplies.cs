@@ -22,7 +22,7 @@ internal static class CodedReplies
             var line = await server.ReadLineAsync();
             text.Append(line).Append('\n');
             if (text.Length > Conversation.MostBytes / 16)
-                throw new CheckFailedException($"a reply without end");
+                throw new CheckFailedException($"the reply is too long");
             if (line.Length < 3 || !int.TryParse(line.AsSpan(0, 3), NumberStyles.None, CultureInfo.InvariantCulture, out var code))
             {
                 // Within a reply of several lines, some servers write lines without the code.

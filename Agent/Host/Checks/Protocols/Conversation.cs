@@ -189,7 +189,7 @@ internal sealed class Conversation : IAsyncDisposable
     {
         SslPolicyErrors.RemoteCertificateNameMismatch => (Sentence)$"the certificate is for another name",
         SslPolicyErrors.RemoteCertificateNotAvailable => $"no certificate",
-        _ when chain?.ChainStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true => $"the certificate has run out or is not valid yet",
+        _ when chain?.ChainStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)) == true => $"the certificate has expired or is not valid yet",
         _ => $"the certificate is not trusted: {string.Join(", ", chain?.ChainStatus.Select(s => s.Status.ToString()) ?? [])}",
     };
 }

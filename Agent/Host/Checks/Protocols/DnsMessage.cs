@@ -89,7 +89,7 @@ internal static class DnsMessage
                 continue;
             }
             if (jumps == MostJumps)
-                throw new CheckFailedException($"a name that points in circles");
+                throw new CheckFailedException($"a DNS name has a compression loop");
             var elsewhere = new AnswerReader(message);
             elsewhere.Bytes((length & 0x3F) << 8 | reader.Byte());
             return name.Append(Name(message, ref elsewhere, jumps + 1)).ToString();

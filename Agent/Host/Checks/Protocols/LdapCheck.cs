@@ -75,7 +75,7 @@ internal static class LdapCheck
         if (length > 0x80)
             length = (await server.ReadAsync(length - 0x80)).ToArray().Aggregate(0, (sum, next) => sum << 8 | next);
         var message = new AsnReader((await server.ReadAsync(length)).ToArray(), AsnEncodingRules.BER);
-        return message.ReadInteger() == id ? message : throw new CheckFailedException($"an answer to another question");
+        return message.ReadInteger() == id ? message : throw new CheckFailedException($"the response is for a different request");
     }
 
     private static void Expect(AsnReader answer, Asn1Tag operation)

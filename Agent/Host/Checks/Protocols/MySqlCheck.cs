@@ -73,7 +73,7 @@ internal static class MySqlCheck
             else if (answer is [MoreData, 4, ..] && tls)
                 await server.SendAsync(Text(password));
             else if (answer is not [MoreData, 3, ..]) // 3: it knows the proof already, and says ok next
-                throw new CheckFailedException($"the server wants an authentication that is not spoken here");
+                throw new CheckFailedException($"the server requires an unsupported authentication method");
         }
     }
 
@@ -84,7 +84,7 @@ internal static class MySqlCheck
         var plugin = reader.Text();
         return plugin is NativePassword or Sha2Password
             ? Proof(plugin, password, reader.Bytes(20).ToArray())
-            : throw new CheckFailedException($"the server wants the authentication {CheckOutcome.Readable(plugin)}, which is not spoken here");
+            : throw new CheckFailedException($"the server requires the unsupported authentication method {CheckOutcome.Readable(plugin)}");
     }
 
     private static byte[] Proof(string plugin, string password, byte[] salt)

@@ -82,9 +82,9 @@ internal static class PgSqlCheck
             case 12 when scram.Verify(Encoding.UTF8.GetString(rest)):
                 return null;
             case 12:
-                throw new CheckFailedException($"the server does not know the password");
+                throw new CheckFailedException($"the server failed to prove that it has the password");
             default:
-                throw new CheckFailedException($"the server wants an authentication that is not spoken here ({method})");
+                throw new CheckFailedException($"the server requires an unsupported authentication method ({method})");
         }
     }
 

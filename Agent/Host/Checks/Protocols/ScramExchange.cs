@@ -25,7 +25,7 @@ internal sealed class ScramExchange(string password)
     {
         var (nonce, salt, iterations) = (Field(challenge, 'r'), Convert.FromBase64String(Field(challenge, 's')), int.Parse(Field(challenge, 'i'), NumberStyles.None, CultureInfo.InvariantCulture));
         if (_serverSignature.Length > 0 || !nonce.StartsWith(_nonce, StringComparison.Ordinal) || iterations is < 1 or > MostIterations)
-            throw new CheckFailedException($"a challenge that is not to be answered");
+            throw new CheckFailedException($"an invalid authentication challenge");
         var salted = Rfc2898DeriveBytes.Pbkdf2(password, salt, iterations, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes);
         var final = "c=biws,r=" + nonce;
         var signed = Encoding.UTF8.GetBytes($"{FirstBare},{challenge},{final}");

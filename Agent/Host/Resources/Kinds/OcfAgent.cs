@@ -45,7 +45,7 @@ internal static class OcfAgent
     public static ResourceWord Read(ProgramEnd end)
     {
         var code = end.ExitCode ?? -1;
-        var meaning = code is 190 or 191 ? $"running, but degraded" : code >= 0 && code < Codes.Length ? Codes[code] : (Sentence)$"no code of the OCF";
+        var meaning = code is 190 or 191 ? $"running, but degraded" : code >= 0 && code < Codes.Length ? Codes[code] : (Sentence)$"not an OCF exit code";
         var reason = end.Errors.Split('\n').LastOrDefault(l => l.StartsWith(ReasonPrefix, StringComparison.Ordinal))?[ReasonPrefix.Length..].Trim();
         var said = reason is not null ? ProgramEnd.Excerpt(reason) : end.Said;
         Sentence detail = code is 0 || said.Length == 0 ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {said}";
