@@ -40,7 +40,7 @@ public sealed class SelfTestTests : IAsyncLifetime
         Set("arp_ignore", 1);
 
         Real.Kernel.Addresses.Remove(OnLoopback);
-        await _cluster.AssertSelfTestAsync(ok: false, "10.77.0.3:80 answers on its own address, but not for 10.77.0.50: there the address is missing on lo");
+        await _cluster.AssertSelfTestAsync(ok: false, "10.77.0.3:80 answers on its own address, but not for 10.77.0.50: the address is missing on lo");
     }
 
     private void Set(string name, int value) => Real.Do(() =>

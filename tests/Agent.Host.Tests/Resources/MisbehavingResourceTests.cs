@@ -44,7 +44,7 @@ public sealed class MisbehavingResourceTests : IDisposable
         foreach (var (name, reason) in new[]
         {
             ("endless-start", "was killed: waiting for the database"), ("endless-output", "again [2J again"), ("denies", "(not running)"),
-            ("failing-stop", "exit code 3: device is busy"), ("pretends", "and then it was 0"),
+            ("failing-stop", "exit code 3: device is busy"), ("pretends", "but then its status was: 0"),
         })
         {
             var failure = report.ResourceFailures!.Single(f => f.Resource == name).Detail;

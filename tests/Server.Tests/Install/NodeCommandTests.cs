@@ -83,7 +83,7 @@ public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<Secure
 
         var wrong = "sha256//" + Convert.ToBase64String(new byte[32]);
         await RefusedAsync(good.Command!.Replace(good.Fingerprint!, wrong, StringComparison.Ordinal), "copy a new command");
-        await RefusedAsync(expired.Command!, "Make a new one. Nothing was changed.");
+        await RefusedAsync(expired.Command!, "Create a new one. Nothing was changed.");
         await RefusedAsync(good.Command, "The agent is not left installed."); // this package's agent cannot enrol
         await Child.RunAsync(0, "truncate", "-s", "-100", Directory.GetFiles(portal.In("downloads"), "*.deb")[0]);
         await RefusedAsync(good.Command, "is truncated or damaged");
