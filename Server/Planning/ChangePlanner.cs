@@ -31,6 +31,19 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
         return moves;
     }
 
+    /// <summary>A note for each group that stays on its node but is stopped and started again.</summary>
+    public IEnumerable<string> Restarts()
+    {
+        var (was, now) = (EnabledResources.Of(before).Groups, EnabledResources.Of(after).Groups);
+        foreach (var stay in predicted.Where(g => g.After is not null && g.Before == g.After))
+        {
+            if (was.FirstOrDefault(g => g.Name == stay.Group) is { Resources.Count: > 0 } running
+                && now.FirstOrDefault(g => g.Name == stay.Group) is { Resources.Count: > 0, Unmanaged: not true } next
+                && Untouched(stay.Group, running.Resources, next.Resources) == 0)
+                yield return Sentence.Text($"This change restarts the whole group {stay.Group}. Its clients are interrupted meanwhile.");
+        }
+    }
+
     /// <summary>Connections of the directors that answer for an address now.</summary>
     public IReadOnlyList<HurtConnections> Hurt()
     {

@@ -28,6 +28,7 @@ public sealed class PlanService(TopologyService topologies, WhatIfService whatIf
         var planner = new ChangePlanner(status, before, topology, predicted.Groups);
         var timing = before.Timing == topology.Timing ? null : new TimingReview(before.Timing, topology.Timing, await LatenessAsync(there, cancellationToken));
         var (problems, notes) = askNodes ? await agents.ReviewAsync(there, topology, cancellationToken) : ([], []);
+        notes = [.. planner.Restarts(), .. notes];
         return Answers.Ok(plan with
         {
             Problems = [.. plan.Problems, .. problems, .. timing is null ? [] : TooTight(timing)],

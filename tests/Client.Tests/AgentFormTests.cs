@@ -42,6 +42,17 @@ public sealed class AgentFormTests : Circuit
     }
 
     [Fact]
+    public void Nodes_that_did_not_answer_can_be_asked_again()
+    {
+        Portal.Agents["fence_apc"] = new("APC", [new("password", "string", "", [])], []);
+        Portal.Refusal = new PortalError("unreachable", "");
+        var page = Open("pdu");
+        Portal.Refusal = null;
+        page.FindAll(".editor button").Single(b => b.TextContent == "Ask again").Click();
+        Assert.Equal("password", page.Find("[name=password]").GetAttribute("type"));
+    }
+
+    [Fact]
     public void Recommended_timeouts_are_taken_where_they_are_longer()
     {
         Portal.Agents["ocf:heartbeat:mysql"] =

@@ -14,7 +14,7 @@ public sealed class RecentFailoverTests : Circuit
     {
         var stories = new Dictionary<string, FailoverStory[]>(StringComparer.Ordinal)
         {
-            ["odd"] = [Story(0, "start"), .. Enumerable.Range(0, 8).Select(i => Story((2 * i) + 1))],
+            ["odd"] = [Story(0, "start"), Story(0) with { To = "a" }, .. Enumerable.Range(0, 8).Select(i => Story((2 * i) + 1))],
             ["even"] = [.. Enumerable.Range(1, 8).Select(i => Story(2 * i))],
             ["old"] = [Story(100)],
         };
@@ -33,5 +33,5 @@ public sealed class RecentFailoverTests : Circuit
     }
 
     private static FailoverStory Story(int minutesAgo, string cause = "node-dead") =>
-        new() { Id = minutesAgo, Group = "g", Cause = cause, StartedAt = Samples.Now.AddMinutes(-minutesAgo), Finished = true };
+        new() { Id = minutesAgo, Group = "g", From = "a", To = "b", Cause = cause, StartedAt = Samples.Now.AddMinutes(-minutesAgo) };
 }

@@ -27,6 +27,15 @@ public sealed class FailoverStoriesTests
     }
 
     [Fact]
+    public void A_resource_appended_to_a_running_group_is_not_a_move()
+    {
+        Runs("lb1", at: 0);
+        Say("lb1", 5_000, EventKind.OrderGiven, ("group", "vip"), ("reason", "adopt"), ("target", "lb1"));
+        Runs("lb1", at: 5_000);
+        Assert.Equal("start", Assert.Single(Tell(20_000)).Cause);
+    }
+
+    [Fact]
     public void The_lanes_show_who_was_silent_who_coordinated_who_held_the_address_and_the_gap()
     {
         Runs("lb1", at: 0);

@@ -23,8 +23,11 @@ internal sealed record Trouble(string Cause, int At)
             ?? First("group-failed", before, history, e => e.Is(EventKind.GroupFailed, "group", group))
             ?? First("lease-lost", before, history, e => e.Kind == EventKind.LeaseLost && e.Node == from && e.List("groups").Contains(group, StringComparer.Ordinal))
             ?? Planned(group, move, before, history, topology)
-            ?? (move.To is not null ? new(from is null ? "start" : "move", move.Begin) : Silent(from, before, history, topology, now));
+            ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, topology, now));
     }
+
+    /// <summary>A group that starts where it runs, without having stopped, has only gained a resource.</summary>
+    private static Trouble? Unexplained(Move move) => move.From == move.To ? null : new(move.From is null ? "start" : "move", move.Begin);
 
     /// <summary>Between the previous start and this one.</summary>
     private static Range Before(Move move, IReadOnlyList<ClusterEvent> history) => move.Floor..Math.Min(move.Begin, history.Count);

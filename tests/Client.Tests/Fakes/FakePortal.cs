@@ -106,7 +106,8 @@ public sealed class FakePortal : IPortal
     public Dictionary<string, AgentMetadata> Agents { get; } = new(StringComparer.Ordinal);
 
     public Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default) =>
-        Task.FromResult(new Answer<AgentDescription>(new(Agents.ContainsKey(agent), Agents.GetValueOrDefault(agent)), null));
+        Task.FromResult(new Answer<AgentDescription>(
+            Refusal is null ? new(Agents.ContainsKey(agent), Agents.GetValueOrDefault(agent)) : null, Refusal));
 
     public Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Presets);

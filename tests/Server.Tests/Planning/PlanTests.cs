@@ -47,10 +47,15 @@ public sealed class PlanTests(PortalFixture portal)
         Assert.Equal(
             ["ip address del 192.0.2.100/24", "ip address add 192.0.2.101/32", "ip address add 192.0.2.100/24"],
             await StepsAsync([second, .. group.Resources]));
+        Assert.DoesNotContain((await WithAsync([.. group.Resources, second])).Notes, SaysRestart);
+        Assert.Contains((await WithAsync([second, .. group.Resources])).Notes, SaysRestart);
+
+        static bool SaysRestart(string note) => note.Contains("restarts the whole group vip", StringComparison.Ordinal);
+
+        Task<TopologyPlan> WithAsync(Resource[] resources) => PlanAsync(_topology with { Groups = [group with { Resources = resources }] });
 
         async Task<IEnumerable<string>> StepsAsync(Resource[] resources) =>
-            (await PlanAsync(_topology with { Groups = [group with { Resources = resources }] }))
-                .Nodes.SelectMany(n => n.Steps).Select(s => s.Command);
+            (await WithAsync(resources)).Nodes.SelectMany(n => n.Steps).Select(s => s.Command);
     }
 
     [Fact]
