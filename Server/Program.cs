@@ -33,7 +33,8 @@ PortalServices.Add(builder.Services, builder.Configuration);
 
 var app = builder.Build();
 var proxies = new TrustedProxies(app.Configuration);
-if ((proxies.Problem ?? app.Services.GetRequiredService<PublicAddress>().Prepare()) is { } problem)
+if ((proxies.Problem ?? app.Services.GetRequiredService<OidcSettings>().Problem
+    ?? app.Services.GetRequiredService<PublicAddress>().Prepare()) is { } problem)
 {
     await Console.Error.WriteLineAsync(problem);
     return 1;
@@ -54,6 +55,7 @@ if (!app.Environment.IsDevelopment())
 DashboardHost.UseLanguages(app);
 app.UseRouting();
 app.UseAuthentication();
+app.Use(Refusals.WatchAsync);
 app.UseSameSiteWrites();
 app.UseRateLimiter();
 app.UseAuthorization();

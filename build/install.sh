@@ -94,7 +94,16 @@ install_for_test() {
     "fence-agents|fence agents, run as they are|have fence_dummy" \
     "shellcheck|checks these scripts|have shellcheck"
   install_for_checks
+  install_identity_provider
   install_linter
+}
+
+# The OpenID provider of the single sign-on tests.
+install_identity_provider() {
+  [ ! -d "$root/build/oidc/node_modules/oidc-provider" ] || return 0
+  install_packages "npm|installs and runs an OpenID provider|have npm"
+  timeout 300 npm ci --prefix "$root/build/oidc" --ignore-scripts --no-audit --no-fund </dev/null ||
+    fail "npm could not install the OpenID provider in build/oidc: see its message above."
 }
 
 # Spectral, which judges the API's description. Without it that one test is skipped.

@@ -39,10 +39,10 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
     public DateTimeOffset Now => Past is null ? Pulse.Now : Status?.At ?? Past.Value;
 
     /// <summary>The person acts on clusters, and this is the present.</summary>
-    public bool MayOperate => Past is null && Person?.Role is Roles.Operator or Roles.Admin;
+    public bool MayOperate => Past is null && Person?.Allows(Cluster, Roles.Operator) == true;
 
     /// <summary>The person changes topologies, and this is the present.</summary>
-    public bool MayEdit => Past is null && Person?.Role is Roles.Admin;
+    public bool MayEdit => Past is null && Person?.Allows(Cluster, Roles.Admin) == true;
 
     [Inject]
     public IPortal Portal { get; set; } = null!;
@@ -50,7 +50,7 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
     /// <summary>Asks, where it has to be asked, and begins an action. Set by the page's frame.</summary>
     internal ActionDialog? Actions { get; set; }
 
-    private PortalUser? Person { get; set; }
+    private Rights? Person { get; set; }
 
     [Inject]
     private Pulse Pulse { get; set; } = null!;
@@ -84,7 +84,7 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
         _watched = (Cluster, Past);
         (Status, Unavailable) = (null, false);
         _watch.Stop();
-        Person ??= await Portal.WhoAmI();
+        Person ??= (await Portal.WhoAmI())?.ToRights();
         if (Past is { } past)
             Status = await Portal.StatusAt(Cluster, past);
         else if (Portal.WatchCluster(Cluster) is { } feed)

@@ -6,7 +6,8 @@ namespace ClusterPortal.Client.Model;
 
 /// <summary>
 /// Everything a page may ask. The portal implements it in its own process, with the rights of the person the circuit belongs to:
-/// what that person may not do answers <see cref="PortalError"/> with the code <c>forbidden</c>.
+/// what that person may not do answers <see cref="PortalError"/> with the code <c>forbidden</c>. Name a cluster's parameter
+/// <c>cluster</c>: the portal checks the limit to clusters by that name.
 /// </summary>
 public interface IPortal
 {
@@ -95,13 +96,14 @@ public interface IPortal
 
     /// <summary>Adds a person, or gives one a new role or password.</summary>
     /// <param name="etag">Of the person as it was read; null: there is none of that name yet.</param>
-    Task<Answer<UserInfo>> SaveUser(string name, string role, string? password, string? etag, CancellationToken cancellationToken = default);
+    Task<Answer<UserInfo>> SaveUser(
+        string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken = default);
 
     Task<Answer<bool>> DeleteUser(string name, string etag, CancellationToken cancellationToken = default);
 
     Task<IReadOnlyList<TokenInfo>> Tokens(CancellationToken cancellationToken = default);
 
-    Task<Answer<CreatedToken>> CreateToken(string name, string role, int days, CancellationToken cancellationToken = default);
+    Task<Answer<CreatedToken>> CreateToken(string name, Grant grant, int days, CancellationToken cancellationToken = default);
 
     Task<Answer<bool>> RevokeToken(Guid id, string etag, CancellationToken cancellationToken = default);
 

@@ -18,14 +18,17 @@ public sealed partial class Access
     private UserInfo? _deleting;
     private PortalError? _error;
     private bool _admin;
+    private bool _enrols;
     private bool _busy;
     private string _cluster = "";
     private string _node = "";
     private string _userName = "";
     private string _userRole = Roles.Viewer;
+    private string _userClusters = "";
     private string _password = "";
     private string _tokenName = "";
     private string _tokenRole = Roles.Viewer;
+    private string _tokenClusters = "";
     private int _days = 90;
 
     /// <summary>Chosen at first.</summary>
@@ -37,18 +40,20 @@ public sealed partial class Access
 
     protected override async Task OnInitializedAsync()
     {
-        _admin = (await Portal.WhoAmI())?.Role == Roles.Admin;
-        _clusters = Portal.WatchClusters().Now;
+        var rights = (await Portal.WhoAmI())?.ToRights() ?? new([]);
+        (_admin, _enrols) = (rights.Everywhere == Roles.Admin, rights.Highest.Role == Roles.Admin);
+        _clusters = [.. Portal.WatchClusters().Now.Where(c => rights.Allows(c.Cluster.Name, Roles.Admin))];
         _cluster = Cluster ?? (_clusters is [var first, ..] ? first.Cluster.Name : "");
         await LoadAsync();
     }
 
     private async Task LoadAsync()
     {
-        _tokens = await Portal.Tokens();
+        if (_enrols)
+            _enrolments = await Portal.EnrollmentTokens();
         if (!_admin)
             return;
-        _enrolments = await Portal.EnrollmentTokens();
+        _tokens = await Portal.Tokens();
         _users = await Portal.Users();
     }
 
@@ -63,18 +68,22 @@ public sealed partial class Access
     {
         var name = _userName.Trim();
         var known = _users.FirstOrDefault(u => string.Equals(u.Name, name, StringComparison.OrdinalIgnoreCase));
-        var answer = await Portal.SaveUser(name, _userRole, _password.Length == 0 ? null : _password, known?.ETag);
+        var answer = await Portal.SaveUser(name, GrantOf(_userRole, _userClusters), _password.Length == 0 ? null : _password, known?.ETag);
         if (answer.Ok)
-            (_userName, _password) = ("", "");
+            (_userName, _password, _userClusters) = ("", "", "");
         return answer.Error;
     });
 
     private Task CreateTokenAsync() => Do(async () =>
     {
-        var answer = await Portal.CreateToken(_tokenName.Trim(), _tokenRole, _days);
+        var answer = await Portal.CreateToken(_tokenName.Trim(), GrantOf(_tokenRole, _tokenClusters), _days);
         _token = answer.Value;
         return answer.Error;
     });
+
+    private static Grant GrantOf(string role, string clusters) =>
+        new(role, string.IsNullOrWhiteSpace(clusters)
+            ? null : clusters.Split([',', '，', '、', ' '], StringSplitOptions.RemoveEmptyEntries));
 
     private Task RevokeAsync(TokenInfo token) => Do(async () => (await Portal.RevokeToken(token.Id, token.ETag)).Error);
 

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Text;
 using Microsoft.AspNetCore.Components;
 
@@ -15,6 +16,9 @@ public sealed partial class SignIn
 
     [SupplyParameterFromQuery]
     public string? Error { get; set; }
+
+    [CascadingParameter]
+    private SignInChoices? Choices { get; set; }
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;

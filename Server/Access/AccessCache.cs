@@ -13,7 +13,7 @@ public sealed class AccessCache(AccessStore store, Database database, TimeProvid
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrentDictionary<Guid, (KnownAccount? Account, DateTimeOffset At)> _accounts = new();
+    private readonly ConcurrentDictionary<Guid, (KnownAccount? Account, DateTimeOffset At)> _sessions = new();
     private readonly ConcurrentDictionary<Guid, (KnownToken? Token, DateTimeOffset At)> _tokens = new();
 
     private long _forgotten;
@@ -21,14 +21,16 @@ public sealed class AccessCache(AccessStore store, Database database, TimeProvid
     public void Forget()
     {
         Interlocked.Increment(ref _forgotten);
-        _accounts.Clear();
+        _sessions.Clear();
         _tokens.Clear();
     }
 
+    /// <summary>Null: the account is gone, or the session was signed out.</summary>
     /// <exception cref="Npgsql.NpgsqlException">The database is away, and it is not known from before.</exception>
-    public Task<KnownAccount?> AccountAsync(Guid id, CancellationToken cancellationToken) => GetAsync(_accounts, id, store.FindAsync, cancellationToken);
+    public Task<KnownAccount?> AccountAsync(Guid id, Guid session, CancellationToken cancellationToken) =>
+        GetAsync(_sessions, session, (s, c) => store.FindAsync(id, s, c), cancellationToken);
 
-    /// <inheritdoc cref="AccountAsync"/>
+    /// <inheritdoc cref="AccountAsync" path="/exception"/>
     public async Task<KnownToken?> TokenAsync(Guid id, CancellationToken cancellationToken) =>
         await GetAsync(_tokens, id, async (i, c) =>
         {

@@ -1,30 +1,57 @@
 using System.Security.Claims;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Access;
 
-/// <summary>Who acts, with which role: a person or an API token.</summary>
+/// <summary>Who acts: a user or an API token.</summary>
+/// <param name="Role">The role for what is being asked: in one cluster, or for the whole portal.</param>
 public sealed record Actor(string Name, string Role)
 {
-    /// <summary>Roles contain each other: an admin is an operator, an operator a viewer.</summary>
-    public bool Has(string role) => RoleOrder.Rank(Role) >= RoleOrder.Rank(role);
+    private const string GrantsClaim = "grants";
 
-    /// <summary>Null when nobody is signed in.</summary>
+    public Rights Rights { get; private init; } = new(Role);
+
+    public bool Has(string role) => Rights.Includes(Role, role);
+
+    public Actor In(string cluster) => this with { Role = Rights.RoleIn(cluster) };
+
+    /// <summary>For what is marked <see cref="FiltersClusters"/>.</summary>
+    public Actor InAnyCluster() => this with { Role = Rights.Highest.Role };
+
+    public PortalUser ToUser() => new(Name, Rights.Highest.Role) { Clusters = Rights.Highest.Clusters, OtherRoles = Rights.Others };
+
+    /// <summary>
+    /// With the role for the whole portal, which is none for somebody limited to clusters. Null when nobody is signed in.
+    /// </summary>
     public static Actor? Of(ClaimsPrincipal user)
     {
         ArgumentNullException.ThrowIfNull(user);
-        return user.Identity is { IsAuthenticated: true, Name: { } name } && user.FindFirstValue(ClaimTypes.Role) is { } role ? new(name, role) : null;
+        return user.Identity is { IsAuthenticated: true, Name: { } name } && user.FindFirstValue(ClaimTypes.Role) is { } role
+            ? new(name, role) { Rights = StoredRights.Read(role, user.FindFirstValue(GrantsClaim)) }
+            : null;
     }
-}
 
-public static class RoleOrder
-{
-    /// <summary>0 for what is no role.</summary>
-    public static int Rank(string? role) => role switch
+    /// <summary>With the role for the request's endpoint. A route that names no cluster needs a role for the whole portal.</summary>
+    public static Actor? For(HttpContext http, ClaimsPrincipal user)
     {
-        Roles.Viewer => 1,
-        Roles.Operator => 2,
-        Roles.Admin => 3,
-        _ => 0,
-    };
+        ArgumentNullException.ThrowIfNull(http);
+        if (Of(user) is not { } actor)
+            return null;
+        // No endpoint: the API's description, or a 404.
+        if (http.GetEndpoint() is not { } endpoint || endpoint.Metadata.GetMetadata<FiltersClusters>() is not null)
+            return actor.InAnyCluster();
+        return ClusterOf(http) is { } cluster ? actor.In(cluster) : actor;
+    }
+
+    public static string? ClusterOf(HttpContext http) => http.GetRouteValue("cluster") as string;
+
+    /// <summary>The claims that <see cref="Of"/> reads.</summary>
+    public static IEnumerable<Claim> ClaimsOf(Guid id, string name, Rights rights)
+    {
+        ArgumentNullException.ThrowIfNull(rights);
+        Claim[] always =
+            [new(ClaimTypes.NameIdentifier, id.ToString("D")), new(ClaimTypes.Name, name), new(ClaimTypes.Role, rights.Everywhere)];
+        return StoredRights.GrantsOf(rights) is { } grants ? [.. always, new(GrantsClaim, grants)] : always;
+    }
 }

@@ -20,7 +20,7 @@ public sealed class ApiTokenAuthentication(IOptionsMonitor<AuthenticationSchemeO
         if (await access.TokenAsync(id, Context.RequestAborted) is not { } token
             || !TokenSecrets.Same(token.Hash, TokenSecrets.Hash(secret)))
             return AuthenticateResult.Fail("The token is unknown, revoked or expired.");
-        return AuthenticateResult.Success(new(new ClaimsPrincipal(new ClaimsIdentity(
-            [new(ClaimTypes.NameIdentifier, id.ToString("D")), new(ClaimTypes.Name, "token " + token.Name), new(ClaimTypes.Role, token.Role)], SchemeName)), SchemeName));
+        var identity = new ClaimsIdentity(Actor.ClaimsOf(id, "token " + token.Name, token.Rights), SchemeName);
+        return AuthenticateResult.Success(new(new ClaimsPrincipal(identity), SchemeName));
     }
 }

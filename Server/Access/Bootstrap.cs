@@ -13,13 +13,18 @@ public sealed class Bootstrap(AccessStore access, IConfiguration configuration)
 
     private const string LocalOperator = "local-operator";
 
-    /// <summary>Writes a new admin token to <c>Bootstrap:TokenFile</c>, for its owner alone. The one of the last start is revoked.</summary>
+    /// <summary>Writes a new admin token to <c>Bootstrap:TokenFile</c>, for its owner alone. This portal's last one is revoked.</summary>
     public async Task WriteTokenAsync(CancellationToken cancellationToken)
     {
         if (configuration["Bootstrap:TokenFile"] is not { Length: > 0 } file)
             return;
-        var created = await access.CreateTokenAsync("portal", LocalOperator, Roles.Admin, expiresAt: null, replace: true, cancellationToken);
         var path = Path.GetFullPath(file);
+        // The file names the last token even if the host has a new name; the slot names it even if the file is gone.
+        Guid? last = File.Exists(path) && ApiTokenText.TryParse(await File.ReadAllTextAsync(path, cancellationToken), out var id, out _)
+            ? id
+            : null;
+        var created = await access.CreateTokenAsync(
+            "portal", LocalOperator, new(Roles.Admin), expiresAt: null, $"{Environment.MachineName} {path}", last, cancellationToken);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         var written = path + ".new";
         File.Delete(written);
@@ -31,7 +36,8 @@ public sealed class Bootstrap(AccessStore access, IConfiguration configuration)
 
     /// <summary>A one-time admin link when nobody has an account yet; else null.</summary>
     public async Task<string?> FirstLinkAsync(string url, CancellationToken cancellationToken) =>
-        await access.AnyAccountAsync(cancellationToken) ? null : LinkOf(url, await access.CreateLinkAsync("portal", FirstAdmin, Roles.Admin, LinkLifetime, cancellationToken));
+        await access.AnyAccountAsync(cancellationToken)
+            ? null : LinkOf(url, await access.CreateLinkAsync("portal", FirstAdmin, new(Roles.Admin), LinkLifetime, cancellationToken));
 
     public static string LinkOf(string url, string secret) => $"{url.TrimEnd('/')}/sign-in?once={secret}";
 }

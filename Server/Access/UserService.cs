@@ -9,16 +9,27 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
     private const int MaxTokenDays = 3_650;
 
     /// <param name="etag">Of the person as it was read; null: there is none of that name yet.</param>
-    public async Task<Answer<UserInfo>> SaveAsync(Actor actor, string name, string role, string? password, string? etag, CancellationToken cancellationToken)
+    /// <param name="grant">Without clusters, a user keeps theirs: a client that does not know of limits must not lift one.</param>
+    public async Task<Answer<UserInfo>> SaveAsync(
+        Actor actor, string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(grant);
+        if (name.StartsWith(AccessStore.ExternalPrefix, StringComparison.OrdinalIgnoreCase))
+        {
+            return Answers.Invalid<UserInfo>("/name", "single-sign-on",
+                $"A single sign-on user gets roles from their groups. Change the groups at the identity provider.");
+        }
+
         if (!AccountNames.IsGood(name))
             return Answers.Invalid<UserInfo>("/name", "bad-name", AccountNames.Rule);
-        if (RoleOrder.Rank(role) == 0)
-            return UnknownRole<UserInfo>(role);
+        var rights = RightsRules.Parse(grant.Role, grant.Clusters);
+        if (rights.Error is { } error)
+            return new(default, error);
         if (password is not null && !AccountNames.IsGoodPassword(password))
             return Answers.Invalid<UserInfo>("/password", "bad-password", AccountNames.PasswordRule);
-        var saved = await access.SaveUserAsync(actor.Name, name, role, password, etag, cancellationToken);
+        var saved = await access.SaveUserAsync(actor.Name, name, rights.Value!, grant.Clusters is null, password, etag, cancellationToken);
         cache.Forget();
         return saved;
     }
@@ -32,17 +43,22 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
     }
 
     /// <param name="days">0: it does not expire.</param>
-    public async Task<Answer<CreatedToken>> CreateTokenAsync(Actor actor, string name, string role, int days, CancellationToken cancellationToken)
+    public async Task<Answer<CreatedToken>> CreateTokenAsync(
+        Actor actor, string name, Grant grant, int days, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(grant);
         ArgumentNullException.ThrowIfNull(actor);
         if (!AccountNames.IsGood(name))
             return Answers.Invalid<CreatedToken>("/name", "bad-name", AccountNames.Rule);
-        if (RoleOrder.Rank(role) == 0)
-            return UnknownRole<CreatedToken>(role);
+        var rights = RightsRules.Parse(grant.Role, grant.Clusters);
+        if (rights.Error is { } error)
+            return new(default, error);
         if (days is < 0 or > MaxTokenDays)
             return Answers.Invalid<CreatedToken>("/days", "out-of-range",
                 $"A token lives for 1 to {MaxTokenDays} days, or for ever with 0.");
-        return Answers.Ok(await access.CreateTokenAsync(actor.Name, name, role, days == 0 ? null : time.GetUtcNow().AddDays(days), replace: false, cancellationToken));
+        return Answers.Ok(await access.CreateTokenAsync(
+            actor.Name, name, rights.Value!, days == 0 ? null : time.GetUtcNow().AddDays(days), slot: null, replaces: null,
+            cancellationToken));
     }
 
     public async Task<Answer<bool>> RevokeTokenAsync(Actor actor, Guid id, string etag, CancellationToken cancellationToken)
@@ -52,7 +68,4 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
         cache.Forget();
         return revoked;
     }
-
-    private static Answer<T> UnknownRole<T>(string role) =>
-        Answers.Invalid<T>("/role", "unknown-role", $"\"{role}\" is none of {Roles.Viewer}, {Roles.Operator}, {Roles.Admin}.");
 }

@@ -20,6 +20,9 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
         Actor actor, string cluster, string? node, string kind, int minutes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
+        // Adoption creates a cluster, which an admin of some clusters may not do.
+        if (kind == AgentKinds.Adopt ? actor.Rights.Everywhere != Roles.Admin : !actor.Rights.Allows(cluster, Roles.Admin))
+            return Answers.Not<CreatedEnrollmentToken>(Codes.Forbidden, RightsRules.OutsideLimit);
         var head = live.Find(cluster)?.Head;
         if (head is null && (kind != AgentKinds.Adopt || cluster.Length is 0 or > MaxNode))
             return Answers.NoCluster<CreatedEnrollmentToken>(cluster);

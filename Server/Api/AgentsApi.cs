@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
@@ -18,12 +19,15 @@ public static class AgentsApi
         agents.MapPost("/enroll", Enrol).WithSummary("Enrol a node with a one-time token").AllowAnonymous()
             .WithDescription("Called by the agent. A node that was enrolled before gets a new identity, and the old one is revoked.").WithMetadata(new BodyExample(Examples.Enroll));
         agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("The nonce an agent signs to connect").AllowAnonymous();
-        agents.MapGet("/enrollment-tokens", Tokens).WithSummary("The newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin);
+        agents.MapGet("/enrollment-tokens", Tokens).WithSummary("The newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin)
+            .WithMetadata(new FiltersClusters());
         agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Make an enrolment token").RequireAuthorization(Roles.Admin)
             .WithDescription("Good for one node, for 60 minutes unless said otherwise, at most a day. The secret is shown once.")
-            .WithMetadata(new BodyExample(Examples.EnrollmentToken));
+            .WithMetadata(new BodyExample(Examples.EnrollmentToken), new FiltersClusters());
         agents.MapDelete("/clusters/{cluster}/agents/{node}", Revoke).WithSummary("Revoke a node's agent").RequireAuthorization(Roles.Admin)
-            .WithDescription("Its connection ends at once and it cannot come back without a new enrolment. The node goes on with the last revision it holds.");
+            .WithDescription("Its connection to the portal ends at once, and it must be enrolled again to return. The node keeps the "
+                + "heartbeat keys, so it stays in the cluster and gets new revisions from its peers, secrets included. To exclude it, "
+                + "stop or fence the node, run the action rotate-keys, and then change the secrets in the topology.");
     }
 
     private static async Task<Results<Ok<EnrollResponse>, ProblemHttpResult>> Enrol(EnrollRequest request, Enrolment enrolment, CancellationToken cancellationToken)
@@ -35,8 +39,8 @@ public static class AgentsApi
     /// <summary>Says nothing about which agents exist: everyone gets a nonce.</summary>
     private static Ok<ChallengeResponse> Challenge(Guid agent, AgentNonces nonces) => TypedResults.Ok(new ChallengeResponse(nonces.New(agent)));
 
-    private static async Task<Ok<IReadOnlyList<EnrollmentTokenInfo>>> Tokens(AgentStore store, CancellationToken cancellationToken) =>
-        TypedResults.Ok(await store.TokensAsync(limit: 200, cancellationToken));
+    private static async Task<Ok<IReadOnlyList<EnrollmentTokenInfo>>> Tokens(HttpContext http, AgentStore store) =>
+        TypedResults.Ok(await store.TokensAsync(limit: 200, http.Actor().Rights.ClustersWith(Roles.Admin), http.RequestAborted));
 
     private static async Task<Results<Created<CreatedEnrollmentToken>, ProblemHttpResult>> CreateToken(
         NewEnrollmentToken body, HttpContext http, Enrolment enrolment, NodeCommand command, ReadYourWrites replica)

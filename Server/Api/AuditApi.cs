@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -10,8 +11,11 @@ public static class AuditApi
     private const int MaxPage = 1_000;
 
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/audit", Read).WithTags("Access").WithSummary("The audit log, newest first").WithDescription("The next page: before=the lowest id of this one.").RequireAuthorization(Roles.Admin);
+        api.MapGet("/audit", Read).WithTags("Access").WithSummary("The audit log, newest first").WithDescription("The next page: before=the lowest id of this one.").RequireAuthorization(Roles.Admin)
+            .WithMetadata(new FiltersClusters());
 
-    private static async Task<Ok<IReadOnlyList<AuditEntry>>> Read(AuditLog audit, CancellationToken cancellationToken, long? before = null, int limit = 200) =>
-        TypedResults.Ok(await audit.ReadAsync(Math.Clamp(limit, 1, MaxPage), before, cancellationToken));
+    private static async Task<Ok<IReadOnlyList<AuditEntry>>> Read(
+        HttpContext http, AuditLog audit, long? before = null, int limit = 200) =>
+        TypedResults.Ok(await audit.ReadAsync(
+            Math.Clamp(limit, 1, MaxPage), before, http.Actor().Rights.ClustersWith(Roles.Admin), http.RequestAborted));
 }

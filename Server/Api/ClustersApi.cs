@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
@@ -12,7 +13,8 @@ public static class ClustersApi
     public static void Map(RouteGroupBuilder api)
     {
         var clusters = api.MapGroup("/clusters").WithTags("Clusters");
-        clusters.MapGet("/", List).WithSummary("All clusters, the worst first").RequireAuthorization(Roles.Viewer);
+        clusters.MapGet("/", List).WithSummary("All clusters, the worst first").RequireAuthorization(Roles.Viewer)
+            .WithMetadata(new FiltersClusters());
         clusters.MapPost("/", Create).WithSummary("Create a cluster from its topology").RequireAuthorization(Roles.Admin)
             .WithDescription("The body is a complete topology, which names the cluster and becomes revision 1.")
             .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new TakesReason());
@@ -21,7 +23,8 @@ public static class ClustersApi
             .WithDescription("Revokes its agents and keeps its history. Refused while it holds VIPs, unless force=true.").WithMetadata(new WantsIfMatch());
     }
 
-    private static Ok<IReadOnlyList<ClusterSummary>> List(LiveClusters live) => TypedResults.Ok(live.Overview);
+    private static Ok<IReadOnlyList<ClusterSummary>> List(HttpContext http, LiveClusters live) =>
+        TypedResults.Ok(http.Actor().Visible(live.Overview));
 
     private static async Task<Results<Created<ClusterInfo>, ProblemHttpResult>> Create(HttpContext http, TopologyService topologies)
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -31,7 +32,10 @@ public sealed class Idempotency(RequestDelegate next, IdempotencyStore store, ID
             return;
         }
 
+        // Tokens may share a name. One that is limited to clusters must not be given the answer to another.
         var who = http.User.Identity?.Name ?? "";
+        if (Actor.Of(http.User)?.Rights.Highest.Clusters is not null)
+            who += $" {Callers.TokenIdOf(http.User)}";
         var path = $"{http.Request.Method} {http.Request.Path}{http.Request.QueryString}";
         var hash = await HashBodyAsync(http);
         if (await store.ClaimAsync(who, key, path, hash, http.RequestAborted) is { } before)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -13,11 +14,14 @@ namespace ClusterPortal.Server.Api;
 /// alone: a browser sends its cookie with a WebSocket that another site opens.
 /// </summary>
 [Authorize(Policy = Roles.Viewer, AuthenticationSchemes = ApiTokenAuthentication.SchemeName)]
-public sealed class LiveHub(LiveClusters live) : Hub
+[FiltersClusters]
+public sealed class LiveHub(LiveClusters live, Refusals refusals) : Hub
 {
     public const string Path = "/hubs/live";
 
     private const int MostStreams = 100;
+
+    private Actor Caller => Actor.Of(Context.User!)!;
 
     public override Task OnConnectedAsync()
     {
@@ -26,12 +30,24 @@ public sealed class LiveHub(LiveClusters live) : Hub
     }
 
     /// <summary>All clusters, the worst first.</summary>
-    public IAsyncEnumerable<IReadOnlyList<ClusterSummary>> Overview(CancellationToken cancellationToken) => FollowAsync(live.WatchOverview(), cancellationToken);
+    public IAsyncEnumerable<IReadOnlyList<ClusterSummary>> Overview(CancellationToken cancellationToken) =>
+        FollowAsync(Caller.Visible(live.WatchOverview()), cancellationToken);
 
     /// <summary>One cluster, until it is deleted.</summary>
-    /// <exception cref="HubException">There is no such cluster.</exception>
-    public IAsyncEnumerable<ClusterStatus> Cluster(string name, CancellationToken cancellationToken) =>
-        FollowAsync(live.Find(name)?.Snapshots.Watch() ?? throw new HubException($"There is no cluster \"{name}\"."), cancellationToken);
+    /// <exception cref="HubException">There is no such cluster, or the token may not see it.</exception>
+    public async IAsyncEnumerable<ClusterStatus> Cluster(string name, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (!Caller.Rights.Allows(name, Roles.Viewer))
+        {
+            AuditOrigin.Current = Callers.OriginOf(Context.GetHttpContext()!);
+            await refusals.RequestAsync(Caller.Name, name, Path);
+            throw new HubException(RightsRules.OutsideLimit.ToString());
+        }
+
+        var feed = live.Find(name)?.Snapshots.Watch() ?? throw new HubException($"There is no cluster \"{name}\".");
+        await foreach (var status in FollowAsync(feed, cancellationToken))
+            yield return status;
+    }
 
     private async IAsyncEnumerable<T> FollowAsync<T>(Feed<T> feed, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

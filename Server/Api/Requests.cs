@@ -17,7 +17,8 @@ public static class Requests
     public static Actor Actor(this HttpContext http)
     {
         ArgumentNullException.ThrowIfNull(http);
-        return Access.Actor.Of(http.User) ?? throw new InvalidOperationException("An endpoint that needs a role was reached without one.");
+        return Access.Actor.For(http, http.User)
+            ?? throw new InvalidOperationException("An endpoint that needs a role was reached without one.");
     }
 
     /// <summary>The ETag the caller has read, with its quotes; an error when it says none.</summary>

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Access;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -8,7 +9,8 @@ namespace ClusterPortal.Server.Api;
 public static class SchemaApi
 {
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/schema/topology.json", Get).WithTags("Topology").WithSummary("JSON Schema of the topology document").RequireAuthorization(Roles.Viewer);
+        api.MapGet("/schema/topology.json", Get).WithTags("Topology").WithSummary("JSON Schema of the topology document").RequireAuthorization(Roles.Viewer)
+            .WithMetadata(new FiltersClusters());
 
     private static ContentHttpResult Get() => TypedResults.Text(TopologySchema.Text, "application/schema+json");
 }

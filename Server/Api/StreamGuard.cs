@@ -13,12 +13,14 @@ public sealed class StreamGuard(RequestDelegate next, AccessCache access, TimePr
     public async Task InvokeAsync(HttpContext http)
     {
         ArgumentNullException.ThrowIfNull(http);
-        var (user, streams) = (http.User, http.GetEndpoint()?.Metadata.GetMetadata<Streams>() is not null);
+        var isPage = http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase);
+        var (user, streams) = (http.User, isPage || http.GetEndpoint()?.Metadata.GetMetadata<Streams>() is not null);
+        var grace = isPage ? 1 : 0; // a page loses its rights by itself, and needs the connection to send the browser to the sign-in page
         var answering = next(http);
         while (streams && !answering.IsCompleted)
         {
             await answering.WaitAsync(Interval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!answering.IsCompleted && !await IsGoodAsync(user, http.RequestAborted))
+            if (!answering.IsCompleted && !await IsGoodAsync(user, http.RequestAborted) && grace-- <= 0)
                 http.Abort();
         }
 
@@ -29,9 +31,9 @@ public sealed class StreamGuard(RequestDelegate next, AccessCache access, TimePr
     {
         try
         {
-            return user.Identity?.AuthenticationType == ApiTokenAuthentication.SchemeName
-                ? await access.TokenAsync(Guid.Parse(user.FindFirstValue(ClaimTypes.NameIdentifier)!), cancellationToken) is not null
-                : await Sessions.IsGoodAsync(user, access, cancellationToken);
+            return Callers.TokenIdOf(user) is { } token
+                ? await access.TokenAsync(token, cancellationToken) is not null
+                : await Sessions.FindAsync(user, access, time, cancellationToken) is not null;
         }
         catch (Exception e) when (e is OperationCanceledException || Database.IsAway(e))
         {

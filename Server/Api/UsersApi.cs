@@ -38,7 +38,8 @@ public static class UsersApi
         var etag = http.IfMatchOrNew();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var saved = await users.SaveAsync(http.Actor(), name, body.Role, body.Password, etag.Value, http.RequestAborted);
+        var saved =
+            await users.SaveAsync(http.Actor(), name, new(body.Role, body.Clusters), body.Password, etag.Value, http.RequestAborted);
         if (saved.Error is { } error)
             return await RefuseAsync(error, name, http, store);
         http.Response.Headers.ETag = saved.Value!.ETag;
@@ -74,7 +75,7 @@ public static class UsersApi
 
     private static async Task<Results<Created<CreatedToken>, ProblemHttpResult>> CreateToken(NewToken body, HttpContext http, UserService users)
     {
-        var created = await users.CreateTokenAsync(http.Actor(), body.Name, body.Role, body.Days, http.RequestAborted);
+        var created = await users.CreateTokenAsync(http.Actor(), body.Name, new(body.Role, body.Clusters), body.Days, http.RequestAborted);
         if (created.Error is { } error)
             return Problems.Of(error);
         http.Response.Headers.ETag = created.Value!.Token.ETag;
@@ -91,8 +92,10 @@ public static class UsersApi
     }
 
     /// <param name="Password">Needed for a new person; null: as it is.</param>
-    public sealed record SaveUser(string Role, string? Password = null);
+    /// <param name="Clusters">Limits the role to these clusters; ["*"] lifts the limit; null: as it is.</param>
+    public sealed record SaveUser(string Role, string? Password = null, IReadOnlyList<string>? Clusters = null);
 
     /// <param name="Days">How long it is good; 0: for ever.</param>
-    public sealed record NewToken(string Name, string Role, int Days = 90);
+    /// <param name="Clusters">Limits the token to these clusters; null: the whole portal.</param>
+    public sealed record NewToken(string Name, string Role, int Days = 90, IReadOnlyList<string>? Clusters = null);
 }

@@ -52,7 +52,8 @@ public static class PortalCommands
     {
         if (!AccountNames.IsGood(name))
             return await SayAsync(AccountNames.Rule.ToString());
-        var secret = await provider.GetRequiredService<AccessStore>().CreateLinkAsync("command line", name, Roles.Admin, Bootstrap.LinkLifetime, cancellationToken);
+        var secret = await provider.GetRequiredService<AccessStore>().CreateLinkAsync(
+            "command line", name, new(Roles.Admin), Bootstrap.LinkLifetime, cancellationToken);
         var certificate = ActivatorUtilities.CreateInstance<PortalCertificate>(provider);
         var address = new PublicAddress(configuration, certificate);
         await Console.Out.WriteLineAsync(Bootstrap.LinkOf(address.LinkUrl(), secret));

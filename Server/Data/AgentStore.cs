@@ -40,11 +40,14 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         return new(new(row.Id, cluster, node, kind, row.CreatedAt, row.ExpiresAt, null, null), secret);
     }
 
-    public async Task<IReadOnlyList<EnrollmentTokenInfo>> TokensAsync(int limit, CancellationToken cancellationToken)
+    /// <param name="clusters">Null: of all clusters.</param>
+    public async Task<IReadOnlyList<EnrollmentTokenInfo>> TokensAsync(
+        int limit, IReadOnlyList<string>? clusters, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return await db.EnrollmentTokens
             .Select(t => new { t, Name = t.Adopts ?? db.Clusters.Where(c => c.Id == t.ClusterId).Select(c => c.Name).First() })
+            .Where(x => clusters == null || clusters.Contains(x.Name))
             .OrderByDescending(x => x.t.CreatedAt).Take(limit)
             .Select(x => new EnrollmentTokenInfo(x.t.Id, x.Name, x.t.Node, x.t.Kind, x.t.CreatedAt, x.t.ExpiresAt, x.t.UsedAt, x.t.UsedBy)).ToListAsync(cancellationToken);
     }
@@ -86,7 +89,8 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, time.GetUtcNow()), cancellationToken);
         if (revoked == 0)
             return false;
-        await audit.AppendAsync(db, by, AuditAction.RevokeAgent, cluster, $"{node}", "ok", cancellationToken);
+        await audit.AppendAsync(db, by, AuditAction.RevokeAgent, cluster,
+            $"{node}, which keeps the heartbeat keys until they are rotated", "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
         await db.NotifyAsync(Notifications.Agents, clusterId, cancellationToken);
         await transaction.CommitAsync(cancellationToken);

@@ -24,6 +24,7 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
         await db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock({ChainLock})", cancellationToken);
         var last = await db.Audit.AsNoTracking().OrderByDescending(a => a.Id).Select(a => a.Hash).FirstOrDefaultAsync(cancellationToken) ?? "";
         var at = Microseconds.Truncate(time.GetUtcNow());
+        var origin = AuditOrigin.Of(who);
         db.Audit.Add(new AuditRow
         {
             At = at,
@@ -33,8 +34,10 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
             Detail = text,
             Result = result,
             Keyed = keyed,
+            Address = origin?.Address,
+            TokenId = origin?.TokenId,
             PreviousHash = last,
-            Hash = HashOf(last, at, who, what, cluster, text, result, keyed),
+            Hash = HashOf(last, at, who, what, cluster, text, result, keyed, origin?.Address, origin?.TokenId),
         });
     }
 
@@ -62,10 +65,14 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
     }
 
     /// <summary>The newest entries, newest first, below <paramref name="before"/> when given.</summary>
-    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(int limit, long? before, CancellationToken cancellationToken)
+    /// <param name="clusters">Only entries about these clusters; null: all entries.</param>
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(
+        int limit, long? before, IReadOnlyList<string>? clusters, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         var rows = db.Audit.AsNoTracking();
+        if (clusters is not null)
+            rows = rows.Where(a => a.Cluster != null && clusters.Contains(a.Cluster));
         if (before is { } id)
             rows = rows.Where(a => a.Id < id);
         return [.. (await rows.OrderByDescending(a => a.Id).Take(limit).ToListAsync(cancellationToken)).Select(Entry)];
@@ -91,7 +98,8 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
         var last = "";
         await foreach (var a in db.Audit.AsNoTracking().OrderBy(a => a.Id).AsAsyncEnumerable().WithCancellation(cancellationToken))
         {
-            if (a.PreviousHash != last || a.Hash != HashOf(last, a.At, a.Who, a.What, a.Cluster, a.Detail, a.Result, a.Keyed))
+            if (a.PreviousHash != last
+                || a.Hash != HashOf(last, a.At, a.Who, a.What, a.Cluster, a.Detail, a.Result, a.Keyed, a.Address, a.TokenId))
                 return a.Id;
             last = a.Hash;
         }
@@ -101,7 +109,11 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
 
     private static AuditEntry Entry(AuditRow row)
     {
-        var entry = new AuditEntry(row.Id, row.At, row.Who, row.What, row.Cluster, row.Detail, row.Result);
+        var entry = new AuditEntry(row.Id, row.At, row.Who, row.What, row.Cluster, row.Detail, row.Result)
+        {
+            Address = row.Address,
+            TokenId = row.TokenId,
+        };
         if (row.Keyed is null)
             return entry;
         var keyed = KeyedTexts.Read(row.Keyed);
@@ -113,9 +125,10 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
         };
     }
 
-    /// <param name="keyed">Null adds nothing, so entries of the first release keep their hash.</param>
+    /// <param name="keyed">Null adds nothing, as with the address and the token, so entries of the first release keep their hash.</param>
     private static string HashOf(
-        string last, DateTimeOffset at, string who, string what, string? cluster, string detail, string result, string? keyed)
+        string last, DateTimeOffset at, string who, string what, string? cluster, string detail, string result, string? keyed,
+        string? address, Guid? tokenId)
     {
         // Length before each part: no two entries write the same bytes.
         var text = new StringBuilder();
@@ -123,6 +136,10 @@ public sealed class AuditLog(IDbContextFactory<PortalDb> databases, TimeProvider
             text.Append(part.Length).Append(':').Append(part);
         if (keyed is not null)
             text.Append(keyed.Length).Append(':').Append(keyed);
+        if (address is not null)
+            text.Append('a').Append(address.Length).Append(':').Append(address);
+        if (tokenId is { } token)
+            text.Append('t').Append(token.ToString("N"));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }
 

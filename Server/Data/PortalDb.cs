@@ -19,6 +19,8 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
 
     public DbSet<SignInLinkRow> SignInLinks => Set<SignInLinkRow>();
 
+    public DbSet<EndedSessionRow> EndedSessions => Set<EndedSessionRow>();
+
     public DbSet<EventRow> Events => Set<EventRow>();
 
     public DbSet<IdempotencyRow> IdempotencyKeys => Set<IdempotencyRow>();
@@ -34,7 +36,7 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
     protected override void OnModelCreating(ModelBuilder builder)
     {
         base.OnModelCreating(builder);
-        builder.Entity<Account>().ToTable("accounts");
+        AddAccess(builder);
         builder.Entity<ClusterRow>(c =>
         {
             c.ToTable("clusters").HasKey(x => x.Id);
@@ -60,12 +62,6 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
         {
             t.ToTable("enrollment_tokens").HasKey(x => x.Id);
             t.HasIndex(x => x.Hash).IsUnique();
-        });
-        builder.Entity<ApiTokenRow>().ToTable("api_tokens").HasKey(x => x.Id);
-        builder.Entity<SignInLinkRow>(l =>
-        {
-            l.ToTable("sign_in_links").HasKey(x => x.Id);
-            l.HasIndex(x => x.Hash).IsUnique();
         });
         builder.Entity<EventRow>(e =>
         {
@@ -101,6 +97,18 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
             d.Property(x => x.Id).UseIdentityByDefaultColumn();
             d.HasIndex(x => new { x.ClusterId, x.Id });
             d.HasIndex(x => new { x.ClusterId, x.RecipientKey }).HasFilter("state = 'pending'");
+        });
+    }
+
+    private static void AddAccess(ModelBuilder builder)
+    {
+        builder.Entity<Account>().ToTable("accounts").HasIndex(x => x.ExternalId).IsUnique();
+        builder.Entity<EndedSessionRow>().ToTable("ended_sessions").HasKey(x => x.Id);
+        builder.Entity<ApiTokenRow>().ToTable("api_tokens").HasKey(x => x.Id);
+        builder.Entity<SignInLinkRow>(l =>
+        {
+            l.ToTable("sign_in_links").HasKey(x => x.Id);
+            l.HasIndex(x => x.Hash).IsUnique();
         });
     }
 }

@@ -93,6 +93,11 @@ public sealed class AuditRow
     /// <value>Keys and arguments of the texts as JSON, exactly as it was hashed; null in entries of the first release.</value>
     public string? Keyed { get; init; }
 
+    /// <value>The client's address; null if the portal acted by itself.</value>
+    public string? Address { get; init; }
+
+    public Guid? TokenId { get; init; }
+
     public required string PreviousHash { get; init; }
 
     public required string Hash { get; init; }
@@ -155,6 +160,12 @@ public sealed class ApiTokenRow
 
     public required string Role { get; init; }
 
+    /// <value>See <see cref="StoredRights"/>.</value>
+    public string? Grants { get; init; }
+
+    /// <value>For a token that a portal writes to a file at each start: which portal and file.</value>
+    public string? Slot { get; init; }
+
     [SuppressMessage("Performance", "CA1819", Justification = "a column")]
     public required byte[] Hash { get; init; }
 
@@ -177,6 +188,12 @@ public sealed class SignInLinkRow
     public required string Name { get; init; }
 
     public required string Role { get; init; }
+
+    /// <value>See <see cref="StoredRights"/>.</value>
+    public string? Grants { get; init; }
+
+    /// <value>Null in links of the first release.</value>
+    public string? CreatedBy { get; init; }
 
     public DateTimeOffset ExpiresAt { get; init; }
 

@@ -6,13 +6,17 @@ using Microsoft.AspNetCore.Authorization;
 
 namespace ClusterPortal.Server.Hosting;
 
-/// <summary>Who gets in, by which credentials, and what each role may. What says nothing needs at least a viewer.</summary>
+/// <summary>Who gets in, by which credentials, and what each role may. What says nothing needs a viewer of all clusters.</summary>
 public static class AccessRules
 {
     private const string Either = "either";
 
-    public static void Add(IServiceCollection services)
+    public static void Add(IServiceCollection services, IConfiguration configuration)
     {
+        var oidc = new OidcSettings(configuration);
+        services.AddSingleton(oidc).AddSingleton<SingleSignOn>().AddSingleton<SignIns>().AddSingleton<Refusals>();
+        if (oidc.IsOn)
+            services.AddAuthentication().AddOpenIdConnect(SingleSignOn.SchemeName, o => SingleSignOn.Configure(o, oidc));
         services.AddAuthentication(o => o.DefaultScheme = Either)
             .AddPolicyScheme(Either, displayName: null, o => o.ForwardDefaultSelector = static http =>
                 http.Request.Path.StartsWithSegments("/hubs/agent", StringComparison.OrdinalIgnoreCase) ? AgentAuthentication.SchemeName
@@ -21,11 +25,13 @@ public static class AccessRules
             .AddScheme<AuthenticationSchemeOptions, ApiTokenAuthentication>(ApiTokenAuthentication.SchemeName, configureOptions: null)
             .AddScheme<AuthenticationSchemeOptions, AgentAuthentication>(AgentAuthentication.SchemeName, configureOptions: null);
         services.AddAuthorizationBuilder()
-            .AddPolicy(Roles.Viewer, p => p.RequireRole(Roles.Viewer, Roles.Operator, Roles.Admin))
-            .AddPolicy(Roles.Operator, p => p.RequireRole(Roles.Operator, Roles.Admin))
-            .AddPolicy(Roles.Admin, p => p.RequireRole(Roles.Admin))
+            .AddPolicy(Roles.Viewer, Needs(Roles.Viewer))
+            .AddPolicy(Roles.Operator, Needs(Roles.Operator))
+            .AddPolicy(Roles.Admin, Needs(Roles.Admin))
             .AddPolicy(AgentAuthentication.SchemeName, p => p.AddAuthenticationSchemes(AgentAuthentication.SchemeName).RequireRole(AgentAuthentication.SchemeName))
-            .SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireRole(Roles.Viewer, Roles.Operator, Roles.Admin).Build())
-            .SetDefaultPolicy(new AuthorizationPolicyBuilder().RequireRole(Roles.Viewer, Roles.Operator, Roles.Admin).Build());
+            .SetFallbackPolicy(Needs(Roles.Viewer))
+            .SetDefaultPolicy(Needs(Roles.Viewer));
     }
+
+    private static AuthorizationPolicy Needs(string role) => new([new RoleRequirement(role)], []);
 }

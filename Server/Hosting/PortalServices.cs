@@ -56,7 +56,7 @@ public static class PortalServices
         AddAlerts(services);
         AddInstallation(services);
         services.AddSingleton<UserService>();
-        AccessRules.Add(services);
+        AccessRules.Add(services, configuration);
         RequestLimits.Add(services, configuration);
         AddJson(services);
         DashboardHost.Add(services);

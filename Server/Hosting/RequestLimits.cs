@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Threading.RateLimiting;
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Install;
 using Microsoft.AspNetCore.RateLimiting;
@@ -27,7 +28,7 @@ public static class RequestLimits
     public static PartitionedRateLimiter<HttpContext> Limiter(int perSecond) => PartitionedRateLimiter.Create<HttpContext, string>(http =>
         http.Request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
         || http.Request.Path.StartsWithSegments(InstallRoutes.Prefix, StringComparison.OrdinalIgnoreCase)
-            ? RateLimitPartition.GetTokenBucketLimiter(http.User.Identity?.Name ?? SignInApi.PlaceOf(http), _ => new TokenBucketRateLimiterOptions
+            ? RateLimitPartition.GetTokenBucketLimiter(CallerOf(http), _ => new TokenBucketRateLimiterOptions
             {
                 TokenLimit = perSecond * BurstSeconds,
                 TokensPerPeriod = perSecond,
@@ -35,6 +36,9 @@ public static class RequestLimits
                 QueueLimit = 0,
             })
             : RateLimitPartition.GetNoLimiter(""));
+
+    private static string CallerOf(HttpContext http) =>
+        Callers.TokenIdOf(http.User)?.ToString() ?? http.User.Identity?.Name ?? Callers.PlaceOf(Callers.AddressOf(http));
 
     private static async ValueTask RefuseAsync(OnRejectedContext context, CancellationToken cancellationToken)
     {

@@ -49,7 +49,8 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         ArgumentNullException.ThrowIfNull(actor);
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<ClusterOperation>(cluster);
-        var known = _running.TryGetValue(id, out var run) ? run.Now : (await store.FindAsync(head.Id, id, cancellationToken))?.Operation;
+        var run = _running.TryGetValue(id, out var ours) && ours.ClusterId == head.Id ? ours : null;
+        var known = run?.Now ?? (await store.FindAsync(head.Id, id, cancellationToken))?.Operation;
         if (known is null)
             return Answers.Not<ClusterOperation>(Codes.NotFound, $"Cluster \"{cluster}\" has no operation {id}.");
         if (known.State != OperationState.Running || !known.MayCancel)

@@ -1,9 +1,5 @@
 using ClusterPortal.Client;
 using ClusterPortal.Server.Access;
-using ClusterPortal.Server.Api;
-using ClusterPortal.Server.Data;
-using ClusterPortal.Shared.Contracts;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Localization;
 using Microsoft.AspNetCore.Mvc;
@@ -18,38 +14,29 @@ public static class AccountPages
         var account = app.MapGroup("/account").ExcludeFromDescription();
         account.MapPost("/sign-in", SignIn).AllowAnonymous();
         account.MapPost("/once", Once).AllowAnonymous();
-        account.MapPost("/sign-out", SignOut);
+        account.MapGet("/sso", ToProvider).AllowAnonymous();
+        account.MapPost("/sign-out", SignOut).WithMetadata(new FiltersClusters());
         app.MapGet("/culture/{name}", Culture).AllowAnonymous().ExcludeFromDescription();
     }
 
-    private static async Task<IResult> SignIn([FromForm] string? name, [FromForm] string? password, [FromForm] string? returnTo, HttpContext http, SignInGuard guard, AccessStore store, AuditLog audit)
-    {
-        if (!guard.MayTry(name ?? "", SignInApi.PlaceOf(http)))
-            return Back("locked", returnTo);
-        if (await store.CheckPasswordAsync(name ?? "", password ?? "", http.RequestAborted) is not { } found)
+    private static async Task<IResult> SignIn(
+        [FromForm] string? name, [FromForm] string? password, [FromForm] string? returnTo, HttpContext http, SignIns signIns) =>
+        await signIns.WithPasswordAsync(http, name ?? "", password ?? "") switch
         {
-            await audit.WriteAsync(SignInApi.Named(name ?? ""), AuditAction.SignIn, null, $"with a password", "refused", http.RequestAborted);
-            return Back("wrong", returnTo);
-        }
+            SignInOutcome.SignedIn => To(returnTo),
+            SignInOutcome.TooManyTries => Back("locked", returnTo),
+            _ => Back("wrong", returnTo),
+        };
 
-        await audit.WriteAsync(found.Name, AuditAction.SignIn, null, $"with a password", "ok", http.RequestAborted);
-        await http.SignInAsync(Sessions.SchemeName, Sessions.PrincipalOf(found));
-        return To(returnTo);
-    }
+    private static async Task<IResult> Once([FromForm] string? once, [FromForm] string? returnTo, HttpContext http, SignIns signIns) =>
+        await signIns.WithLinkAsync(http, once ?? "") ? To(returnTo) : Back("once", returnTo);
 
-    private static async Task<IResult> Once([FromForm] string? once, [FromForm] string? returnTo, HttpContext http, SignInGuard guard, AccessStore store)
+    private static async Task<IResult> ToProvider(string? returnTo, HttpContext http, SingleSignOn provider) =>
+        await provider.StartAsync(http, IsLocal(returnTo) ? returnTo! : "/") ? TypedResults.Empty : Back("sso", returnTo);
+
+    private static async Task<IResult> SignOut([FromForm] string? returnTo, HttpContext http, SignIns signIns)
     {
-        if (!guard.MayTry("once", SignInApi.PlaceOf(http)))
-            return Back("locked", returnTo);
-        if (await store.UseLinkAsync(once ?? "", http.RequestAborted) is not { } found)
-            return Back("once", returnTo);
-        await http.SignInAsync(Sessions.SchemeName, Sessions.PrincipalOf(found));
-        return To(returnTo);
-    }
-
-    private static async Task<IResult> SignOut([FromForm] string? returnTo, HttpContext http)
-    {
-        await http.SignOutAsync(Sessions.SchemeName);
+        await signIns.SignOutAsync(http);
         return To(returnTo ?? "/sign-in");
     }
 

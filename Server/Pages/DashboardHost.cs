@@ -15,7 +15,10 @@ public static class DashboardHost
         services.AddCascadingAuthenticationState();
         services.AddScoped<AuthenticationStateProvider, RevalidatingUser>();
         services.AddDashboard();
-        services.AddScoped<IPortal, Portal>();
+        services.AddScoped<Portal>();
+        services.AddScoped(s => GuardedPortal.Over(s.GetRequiredService<Portal>(), s.GetRequiredService<AuthenticationStateProvider>()));
+        services.AddCascadingValue(
+            s => new SignInChoices(s.GetRequiredService<OidcSettings>() is { IsOn: true } oidc ? oidc.DisplayName : null));
         services.AddSingleton<IEventWording, EventWording>();
     }
 
@@ -27,7 +30,7 @@ public static class DashboardHost
     public static void Map(IEndpointRouteBuilder app)
     {
         app.MapStaticAssets().AllowAnonymous();
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().WithMetadata(new FiltersClusters());
         AccountPages.Map(app);
     }
 }

@@ -14,13 +14,12 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Authorization;
 
 namespace ClusterPortal.Server.Pages;
 
 /// <summary>The portal as the dashboard's pages see it, with the rights of the circuit's person.</summary>
 public sealed partial class Portal(
-    AuthenticationStateProvider authentication, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
+    Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
@@ -28,9 +27,8 @@ public sealed partial class Portal(
 {
     private const int MaxRevisions = 1_000;
 
-    public async Task<PortalUser?> WhoAmI() => await ActorAsync() is { } actor ? new(actor.Name, actor.Role) : null;
-
-    public Feed<IReadOnlyList<ClusterSummary>> WatchClusters() => live.WatchOverview();
+    [FiltersClusters]
+    public Feed<IReadOnlyList<ClusterSummary>> WatchClusters() => Actor.Visible(live.WatchOverview());
 
     public Feed<ClusterStatus>? WatchCluster(string cluster) => live.Find(cluster)?.Snapshots.Watch();
 
@@ -88,49 +86,7 @@ public sealed partial class Portal(
     public Task<Answer<bool>> Demonstrate(string cluster, string verb, string node, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => demonstration.DoAsync(actor, cluster, verb, node, cancellationToken));
 
-    public Task<IReadOnlyList<UserInfo>> Users(CancellationToken cancellationToken = default) => ListAsync(() => access.UsersAsync(cancellationToken));
-
-    public Task<Answer<UserInfo>> SaveUser(string name, string role, string? password, string? etag, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => users.SaveAsync(actor, name, role, password, etag, cancellationToken));
-
-    public Task<Answer<bool>> DeleteUser(string name, string etag, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => users.DeleteAsync(actor, name, etag, cancellationToken));
-
-    public Task<IReadOnlyList<TokenInfo>> Tokens(CancellationToken cancellationToken = default) => ListAsync(() => access.TokensAsync(cancellationToken));
-
-    public Task<Answer<CreatedToken>> CreateToken(string name, string role, int days, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => users.CreateTokenAsync(actor, name, role, days, cancellationToken));
-
-    public Task<Answer<bool>> RevokeToken(Guid id, string etag, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => users.RevokeTokenAsync(actor, id, etag, cancellationToken));
-
-    public Task<IReadOnlyList<EnrollmentTokenInfo>> EnrollmentTokens(CancellationToken cancellationToken = default) => ListAsync(() => agents.TokensAsync(limit: 200, cancellationToken));
-
     public Task<Answer<CreatedEnrollmentToken>> CreateEnrollmentToken(string cluster, string? node, int minutes, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, async actor => nodeCommand.AddTo(
             await enrolment.CreateTokenAsync(actor, cluster, node, AgentKinds.Agent, minutes, cancellationToken), navigation.BaseUri));
-
-    public Task<IReadOnlyList<AuditEntry>> Audit(int limit, CancellationToken cancellationToken = default) =>
-        ListAsync(() => audit.ReadAsync(Math.Clamp(limit, 1, 1_000), before: null, cancellationToken));
-
-    private async Task<Actor?> ActorAsync() => Actor.Of((await authentication.GetAuthenticationStateAsync()).User);
-
-    private async Task<Answer<T>> AsAsync<T>(string role, Func<Actor, Task<Answer<T>>> act)
-    {
-        if (await ActorAsync() is not { } actor || !actor.Has(role))
-            return Answers.Not<T>(Codes.Forbidden, $"This needs the role {role}.");
-        var commits = CommitWatch.Begin();
-        try
-        {
-            return await act(actor);
-        }
-        catch (Exception e) when (Database.IsAway(e))
-        {
-            return new(default, Database.Explain(e, commits));
-        }
-    }
-
-    /// <summary>What only an admin may list: nothing for anyone else.</summary>
-    private async Task<IReadOnlyList<T>> ListAsync<T>(Func<Task<IReadOnlyList<T>>> read) =>
-        await ActorAsync() is { } actor && actor.Has(Roles.Admin) ? await read() : [];
 }

@@ -9,10 +9,21 @@ public static class Roles
 }
 
 /// <param name="ETag">For If-Match: another one whenever the role or the password changes.</param>
-public sealed record UserInfo(string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? LastSignIn, string ETag);
+public sealed record UserInfo(string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? LastSignIn, string ETag)
+{
+    /// <value>The clusters to which the role is limited. Absent: the whole portal.</value>
+    public IReadOnlyList<string>? Clusters { get; init; }
+
+    /// <value>Lower roles elsewhere, from further groups of a single sign-on user.</value>
+    public IReadOnlyList<Grant>? OtherRoles { get; init; }
+}
 
 /// <param name="ETag">For If-Match: a token is what it is until it is revoked.</param>
-public sealed record TokenInfo(Guid Id, string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsed, string ETag);
+public sealed record TokenInfo(Guid Id, string Name, string Role, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsed, string ETag)
+{
+    /// <value>The clusters to which the role is limited. Absent: the whole portal.</value>
+    public IReadOnlyList<string>? Clusters { get; init; }
+}
 
 /// <param name="Secret">Shown once.</param>
 public sealed record CreatedToken(TokenInfo Token, string Secret);
@@ -38,6 +49,12 @@ public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Se
 /// <summary>One entry of the audit log.</summary>
 public sealed record AuditEntry(long Id, DateTimeOffset At, string Who, string What, string? Cluster, string Detail, string Result)
 {
+    /// <value>The client's address. Absent if the portal acted by itself.</value>
+    public string? Address { get; init; }
+
+    /// <value>The API token that was used. Two tokens can have the same name.</value>
+    public Guid? TokenId { get; init; }
+
     public KeyedMessage? KeyedWho { get => KeyedText.Of(Who); init => Who = KeyedText.Link(Who, value); }
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }

@@ -4,6 +4,11 @@ namespace ClusterPortal.Shared.Contracts;
 public static class AuditAction
 {
     public const string SignIn = "sign-in";
+    public const string SignOut = "sign-out";
+
+    /// <summary>A request that was refused.</summary>
+    public const string Request = "request";
+
     public const string CreateSignInLink = "create-sign-in-link";
     public const string CreateUser = "create-user";
     public const string ChangeUser = "change-user";

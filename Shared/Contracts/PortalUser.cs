@@ -1,3 +1,12 @@
 namespace ClusterPortal.Shared.Contracts;
 
-public sealed record PortalUser(string Name, string Role);
+public sealed record PortalUser(string Name, string Role)
+{
+    /// <value>The clusters to which the role is limited. Absent: the whole portal.</value>
+    public IReadOnlyList<string>? Clusters { get; init; }
+
+    /// <value>Lower roles elsewhere, from further groups of a single sign-on user.</value>
+    public IReadOnlyList<Grant>? OtherRoles { get; init; }
+
+    public Rights ToRights() => new(Role, Clusters, OtherRoles);
+}

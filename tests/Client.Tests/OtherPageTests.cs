@@ -132,6 +132,28 @@ public sealed class OtherPageTests : Circuit
     }
 
     [Fact]
+    public void Users_and_tokens_are_limited_to_the_clusters_that_are_typed()
+    {
+        var page = Render<Access>();
+        Assert.Contains("in web-pair", page.FindAll("section")[2].TextContent);
+        foreach (var section in (int[])[1, 2])
+        {
+            page.FindAll("section")[section].QuerySelector("input")!.Input("new");
+            page.FindAll("section")[section].QuerySelector("input[name=clusters]")!.Change("web, db，mail");
+            page.FindAll("section")[section].QuerySelector("button")!.Click();
+        }
+
+        Assert.Equal(["user new viewer web db mail ", "token new viewer web db mail 90"], Portal.Calls);
+    }
+
+    [Fact]
+    public void An_admin_of_some_clusters_enrols_nodes_but_manages_no_access()
+    {
+        Portal.User = new PortalUser("li", Roles.Admin) { Clusters = ["web-pair"] };
+        Assert.Equal("primary", Assert.Single(Render<Access>().FindAll("button")).ClassName);
+    }
+
+    [Fact]
     public void A_viewer_sees_no_people()
     {
         Portal.User = new PortalUser("li", Roles.Viewer);

@@ -2,7 +2,10 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Tests.Accounts;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
@@ -19,6 +22,49 @@ public sealed partial class AccessTests(PortalFixture portal)
 
     /// <summary>What changes something and yet needs no more than a viewer.</summary>
     private static readonly string[] ViewersWrites = ["POST /api/v1/clusters/{cluster}/preview", "POST /api/v1/sign-out"];
+
+    /// <summary>
+    /// What names no cluster and is open to callers limited to clusters. <see cref="ClusterLimitTests"/> checks what it shows.
+    /// </summary>
+    private static readonly string[] Filtered =
+    [
+        "GET /api/v1/clusters", "GET /api/v1/audit", "GET /api/v1/enrollment-tokens", "POST /api/v1/enrollment-tokens", "GET /api/v1/me",
+        "POST /api/v1/sign-out", "GET /api/v1/schema/topology.json",
+    ];
+
+    [Theory]
+    [InlineData(Roles.Viewer, "nothing-there")]
+    [InlineData(Roles.Operator, "nothing-there")]
+    [InlineData(Roles.Admin, "nothing-there")]
+    [InlineData(Roles.Admin, "elsewhere")]
+    public async Task A_limited_token_has_its_role_in_its_cluster_and_nowhere_else(string role, string cluster)
+    {
+        var token = (await portal.LimitedTokenAsync(role, cluster)).Secret;
+        var failures = new List<string>();
+        foreach (var (method, pattern, needs) in ApiEndpoints().Where(e => e.Needs is not null))
+        {
+            var applies = pattern.Contains("{cluster}", StringComparison.Ordinal)
+                ? cluster == "nothing-there"
+                : Filtered.Contains($"{method} {pattern}", StringComparer.Ordinal);
+            var status = await StatusAsync(method, pattern, token);
+            if (status is HttpStatusCode.InternalServerError or HttpStatusCode.Unauthorized
+                || status == HttpStatusCode.Forbidden == (applies && Rank(role) >= Rank(needs!)))
+                failures.Add($"{method} {pattern}: {(int)status}");
+        }
+
+        Assert.Empty(failures);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync("POST", LiveHub.Path + "/negotiate", token));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync("POST", "/hubs/agent/negotiate", token));
+    }
+
+    [Fact]
+    public void The_live_hub_has_no_method_whose_limit_to_clusters_is_untested()
+    {
+        Assert.True(typeof(LiveHub).IsDefined(typeof(FiltersClusters), inherit: false));
+        Assert.Equal([nameof(LiveHub.Cluster), nameof(LiveHub.Overview)],
+            typeof(LiveHub).GetMethods().Where(m => m.GetBaseDefinition().DeclaringType == typeof(LiveHub))
+                .Select(m => m.Name).Order(StringComparer.Ordinal));
+    }
 
     [Fact]
     public async Task Every_endpoint_lets_in_exactly_the_roles_it_names()

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.WebSockets;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Http.Connections;
@@ -46,6 +47,7 @@ public static class PortalConnection
         try
         {
             socket.Options.KeepAliveInterval = Timeout.InfiniteTimeSpan; // SignalR has its own pings
+            socket.Options.CollectHttpResponseDetails = true;
             socket.Options.SetRequestHeader("X-Requested-With", "ClusterPortal.Agent");
             if (await token(timeout.Token) is { } credential)
                 socket.Options.SetRequestHeader("Authorization", "Bearer " + credential);
@@ -59,6 +61,11 @@ public static class PortalConnection
         {
             socket.Dispose();
             throw new TimeoutException($"No answer from {portal.Text} within {ConnectTimeout.TotalSeconds:0.#} s.", e);
+        }
+        catch (WebSocketException e) when (socket.HttpStatusCode == HttpStatusCode.Unauthorized)
+        {
+            socket.Dispose();
+            throw new HttpRequestException("The portal does not accept this agent's identity.", e, HttpStatusCode.Unauthorized);
         }
         catch
         {

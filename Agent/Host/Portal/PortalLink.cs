@@ -47,6 +47,8 @@ public sealed partial class PortalLink(
                 var reason = portal.Trust.Refusal ?? e.Message;
                 if (await portal.Trust.FollowAsync(portal, identity.ClusterId, identity.PortalKey, cancellationToken))
                     LogNewKey(portal.Text, portal.Trust.Fingerprint ?? PortalFingerprint.None);
+                else if (said != reason && e is HttpRequestException { StatusCode: System.Net.HttpStatusCode.Unauthorized })
+                    LogNotEnrolled(portal.Text, said = reason);
                 else if (said != reason)
                     LogAway(portal.Text, said = reason);
             }
@@ -153,6 +155,10 @@ public sealed partial class PortalLink(
 
     [LoggerMessage(LogLevel.Warning, "the connection to the portal {Portal} was lost: {Reason}")]
     private partial void LogLost(string portal, string reason);
+
+    [LoggerMessage(LogLevel.Error, "{Portal}: {Reason} It was revoked, or the portal has lost it. The node must be enrolled again: run "
+        + "\"clusterportal create node-command NODE\" and then its command here. Until then the node keeps running without the portal.")]
+    private partial void LogNotEnrolled(string portal, string reason);
 
     [LoggerMessage(LogLevel.Warning, "the portal {Portal} is away: {Reason} Trying on; the cluster does not need it to go on.")]
     private partial void LogAway(string portal, string reason);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Files;
+using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 
@@ -20,18 +21,19 @@ internal static class AccessCommands
     public static Command Create()
     {
         var name = new Argument<string>("name") { Description = "What the token is for." };
-        var role = new Option<string>("--role") { Description = "What it may do.", DefaultValueFactory = _ => Roles.Viewer }
-            .AcceptOnlyFromAmong(Roles.Viewer, Roles.Operator, Roles.Admin);
         var days = new Option<int>("--days") { Description = "How long it is valid; 0 is forever.", DefaultValueFactory = _ => 90 };
-        return new Command("create", "Create an API token, or the command or token that enrols a node.")
+        var token = new Command("token", "Create an API token.") { name, UserCommands.Role, UserCommands.Clusters, days, SecretFile };
+        return new Command("create", "Create a user, an API token, or the command or token that enrols a node.")
         {
-            Session.Run(new Command("token", "Create an API token.") { name, role, days, SecretFile }, session =>
+            Session.Run(token, session =>
                 CreateAsync(session, "tokens", "secret", new JsonObject
                 {
                     ["name"] = session.Args.GetValue(name),
-                    ["role"] = session.Args.GetValue(role),
+                    ["role"] = session.Args.GetValue(UserCommands.Role) ?? Roles.Viewer,
+                    ["clusters"] = UserCommands.ClustersOf(session),
                     ["days"] = session.Args.GetValue(days),
                 })),
+            UserCommands.Create(),
             ForNode("node-command", "Create the shell command that installs, enrols and starts a node's agent.", member: "command"),
             ForNode("enrollment-token", "Create a token for clusterportal-agent enroll.", member: "secret"),
             Adoption(),
@@ -47,17 +49,26 @@ internal static class AccessCommands
         };
         var node = new Argument<string>("node") { Description = "The node." };
         var token = new Argument<Guid>("id") { Description = "The token's id; \"get tokens\" lists them." };
-        return new Command("delete", "Delete a cluster, or revoke an agent or an API token.")
+        var user = new Argument<string>("name") { Description = "The user." };
+        return new Command("delete", "Delete a cluster or a user, or revoke an agent or an API token.")
         {
             Session.Run(new Command("cluster", "Delete a cluster and revoke its agents.") { cluster, force }, session =>
                 DeleteAsync(session, Session.PathOf(session.Args.GetRequiredValue(cluster)),
                     session.Args.GetValue(force) ? "?force=true" : "")),
-            Session.Run(new Command("agent", "Revoke a node's agent. It keeps its last revision.") { node }, async session =>
-                await SendDeleteAsync(session,
-                    $"{await session.ClusterAsync()}/agents/{PortalRequest.Segment(session.Args.GetRequiredValue(node))}")),
+            Session.Run(new Command("agent", "Revoke a node's agent. The node keeps the heartbeat keys.") { node }, RevokeAgentAsync),
+            Session.Run(new Command("user", "Delete a user, and end their sessions and sign-in links.") { user }, session =>
+                DeleteAsync(session, UserCommands.PathOf(session.Args.GetRequiredValue(user)), query: "")),
             Session.Run(new Command("token", "Revoke an API token.") { token }, session =>
                 DeleteAsync(session, $"tokens/{session.Args.GetValue(token)}", query: "")),
         };
+
+        async Task RevokeAgentAsync(Session session)
+        {
+            var name = session.Args.GetRequiredValue(node);
+            await SendDeleteAsync(session, $"{await session.ClusterAsync()}/agents/{PortalRequest.Segment(name)}");
+            Terminal.Note($"{name} still has the heartbeat keys, so it stays in the cluster and gets new revisions from its peers.");
+            Terminal.Note("To exclude it: stop or fence it, run \"clusterportal rotate-keys\", then change the secrets in the topology.");
+        }
     }
 
     private static Command ForNode(string name, string description, string member)

@@ -27,11 +27,13 @@ internal static class GetCommand
         OfCluster("operations", "List the operations, newest first.",
             new("id", "started=startedAt", "state", "kind", "subject", "by"), most: 200),
         OfCluster("drills", "List the ready-made drills for this cluster.", new("name", "steps")),
-        OfPortal("users", "List the users.", new("name", "role", "signed-in=lastSignIn")),
-        OfPortal("tokens", "List the API tokens, without their secrets.", new("id", "name", "role", "expires=expiresAt", "used=lastUsed")),
+        OfPortal("users", "List the users.", new("name", "role", "clusters", "signed-in=lastSignIn")),
+        OfPortal("tokens", "List the API tokens, without their secrets.",
+            new("id", "name", "role", "clusters", "expires=expiresAt", "used=lastUsed")),
         OfPortal("enrollment-tokens", "List the enrolment tokens, without their secrets.",
             new("cluster", "node", "kind", "expires=expiresAt", "used-by=usedBy")),
-        OfPortal("audit", "Show the audit log, newest first.", new("at", "who", "what", "cluster", "result", "detail"), most: 1_000),
+        OfPortal("audit", "Show the audit log, newest first.",
+            new("at", "who", "address", "what", "cluster", "result", "detail"), most: 1_000),
     };
 
     private static Command OfPortal(string name, string description, Listing listing, int? most = null) =>

@@ -52,6 +52,14 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("boolean")
                         .HasColumnName("email_confirmed");
 
+                    b.Property<string>("ExternalId")
+                        .HasColumnType("text")
+                        .HasColumnName("external_id");
+
+                    b.Property<string>("Grants")
+                        .HasColumnType("text")
+                        .HasColumnName("grants");
+
                     b.Property<DateTimeOffset?>("LastSignIn")
                         .HasColumnType("timestamp with time zone")
                         .HasColumnName("last_sign_in");
@@ -106,6 +114,10 @@ namespace ClusterPortal.Server.Data.Migrations
 
                     b.HasKey("Id")
                         .HasName("pk_accounts");
+
+                    b.HasIndex("ExternalId")
+                        .IsUnique()
+                        .HasDatabaseName("ix_accounts_external_id");
 
                     b.HasIndex("NormalizedEmail")
                         .HasDatabaseName("email_index");
@@ -206,6 +218,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("timestamp with time zone")
                         .HasColumnName("expires_at");
 
+                    b.Property<string>("Grants")
+                        .HasColumnType("text")
+                        .HasColumnName("grants");
+
                     b.Property<byte[]>("Hash")
                         .IsRequired()
                         .HasColumnType("bytea")
@@ -225,6 +241,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("text")
                         .HasColumnName("role");
 
+                    b.Property<string>("Slot")
+                        .HasColumnType("text")
+                        .HasColumnName("slot");
+
                     b.HasKey("Id")
                         .HasName("pk_api_tokens");
 
@@ -239,6 +259,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnName("id");
 
                     NpgsqlPropertyBuilderExtensions.UseIdentityByDefaultColumn(b.Property<long>("Id"));
+
+                    b.Property<string>("Address")
+                        .HasColumnType("text")
+                        .HasColumnName("address");
 
                     b.Property<DateTimeOffset>("At")
                         .HasColumnType("timestamp with time zone")
@@ -271,6 +295,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("result");
+
+                    b.Property<Guid?>("TokenId")
+                        .HasColumnType("uuid")
+                        .HasColumnName("token_id");
 
                     b.Property<string>("What")
                         .IsRequired()
@@ -440,6 +468,23 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasFilter("state = 'pending'");
 
                     b.ToTable("alert_deliveries", (string)null);
+                });
+
+            modelBuilder.Entity("ClusterPortal.Server.Data.EndedSessionRow", b =>
+                {
+                    b.Property<Guid>("Id")
+                        .ValueGeneratedOnAdd()
+                        .HasColumnType("uuid")
+                        .HasColumnName("id");
+
+                    b.Property<DateTimeOffset>("EndedAt")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("ended_at");
+
+                    b.HasKey("Id")
+                        .HasName("pk_ended_sessions");
+
+                    b.ToTable("ended_sessions", (string)null);
                 });
 
             modelBuilder.Entity("ClusterPortal.Server.Data.EnrollmentTokenRow", b =>
@@ -841,9 +886,17 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("uuid")
                         .HasColumnName("id");
 
+                    b.Property<string>("CreatedBy")
+                        .HasColumnType("text")
+                        .HasColumnName("created_by");
+
                     b.Property<DateTimeOffset>("ExpiresAt")
                         .HasColumnType("timestamp with time zone")
                         .HasColumnName("expires_at");
+
+                    b.Property<string>("Grants")
+                        .HasColumnType("text")
+                        .HasColumnName("grants");
 
                     b.Property<byte[]>("Hash")
                         .IsRequired()

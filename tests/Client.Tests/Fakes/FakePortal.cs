@@ -159,8 +159,9 @@ public sealed class FakePortal : IPortal
     public Task<IReadOnlyList<UserInfo>> Users(CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<UserInfo>>([new("ada", Roles.Admin, Now.AddDays(-3), Now.AddMinutes(-1), "\"a1\""), new("li", Roles.Viewer, Now.AddDays(-2), null, "\"b2\"")]);
 
-    public Task<Answer<UserInfo>> SaveUser(string name, string role, string? password, string? etag, CancellationToken cancellationToken = default) =>
-        Give($"user {name} {role} {etag}", new UserInfo(name, role, Now, null, "\"c3\""));
+    public Task<Answer<UserInfo>> SaveUser(
+        string name, Grant grant, string? password, string? etag, CancellationToken cancellationToken = default) =>
+        Give($"user {name} {Words(grant)} {etag}", new UserInfo(name, grant.Role, Now, null, "\"c3\""));
 
     public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
         Give($"test alerts {cluster}", ClusterAlerts.None);
@@ -168,10 +169,16 @@ public sealed class FakePortal : IPortal
     public Task<Answer<bool>> DeleteUser(string name, string etag, CancellationToken cancellationToken = default) => Give($"delete user {name} {etag}", true);
 
     public Task<IReadOnlyList<TokenInfo>> Tokens(CancellationToken cancellationToken = default) =>
-        Task.FromResult<IReadOnlyList<TokenInfo>>([new(Guid.Empty, "ci", Roles.Operator, Now.AddDays(-3), Now.AddDays(27), null, "\"d4\"")]);
+        Task.FromResult<IReadOnlyList<TokenInfo>>([new(Guid.Empty, "ci", Roles.Operator, Now.AddDays(-3), Now.AddDays(27), null, "\"d4\"")
+        {
+            Clusters = ["web-pair"],
+        }]);
 
-    public Task<Answer<CreatedToken>> CreateToken(string name, string role, int days, CancellationToken cancellationToken = default) =>
-        Give($"token {name} {role} {days}", new CreatedToken(new(Guid.NewGuid(), name, role, Now, Now.AddDays(days), null, "\"e5\""), "cp_secret_once"));
+    public Task<Answer<CreatedToken>> CreateToken(string name, Grant grant, int days, CancellationToken cancellationToken = default) =>
+        Give($"token {name} {Words(grant)} {days}",
+            new CreatedToken(new(Guid.NewGuid(), name, grant.Role, Now, Now.AddDays(days), null, "\"e5\""), "cp_secret_once"));
+
+    private static string Words(Grant grant) => string.Join(' ', [grant.Role, .. grant.Clusters ?? []]);
 
     public Task<Answer<bool>> RevokeToken(Guid id, string etag, CancellationToken cancellationToken = default) => Give($"revoke {id} {etag}", true);
 
@@ -193,7 +200,7 @@ public sealed class FakePortal : IPortal
         Task.FromResult<IReadOnlyList<AuditEntry>>(
         [
             new(7, Now.AddMinutes(-12), "li", OperationKind.Drill, "web-pair", "firewall", "ok"),
-            new(6, Now.AddMinutes(-41), "li", AuditAction.SignIn, null, "with a password", "refused"),
+            new(6, Now.AddMinutes(-41), "li", AuditAction.SignIn, null, "with a password", "refused") { Address = "198.51.100.7" },
             new(5, Now.AddHours(-1), "ada", AuditAction.ChangeTopology, "web-pair", "revision 12, one change: raise web1", "ok"),
             new(4, Now.AddHours(-2), "portal", AuditAction.Rollback, "web-pair", "revision 11, 2 changes: revision 10 taken back: lvs-backup no longer hears web2", "ok"),
             new(3, Now.AddHours(-2), "ada", OperationKind.Apply, "web-pair", "revision 10", "Taken back: lvs-backup no longer hears web2."),

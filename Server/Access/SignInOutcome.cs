@@ -1,0 +1,8 @@
+namespace ClusterPortal.Server.Access;
+
+public enum SignInOutcome
+{
+    SignedIn,
+    Wrong,
+    TooManyTries,
+}
