@@ -10,7 +10,8 @@ public static class Moment
 
     /// <summary>Null where there is none, or nothing that could be read: the page then shows what is now.</summary>
     public static DateTimeOffset? Read(string? text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var at)
+        DateTimeOffset.TryParse(
+            text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var at)
         && at.Year is >= 1970 and < 9999 ? at : null; // near the ends of the calendar, a step or a time zone would overflow
 
     public static string Write(DateTimeOffset at) => Ages.Machine(at);

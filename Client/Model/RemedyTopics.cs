@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Model;
 
-/// <summary>Maps node warnings, alerts and verdicts to the topics of the troubleshooting page, whose texts are <c>Fix_</c> plus the topic.</summary>
+/// <summary>Maps node warnings, alerts and verdicts to troubleshooting topics, whose texts are <c>Fix_</c> plus the topic.</summary>
 public static class RemedyTopics
 {
     public static string OfWarning(string warning) => (warning ?? "").Split(' ')[0];

@@ -16,7 +16,7 @@ public sealed class DisplayZone
     /// <summary>Such as <c>Asia/Shanghai</c>.</summary>
     public string Name { get; }
 
-    /// <summary>The browser's zone. If the portal's host does not know its name, the browser's present offset is used for all times.</summary>
+    /// <summary>The browser's zone. If the portal's host does not know its name, its present offset is used for all times.</summary>
     public static DisplayZone Of(string? name, int offsetMinutes)
     {
         if (name is { Length: > 0 and <= 64 } && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var known))

@@ -47,7 +47,8 @@ public sealed class ChangeDialogTests : Circuit
     {
         var page = ServerForm();
         page.Find(Primary).Click();
-        Portal.Document = new TopologyDocument(CanonicalJson.WriteIndented(Samples.Topology() with { Description = "theirs" }), "\"13\"", 13);
+        var theirs = Samples.Topology() with { Description = "theirs" };
+        Portal.Document = new TopologyDocument(CanonicalJson.WriteIndented(theirs), "\"13\"", 13);
         Portal.Refusal = new PortalError("precondition-failed", "");
         page.Find(Primary).Click();
         Assert.NotEmpty(page.FindAll("dialog.wide [role=alert]"));
@@ -67,7 +68,8 @@ public sealed class ChangeDialogTests : Circuit
         page.Find("select[name=before]").Change(group.Resources[0].Name);
         page.Find(Primary).Click();
         page.Find(Primary).Click();
-        Assert.Equal(new SystemdResource { Name = "cache", Unit = "varnish" }, Applied.Groups.Single(g => g.Name == group.Name).Resources[0]);
+        Assert.Equal(new SystemdResource { Name = "cache", Unit = "varnish" },
+            Applied.Groups.Single(g => g.Name == group.Name).Resources[0]);
     }
 
     [Fact]
@@ -119,7 +121,8 @@ public sealed class ChangeDialogTests : Circuit
     }
 
     private static AngleSharp.Dom.IElement Field<T>(IRenderedComponent<T> page, string label) where T : IComponent =>
-        page.FindAll("dialog.wide label.field").First(l => l.TextContent.StartsWith(label, StringComparison.Ordinal)).QuerySelector("input")!;
+        page.FindAll("dialog.wide label.field")
+            .First(l => l.TextContent.StartsWith(label, StringComparison.Ordinal)).QuerySelector("input")!;
 
     private IRenderedComponent<ServicePage> ServerForm()
     {

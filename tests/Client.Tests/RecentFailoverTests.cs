@@ -19,7 +19,8 @@ public sealed class RecentFailoverTests : Circuit
             ["old"] = [Story(100)],
         };
         var sample = ClusterJudge.Summary(Portal.Status, Samples.Now);
-        var clusters = stories.Select(s => sample with { Cluster = sample.Cluster with { Name = s.Key }, LastFailover = s.Value[0] }).ToList();
+        var clusters = stories
+            .Select(s => sample with { Cluster = sample.Cluster with { Name = s.Key }, LastFailover = s.Value[0] }).ToList();
         stories.Remove("old");
         Assert.Equal(Enumerable.Range(1, 10), RecentFailover.Of(clusters, name => stories[name]).Select(r => (int)r.Story.Id));
     }

@@ -31,7 +31,8 @@ public sealed class RecipeTests : Circuit
         var problems = TopologyRules.Check(CanonicalJson.Read(CanonicalJson.WriteIndented(recipe.Build(answers))));
         Assert.DoesNotContain(problems, p => p.Severity == "error" || p.Code is "waits-for-fencing" or "timeout-with-data");
         var texts = new TextBook<Strings>();
-        string[] keys = [$"Recipe_{key}", $"RecipeText_{key}", $"RecipeNeeds_{key}", .. recipe.Fields(answers).Select(f => "RecipeField_" + f.Key)];
+        string[] keys =
+            [$"Recipe_{key}", $"RecipeText_{key}", $"RecipeNeeds_{key}", .. recipe.Fields(answers).Select(f => "RecipeField_" + f.Key)];
         Assert.All(keys, k => Assert.False(texts[k].ResourceNotFound, k));
     }
 
@@ -72,7 +73,8 @@ public sealed class RecipeTests : Circuit
         var answers = Answered(recipe);
         (answers.Witness.Name, answers.Witness.Address, answers.Servers[0].Name) = ("", "", "");
         var topology = recipe.Build(answers);
-        Assert.Equal((3, 2, QuorumPolicy.Majority), (topology.Nodes.Count, topology.VirtualServices[0].RealServers.Count, topology.Quorum.Policy));
+        Assert.Equal((3, 2, QuorumPolicy.Majority),
+            (topology.Nodes.Count, topology.VirtualServices[0].RealServers.Count, topology.Quorum.Policy));
         Assert.Equal("New_MissingServerNames", new LvsNfsRecipe().Missing(Answered(new LvsNfsRecipe(), servers: false)));
     }
 

@@ -19,7 +19,8 @@ public sealed class RemedyTests : Circuit
         var warnings = typeof(NodeWarning).GetFields().Select(f => RemedyTopics.OfWarning($"{f.GetRawConstantValue()} details"));
         Assert.All(alerts.Concat(warnings), topic =>
         {
-            Assert.Equal("help/troubleshooting/" + topic, Render<RemedyLink>(p => p.Add(l => l.Topic, topic)).Find("a").GetAttribute("href"));
+            Assert.Equal("help/troubleshooting/" + topic,
+                Render<RemedyLink>(p => p.Add(l => l.Topic, topic)).Find("a").GetAttribute("href"));
             var remedy = Assert.Single(Render<Troubleshooting>(p => p.Add(t => t.Topic, topic)).FindAll("section"));
             Assert.NotEqual(topic, remedy.QuerySelector("h2")!.FirstChild!.TextContent.Trim(), StringComparer.Ordinal);
         });

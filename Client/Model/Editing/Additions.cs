@@ -40,7 +40,8 @@ public static class Additions
         if (resource["kind"]?.ToString() is "ip" or "director" && !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director)))
         {
             // Only directors hold VIPs, which the user who adds a cluster's first VIP should not have to know.
-            Node Promoted(Node node) => node.Name == topology.Quorum.Witness ? node : node with { Roles = [NodeRole.Director, .. node.Roles] };
+            Node Promoted(Node node) =>
+                node.Name == topology.Quorum.Witness ? node : node with { Roles = [NodeRole.Director, .. node.Roles] };
             topology = topology with { Nodes = [.. topology.Nodes.Select(Promoted)] };
         }
 

@@ -21,7 +21,7 @@ public sealed class NewNode
         return new() { Role = topology.VirtualServices.Count > 0 ? NodeRole.RealServer : holdsVips ? NodeRole.Director : NodeRole.Member };
     }
 
-    /// <summary>The topology with the node in it. A third voter replaces the policy two-node, which allows only two, with majority.</summary>
+    /// <summary>The topology with the node in it. A third voter turns the policy two-node into majority.</summary>
     public ClusterTopology JoinedTo(ClusterTopology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Recipes;
 
-/// <summary>Builds the topology of one use case in examples/ from a few answers. This class chooses nodes, roles, quorum and fencing.</summary>
+/// <summary>Builds the topology of one use case in examples/ from a few answers.</summary>
 public abstract class Recipe
 {
     public static readonly IReadOnlyList<Recipe> All =
