@@ -3,7 +3,8 @@ namespace ClusterPortal.Machines.Tests;
 /// <summary>Shell lines that run Debian's keepalived, heartbeat and Pacemaker on two guests, each preferring the first.</summary>
 internal sealed class Predecessors(string lab)
 {
-    public const string Packages = "keepalived heartbeat ldirectord pacemaker pacemaker-cli-utils corosync resource-agents";
+    public const string Packages = "keepalived heartbeat ldirectord pacemaker pacemaker-cli-utils corosync resource-agents "
+        + "psmisc apache2 nfs-common nfs-kernel-server fence-agents";
     public const string Vip = "10.77.0.50";
     public const string Backend = "10.99.0.2";
 
