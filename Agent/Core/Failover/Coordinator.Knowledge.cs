@@ -218,10 +218,13 @@ internal sealed partial class Coordinator
         /// <summary>Nothing rules out who runs it: another place is only better.</summary>
         public bool MayStay { get; set; }
 
+        /// <summary>It has to stop because a group that it needs does, directly or through others.</summary>
+        public bool LosesDependency { get; set; }
+
         /// <summary>It runs where it is to run.</summary>
-        public bool Started => Keeper >= 0 && Keeper == Target && StartedAt.Contains(Keeper);
+        public bool Started => Keeper >= 0 && Keeper == Target && !LosesDependency && StartedAt.Contains(Keeper);
 
         /// <summary>Nothing is known of its going away: groups that need it may go on.</summary>
-        public bool Stands => !Silent.IsEmpty || (Keeper >= 0 && Keeper == Target);
+        public bool Stands => !Silent.IsEmpty || (Keeper >= 0 && Keeper == Target && !LosesDependency);
     }
 }

@@ -20,6 +20,29 @@ internal sealed partial class Coordinator
         return needed;
     }
 
+    /// <summary>A stop waits for all dependents, so the last group of a chain has to learn that the first one is leaving.</summary>
+    private void PassOnStops(Dictionary<string, Standing> standings)
+    {
+        foreach (var group in node.Topology.Groups)
+        {
+            if (!group.OnEveryMember && standings[group.Name] is { Stands: false, LosesDependency: false })
+                PassOnStop(group, standings);
+        }
+    }
+
+    private void PassOnStop(Group group, Dictionary<string, Standing> standings)
+    {
+        foreach (var other in node.Related(group.Name))
+        {
+            if (other.OnEveryMember || other.Unmanaged == true || !node.Order.Requires(other, group.Name)
+                || standings[other.Name] is not { Stands: true, Silent.IsEmpty: true } standing
+                || node.Declared(standing.Keeper) is { Maintenance: true })
+                continue;
+            standing.LosesDependency = true;
+            PassOnStop(other, standings);
+        }
+    }
+
     /// <summary>A group that must stop before this one. No clone: it takes no orders, and stops when this one does.</summary>
     private Group? Dependent(Group group, Dictionary<string, Standing> standings) => node.Related(group.Name).FirstOrDefault(other =>
         !other.OnEveryMember && standings[other.Name] is { Runners.IsEmpty: false } standing

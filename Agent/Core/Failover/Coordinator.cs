@@ -96,6 +96,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             standing.MayStay = runner >= 0 && placement.Candidates[runner].Obstacles.Count == 0;
         }
 
+        PassOnStops(standings);
         foreach (var placement in plan)
         {
             var group = placement.Group.Declared;
