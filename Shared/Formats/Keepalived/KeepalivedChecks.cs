@@ -87,7 +87,7 @@ internal static class KeepalivedChecks
             case "connect_port" when ServiceNames.Port(value) is { } port and > 0:
                 statement.Line.Applied($"The check goes to port {port}.");
                 return check with { Port = port };
-            case "connect_ip" when KeepalivedValues.Address(value) is { } address:
+            case "connect_ip" when KeepalivedValues.Host(value) is { } address:
                 statement.Line.Applied($"The check goes to {address}.");
                 return check with { Address = address.ToString() };
             case "connect_ip" or "connect_port":

@@ -53,7 +53,7 @@ internal static class KeepalivedInstances
                 statement.Invalid();
                 break;
             case "unicast_src_ip" or "mcast_src_ip":
-                instance.Source = KeepalivedValues.Address(statement.Value)?.ToString();
+                instance.Source = KeepalivedValues.Host(statement.Value)?.ToString();
                 if (instance.Source is null)
                     statement.Invalid();
                 statement.Line.Applied($"This node's own address.");
@@ -100,7 +100,7 @@ internal static class KeepalivedInstances
     private static void Peer(VrrpInstance instance, Statement entry)
     {
         entry.Line.Applied($"A node of the cluster.");
-        if (KeepalivedValues.Address(entry.Name) is { } address)
+        if (KeepalivedValues.Host(entry.Name) is { } address)
             instance.Peers.Add((address.ToString(), entry));
         else
             entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not an IP address.");

@@ -35,7 +35,7 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
 
     /// <summary>An address, or a name from hosts, which keepalived 1.2 looked up.</summary>
     public static IPAddress? Host(string? text, Func<string, string?> resolve) =>
-        KeepalivedValues.Address(text) ?? (text is null ? null : KeepalivedValues.Address(resolve(text)));
+        KeepalivedValues.Host(text) ?? (text is null ? null : KeepalivedValues.Address(resolve(text)));
 
     /// <summary>Without a port: 0.</summary>
     public static int? Port(string? text) =>
@@ -57,7 +57,7 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
         var (first, second) = (at.Word(skip) ?? "", at.Word(skip + 1));
         if (first == "fwmark" && KeepalivedValues.Integer(second) is > 0 and var mark)
             return [new IpvsServiceKey(IpvsProtocol.Tcp, null, 0, (uint)mark, Ipv6: at.Word(skip + 2) == "inet6")];
-        if (Range(first) is not var (start, count) || Port(second) is not { } port)
+        if (Range(first, inGroup: skip == 0) is not var (start, count) || Port(second) is not { } port)
         {
             at.Line.Error(at.Column, $"A virtual server is an address and a port, fwmark and a number, or group and a name.");
             return [];
@@ -72,12 +72,17 @@ internal sealed class KeepalivedServers(List<Statement> file, KeepalivedBudget b
     /// <summary>
     /// <c>192.0.2.10</c>, <c>192.0.2.10-20</c>, <c>192.0.2.250-192.0.3.5</c> or <c>192.0.2.8/29</c>, and the same in IPv6.
     /// </summary>
-    private (IPAddress Start, BigInteger Count)? Range(string text)
+    private (IPAddress Start, BigInteger Count)? Range(string text, bool inGroup)
     {
+        if (inGroup && text.Contains('/', StringComparison.Ordinal))
+        {
+            return IPNetwork.TryParse(text, out var network)
+                ? (network.BaseAddress, BigInteger.One << ((network.BaseAddress.IsIpv6() ? 128 : 32) - network.PrefixLength))
+                : null;
+        }
+
         if (Host(text, resolve) is { } single)
             return (single, 1);
-        if (text.Contains('/', StringComparison.Ordinal) && IPNetwork.TryParse(text, out var network))
-            return (network.BaseAddress, BigInteger.One << ((network.BaseAddress.IsIpv6() ? 128 : 32) - network.PrefixLength));
         if (text.Split('-') is not [var from, var to] || KeepalivedValues.Address(from) is not { } start)
             return null;
         var end = KeepalivedValues.Address(to) ?? KeepalivedValues.Address(from[..(from.LastIndexOfAny(['.', ':']) + 1)] + to);

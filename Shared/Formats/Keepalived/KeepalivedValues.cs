@@ -83,6 +83,9 @@ internal static class KeepalivedValues
     public static IPAddress? Address(string? text) =>
         Addresses.Parse(text ?? "") is { } address && (address.IsIpv6() || address.ToString() == text) ? address : null;
 
+    /// <summary>The address of a peer or server. keepalived drops a prefix length after it.</summary>
+    public static IPAddress? Host(string? text) => Address(text?.Split('/')[0]);
+
     public static bool IsIpv6(this IPAddress address) => address.AddressFamily is AddressFamily.InterNetworkV6;
 
     public static bool IsInterface(string? name) =>

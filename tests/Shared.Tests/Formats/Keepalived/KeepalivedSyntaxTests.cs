@@ -37,6 +37,19 @@ public sealed class KeepalivedSyntaxTests
         Assert.Equal(("10.0.0.1", warnings), (Vips(report), report.Warned().Count()));
     }
 
+    [Fact]
+    public void A_prefix_length_after_a_peer_or_server_is_dropped()
+    {
+        var file = Instance("unicast_src_ip 192.0.2.1/24;unicast_peer {;192.0.2.2/24;}")
+            + "virtual_server 192.0.2.100/30 80 {;protocol TCP;lb_algo rr;lb_kind NAT;sorry_server 192.0.2.5/24 80;"
+            + "real_server 192.0.2.11/24 80 {;TCP_CHECK {;connect_ip 192.0.2.12/24;};};};";
+        Assert.Equal("", Assert.Single(Complaints([file.Replace(';', '\n')])));
+        var topology = Read(file).Created();
+        var service = Assert.Single(topology.VirtualServices);
+        Assert.Equal(("192.0.2.100", "192.0.2.11"), (service.Address, Assert.Single(service.RealServers).Address));
+        Assert.Equal(["192.0.2.1", "192.0.2.2"], topology.Nodes.Select(n => n.Addresses[0].Address), StringComparer.Ordinal);
+    }
+
     [Theory]
     [InlineData("$A=$A;$A")]
     [InlineData("$A=${A}${A};${A}")]
