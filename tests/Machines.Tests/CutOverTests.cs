@@ -65,6 +65,7 @@ public sealed class CutOverTests : IDisposable
         var table = _lab.Run(1, "ipvsadm -Sn");
         using var client = new VipConnection(_lab, Vip);
         await client.EchoAsync();
+        _lab.Run(2, "systemd-run --quiet --property=StandardOutput=file:/run/addresses ip monitor address");
 
         _lab.StartAgents(topology);
         OnBoth(_ => $"systemctl restart {Unit}");
@@ -78,7 +79,7 @@ public sealed class CutOverTests : IDisposable
 
         await new TakeOver(topology, revision: 1, nodes).RunAsync();
         await client.EchoAsync();
-        _output.WriteLine(await client.AssertNoLossAsync());
+        await CountPingsAsync(client, "take-over", mayLose: false);
         Assert.Equal((table, false), (_lab.Run(1, "ipvsadm -Sn"), StandbyHasVip()));
         OnBoth(_ => $"if systemctl is-enabled {unit} || systemctl start {unit} || pgrep -x 'keepalived|heartbeat|ldirectord|pacemakerd'; "
             + "then exit 1; fi");
@@ -87,7 +88,17 @@ public sealed class CutOverTests : IDisposable
         OnBoth(_ => $"systemctl stop {Unit}; systemctl is-enabled {unit}; systemctl is-active {unit}");
         _lab.Until(() => _lab.Try(1, ready) is not null && !StandbyHasVip(), $"{unit} does not serve again");
         await client.EchoAsync();
+        await CountPingsAsync(client, "hand-back", mayLose: unit == "keepalived"); // it removes its VIPs and holds an election
         Assert.Equal(service, _lab.Run(1, "systemctl show -p MainPID web"));
+        Assert.DoesNotContain(Vip, _lab.Run(2, "cat /run/addresses"), StringComparison.Ordinal);
+    }
+
+    // One ping may be on its way, and one may meet the moment at which the interface gets or loses its clsact qdisc.
+    private async Task CountPingsAsync(VipConnection client, string phase, bool mayLose)
+    {
+        var (lost, summary) = await client.CountPingsAsync();
+        _output.WriteLine($"{phase}: {summary}");
+        Assert.True(mayLose || lost <= 2, summary);
     }
 
     private bool StandbyHasVip() => _lab.Run(2, "ip address").Contains(Vip, StringComparison.Ordinal);

@@ -46,7 +46,7 @@ internal sealed class Predecessors(string lab)
           }
         }
         END
-        systemctl enable --now keepalived
+        {{Enable("keepalived")}}
         """;
 
     public string Heartbeat => $"""
@@ -55,11 +55,11 @@ internal sealed class Predecessors(string lab)
         printf 'auth 1\n1 sha1 lab\n' >authkeys
         chmod 600 authkeys
         echo '{lab}1 IPaddr2::{Vip}/24/eth0 web ldirectord::lab.cf' >haresources
-        printf 'checktimeout=30\nvirtual={Vip}:7\n  real={Backend}:7 masq\n' >lab.cf
-        printf '  scheduler=rr\n  protocol=tcp\n  checktype=connect\n' >>lab.cf
+        printf 'checktimeout=30\nvirtual={Vip}:7\n\treal={Backend}:7 masq\n' >lab.cf
+        printf '\tscheduler=rr\n\tprotocol=tcp\n\tchecktype=connect\n' >>lab.cf
         printf '#!/bin/sh\n[ $1 = status ] || exec systemctl $1 web\nsystemctl -q is-active web && echo running\n' >resource.d/web
         chmod +x resource.d/web
-        systemctl enable --now heartbeat
+        {Enable("heartbeat")}
         """;
 
     public string Pacemaker => $$"""
@@ -67,7 +67,7 @@ internal sealed class Predecessors(string lab)
         totem {
           version: 2
           cluster_name: lab
-          token: 20000
+          token: 60000
           crypto_cipher: none
           crypto_hash: none
         }
@@ -79,11 +79,12 @@ internal sealed class Predecessors(string lab)
         {{string.Concat(Enumerable.Range(1, 2).Select(i => $"node {{\nname: {lab}{i}\nnodeid: {i}\nring0_addr: 10.77.1.{i}\n}}\n"))}}
         }
         END
-        systemctl enable --now corosync pacemaker
+        {{Enable("corosync pacemaker")}}
         """;
 
     public string PacemakerResources => $"""
         crm_attribute --name stonith-enabled --update false
+        crm_attribute --type op_defaults --name timeout --update 300s
         cibadmin --create --scope resources --xml-text '<group id="all"><meta_attributes id="m">
           <nvpair id="m1" name="target-role" value="Stopped"/></meta_attributes>
           <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="a">
@@ -91,5 +92,11 @@ internal sealed class Predecessors(string lab)
           <primitive id="web" class="systemd" type="web"/></group>'
         cibadmin --create --scope constraints --xml-text '<rsc_location id="l" rsc="all" node="{lab}1" score="100"/>'
         crm_resource --resource all --meta --delete-parameter target-role
+        """;
+
+    // The image has lost the SysV links that the packages made, and the agent's systemctl needs them. update-rc.d is slow in a guest.
+    private static string Enable(string units) => $"""
+        for unit in {units}; do for level in 2 3 4 5; do ln -sf ../init.d/$unit /etc/rc$level.d/S01$unit; done; done
+        SYSTEMCTL_SKIP_SYSV=1 systemctl enable --now {units}
         """;
 }

@@ -8,12 +8,14 @@ internal sealed class VipConnection : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly Process _connection;
-    private readonly Process _ping;
+    private readonly Func<Process> _startPing;
+    private Process _ping;
 
     public VipConnection(MachineLab lab, string vip)
     {
         _connection = Start(lab, "busybox", "nc", vip, "7");
-        _ping = Start(lab, "ping", "-qni", "0.02", vip);
+        _startPing = () => Start(lab, "ping", "-qni", "0.02", vip);
+        _ping = _startPing();
     }
 
     public async Task EchoAsync()
@@ -22,15 +24,17 @@ internal sealed class VipConnection : IDisposable
         Assert.Equal("still there", await _connection.StandardOutput.ReadLineAsync().WaitAsync(Patience));
     }
 
-    /// <summary>Ends the ping. Its last request may still be on its way.</summary>
-    public async Task<string> AssertNoLossAsync()
+    /// <summary>Since the last call. The last request may still be on its way, and then counts as lost.</summary>
+    public async Task<(int Lost, string Summary)> CountPingsAsync()
     {
-        using var interrupt = Process.Start("kill", ["-INT", $"{_ping.Id}"]);
-        var summary = (await _ping.StandardOutput.ReadToEndAsync()).Split('\n')
+        using var ping = _ping;
+        _ping = _startPing();
+        using var interrupt = Process.Start("kill", ["-INT", $"{ping.Id}"]);
+        var summary = (await ping.StandardOutput.ReadToEndAsync()).Split('\n')
             .Single(l => l.Contains("transmitted", StringComparison.Ordinal));
         var counts = summary.Split(", ").Take(2).Select(part => int.Parse(part.Split(' ')[0], provider: null)).ToList();
-        Assert.True(counts[1] > 0 && counts[0] - counts[1] <= 1 && !summary.Contains("duplicate", StringComparison.Ordinal), summary);
-        return summary;
+        Assert.True(counts[1] > 0 && !summary.Contains("duplicate", StringComparison.Ordinal), summary);
+        return (counts[0] - counts[1], summary);
     }
 
     public void Dispose()
