@@ -78,7 +78,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             EndsTrial = edit.EndsTrial,
             // What a trial takes back was in force a moment ago: the voters are the same two generations.
             Refusal = edit.EndsTrial is not null ? static _ => null : head =>
-                Voters.Refusal(head, meant, there.Snapshots.Now) ?? OlderAgents.Refusal(head.Topology, meant, there.Snapshots.Now),
+                Voters.Refusal(head, meant, there.Snapshots.Now) ?? OlderAgents.Refusal(head.Topology, meant, there.Snapshots.Now)
+                    ?? ObservingOwners.Refusal(head.Topology, meant, there.Snapshots.Now),
         };
         switch (await store.CommitAsync(commit, cancellationToken))
         {

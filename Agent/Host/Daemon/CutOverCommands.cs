@@ -111,6 +111,7 @@ internal sealed class CutOverCommands(
                 _retirement.Prepare();
                 break;
             case CutOverStep.Retire when observer.Observing:
+                observer.Distrust();
                 _retirement.Retire();
                 observer.Worker.Post(_retirement.Tidy);
                 break;

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
@@ -22,9 +23,13 @@ internal sealed class Observer(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long a look is good enough to join with.</summary>
+    private static readonly TimeSpan LongestTrust = TimeSpan.FromMinutes(1);
+
     private readonly CancellationTokenSource _end = new();
     private volatile CutOverReport _report = new() { Observing = true };
     private Observation? _latest;
+    private Instant _trustedUntil = Instant.Past;
     private bool _watching;
     private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -87,15 +92,20 @@ internal sealed class Observer(
         var around = new KindSurroundings(parts.Kernel, parts.Identity.Node, topology.Nodes.Count) { Copies = programs.Copies };
         _latest = new Observation(around.Node, new HostFindings(topology, around, _end.Token), Predecessors());
         _report = _latest.Report(Standby, director.Unusable is null);
+        _trustedUntil = LeaseClock.Now + LongestTrust;
         return _latest;
     }
 
+    /// <summary>The host may have changed, so <see cref="Join"/> must not rely on the last look.</summary>
+    public void Distrust() => _trustedUntil = Instant.Past;
+
     /// <summary>Ends observing and keeps what runs.</summary>
     /// <param name="owners">See <see cref="CutOver.Adoption.Owners"/>.</param>
-    /// <param name="fresh">False: the last look will do. Nodes that join together must not be held up by slow monitors.</param>
+    /// <param name="fresh">False: a recent look will do. Nodes that join together must not be held up by slow monitors.</param>
     /// <exception cref="IOException">The disk refuses, and nothing has changed.</exception>
     public void Join(IReadOnlyList<string> owners, bool fresh)
     {
+        fresh |= LeaseClock.Now > _trustedUntil;
         var host = (fresh || !ReferenceEquals(_latest?.Host.Topology, memory.Topology) ? Look() : _latest!).Host;
         // The director then keeps servers out that the predecessor had found dead, until their first check.
         if (parts.Kernel.Ipvs.Available)

@@ -44,13 +44,13 @@ internal sealed class ClientTraffic : IDisposable
         Assert.Equal(1, _client.Receive(received));
     }
 
-    /// <summary>No ping was answered twice. Single ones are lost now and then, so downtime is a figure and not judged here.</summary>
-    public void AssertServedByOne()
+    /// <summary>Every ping so far was answered exactly once.</summary>
+    public void AssertNothingLost()
     {
         AssertConnected();
         WaitForReply();
         lock (_replies)
-            Assert.Distinct(_replies);
+            Assert.Equal(Enumerable.Range(1, _replies.Count), _replies.Order());
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -13,7 +14,7 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
     private KeepalivedPair? _pair;
 
     [RootFact]
-    public async Task Agents_observe_keepalived_take_over_without_losing_a_connection_and_hand_back()
+    public async Task Agents_observe_keepalived_take_over_without_losing_a_packet_and_hand_back()
     {
         var pair = _pair = new KeepalivedPair();
         pair.StartKeepalived();
@@ -27,7 +28,7 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(before, pair.Kernels());
 
         await pair.TakeOver.RunAsync();
-        traffic.AssertServedByOne();
+        traffic.AssertNothingLost();
         Assert.Empty(pair.Keepaliveds(1).Concat(pair.Keepaliveds(2)));
         Assert.Contains("set, gate open", pair.Ask(1, "status"), StringComparison.Ordinal);
         Assert.False(pair.HasVip(2));
@@ -86,13 +87,37 @@ public sealed class CutOverTests(ITestOutputHelper output) : IDisposable
         await pair.StartAgentsAsync(topology => WithStandby(topology, standby: false));
         LabCluster.Wait(() => pair.Ask(1, "status").Contains("web started", StringComparison.Ordinal), () =>
             "a has not adopted the group");
-        traffic.AssertServedByOne();
+        traffic.AssertNothingLost();
         Assert.DoesNotContain("/32", pair.Run(1, "ip -4 address"), StringComparison.Ordinal);
         Assert.DoesNotContain("st", pair.Journal, StringComparison.Ordinal);
 
         pair.Ask(1, "standby");
         LabCluster.Wait(() => pair.HasVip(2) && pair.Journal.Contains("start", StringComparison.Ordinal), () => "the group does not move");
         Assert.False(pair.HasVip(1));
+
+        // A node that has been online never observes again, even if an operator deletes state files.
+        pair.StopAgents();
+        File.Delete(Path.Combine(pair.StateOf(1), "core.json"));
+        File.Delete(Path.Combine(pair.StateOf(1), "cut-over.json"));
+        await pair.StartAgentsAsync(topology => WithStandby(topology, standby: true));
+        Assert.False((await pair.InspectAsync()).A.Observing);
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public async Task A_manual_adopt_takes_what_runs_now_and_not_what_ran_before_the_step_retire()
+    {
+        var pair = _pair = new KeepalivedPair();
+        pair.StartKeepalived();
+        await pair.StartAgentsAsync();
+        await pair.Nodes.RunAsync(CutOverStep.Prepare, ["a", "b"]);
+        await pair.Nodes.RunAsync(CutOverStep.Retire, ["a", "b"]);
+        pair.Run(1, $"ip address del {LabCluster.Vip}/24 dev eth0; rm {pair.ServiceFile}");
+        pair.Run(2, $"ip address add {LabCluster.Vip}/24 dev eth0; touch {pair.ServiceFile}");
+
+        var joined = await pair.Nodes.RunAsync(CutOverStep.Adopt, ["b"]);
+        Assert.Equal("web", Assert.Single(joined["b"].Report!.PartialGroups.Concat(joined["b"].Report!.Groups)));
+        Assert.Equal((true, ""), (pair.HasVip(2), pair.Journal));
     }
 
     public void Dispose()

@@ -22,7 +22,7 @@ internal sealed class KeepalivedPair : IDisposable
     public KeepalivedPair(int initdeadMs = 60_000)
     {
         // The hosts share their files, so each one's service is a file named after its MAC address.
-        var running = _folder["running-"] + "$(cat /sys/class/net/eth0/address)";
+        var running = ServiceFile;
         string[] Script(string line) => ["sh", "-c", line];
         Topology = new ClusterTopology
         {
@@ -54,6 +54,8 @@ internal sealed class KeepalivedPair : IDisposable
         };
         File.WriteAllText(JournalFile, "");
         Run(1, $"touch {running}");
+        // Linux drops what an interface sends while it gets its first clsact qdisc. With one in place, the agent must lose nothing.
+        Run(1, "tc qdisc add dev eth0 clsact");
     }
 
     public Lab Lab { get; } = new(hosts: 2);
@@ -68,6 +70,9 @@ internal sealed class KeepalivedPair : IDisposable
             Task.Run(() => ControlClient.CutOver(StateOf(node[0] - 'a' + 1), command)), TimeProvider.System, CancellationToken.None);
 
     public TakeOver TakeOver => new(Topology, _revision!.Number, Nodes);
+
+    /// <value>For the shell: the file that exists while the service runs on this host.</value>
+    public string ServiceFile => _folder["running-"] + "$(cat /sys/class/net/eth0/address)";
 
     private string JournalFile => _folder["journal"];
 
@@ -136,6 +141,8 @@ internal sealed class KeepalivedPair : IDisposable
         return (answers["a"].Report!, answers["b"].Report!);
     }
 
+    public string StateOf(int host) => _folder[$"{host}"];
+
     public string Ask(int host, string verb) => ControlClient.Ask(StateOf(host), new ControlRequest(verb)).Text ?? "";
 
     public string Run(int host, string line) => VipCluster.RunIn(Lab.Host(host), line);
@@ -170,6 +177,4 @@ internal sealed class KeepalivedPair : IDisposable
     private bool Answers(int host) =>
         ControlClient.CutOver(StateOf(host),
             new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = CutOverStep.Inspect }) is { Ok: true };
-
-    private string StateOf(int host) => _folder[$"{host}"];
 }
