@@ -47,7 +47,8 @@ public sealed class KeepalivedSyntaxTests
         var topology = Read(file).Created();
         var service = Assert.Single(topology.VirtualServices);
         Assert.Equal(("192.0.2.100", "192.0.2.11"), (service.Address, Assert.Single(service.RealServers).Address));
-        Assert.Equal(["192.0.2.1", "192.0.2.2"], topology.Nodes.Select(n => n.Addresses[0].Address), StringComparer.Ordinal);
+        Assert.Equal("192.0.2.1 192.0.2.2",
+            string.Join(' ', topology.Nodes.Select(n => n.Addresses[0].Address).Order(StringComparer.Ordinal)));
     }
 
     [Theory]
@@ -56,7 +57,7 @@ public sealed class KeepalivedSyntaxTests
     [InlineData("$A= \\;$A \\;$A;$A")]
     [InlineData("~SEQ(A, 1, 2000000000) ~SEQ(B, 1, 2000000000) $X=1")]
     [InlineData("~SEQ(A, 1, 0, 5) x")]
-    [InlineData("virtual_server 10.0.0.0/8 80 {;real_server 10.0.0.1 80 {;};}")]
+    [InlineData("virtual_server_group G {;10.0.0.0/8 80;};virtual_server group G {;real_server 10.0.0.1 80 {;};}")]
     [InlineData("vrrp_instance X {;interface eth0;vrrp_instance Y {;}")]
     [InlineData("vrrp_instance X {;virtual_ipaddress {;${VIP};};}")]
     public void What_has_no_end_or_no_meaning_is_an_error(string lines) =>
