@@ -110,6 +110,8 @@ stage() { # tree
   gzip -9n <"$root/CHANGELOG.md" >"$doc/CHANGELOG.md.gz"
   # The portal's published list leaves out design-time packages. A native program has only the list that it was compiled from.
   notices "$(compgen -G "$built/*.deps.json" || say "$built.deps.json")" >"$doc/THIRD-PARTY-NOTICES"
+  [ "$program" != server ] || { printf '\n\n======== uPlot, in the dashboard ========\n\n'
+    cat "$root/Client/wwwroot/lib/uplot/LICENSE.txt"; } >>"$doc/THIRD-PARTY-NOTICES"
   say "Copyright $(date -u -d "@$SOURCE_DATE_EPOCH" +%Y) the ClusterPortal authors. The project has not published a licence.
 THIRD-PARTY-NOTICES in this folder covers the software of others that this package contains." >"$doc/copyright"
 }

@@ -57,6 +57,13 @@ public interface IPortal
     /// <summary>What would happen, by the agents' own decisions. Changes nothing.</summary>
     Task<Answer<WhatIfAnswer>> WhatIf(string cluster, WhatIfQuestion question, CancellationToken cancellationToken = default);
 
+    /// <summary>Whether the cluster would survive any single failure. A new result also goes into its status.</summary>
+    Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default);
+
+    /// <summary>A virtual service's traffic in the hours before a moment (null: now), with one real server or (null) the busiest.</summary>
+    Task<Answer<TrafficHistory>> Traffic(
+        string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default);
+
     /// <summary>Drills that fit the cluster as it is; <c>firewall</c> is the experiment in which links are cut one after the other.</summary>
     Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default);
 

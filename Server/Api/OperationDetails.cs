@@ -34,6 +34,8 @@ public sealed class OperationDetails : IOperationFilter
         ["cluster"] = "The cluster's name.",
         ["name"] = "The item's name. For a real server, its address:port.",
         ["service"] = "The virtual service's name.",
+        ["realServer"] = "One real server, as address:port. By default the eight busiest.",
+        ["hours"] = "The length of the range, from 1 to 168.",
         ["node"] = "A node's name, as in uname -n.",
         ["number"] = "The revision's number.",
         ["operation"] = "The operation's id.",

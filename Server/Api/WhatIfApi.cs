@@ -14,6 +14,9 @@ public static class WhatIfApi
         cluster.MapPost("/preview", Preview).WithSummary("Predict the effect of a failure or a change").RequireAuthorization(Roles.Viewer)
             .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, failed real servers or another topology. Changes nothing.")
             .WithMetadata(new BodyExample("""{ "nodesLost": ["lb1"], "cuts": [{ "from": "lb2", "to": "web1" }], "seconds": 60 }"""));
+        cluster.MapGet("/readiness", Readiness).WithSummary("Whether the cluster would survive any single failure")
+            .WithDescription("Simulates the loss of each node and heartbeat path, and gives a remedy for each risk. Changes nothing.")
+            .RequireAuthorization(Roles.Viewer);
         cluster.MapGet("/drills", Presets).WithSummary("Drills that fit the cluster as it is").RequireAuthorization(Roles.Viewer);
         cluster.MapPost("/actions/drill", Drill).WithSummary("Start a drill: drop real heartbeats for a limited time").RequireAuthorization(Roles.Operator)
             .WithDescription("Reports the prediction and the result of each step. Agents end the drill by themselves, even if the portal is down.")
@@ -25,6 +28,10 @@ public static class WhatIfApi
         var answer = await whatIf.AskAsync(cluster, body, cancellationToken);
         return answer.Error is { } error ? Problems.Of(error) : TypedResults.Ok(answer.Value);
     }
+
+    private static async Task<Results<Ok<FailoverReadiness>, ProblemHttpResult>> Readiness(
+        string cluster, LiveClusters live, ReadinessService readiness, CancellationToken cancellationToken) =>
+        live.Find(cluster) is { } there ? TypedResults.Ok(await readiness.OfAsync(there, cancellationToken)) : Problems.NoCluster(cluster);
 
     private static Results<Ok<IReadOnlyList<DrillPlan>>, ProblemHttpResult> Presets(string cluster, LiveClusters live) =>
         live.Find(cluster) is { } there ? TypedResults.Ok(DrillPresets.Of(there.Snapshots.Now)) : Problems.NoCluster(cluster);

@@ -79,12 +79,24 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
             o.HasIndex(x => new { x.ClusterId, x.StartedAt });
             o.HasIndex(x => x.OwnedUntil).HasFilter("state = 1");
         });
-        builder.Entity<PictureRow>().ToTable("pictures").HasKey(x => new { x.ClusterId, x.At });
         builder.Entity<ReplicaRow>().ToTable("replicas").HasKey(x => x.Id);
         builder.Entity<SharedReportRow>().ToTable("shared_reports").HasKey(x => new { x.ClusterId, x.Node });
         builder.Entity<ForwardedCommandRow>().ToTable("forwarded_commands").HasKey(x => x.Id);
         AddAlerts(builder);
+        AddHistory(builder);
         SnakeCase.Apply(builder.Model);
+    }
+
+    private static void AddHistory(ModelBuilder builder)
+    {
+        builder.Entity<PictureRow>().ToTable("pictures").HasKey(x => new { x.ClusterId, x.At });
+        foreach (var table in (string[])[TrafficStore.Minutes, TrafficStore.Quarters])
+        {
+            var rows = builder.SharedTypeEntity<TrafficRow>(table).ToTable(table);
+            rows.HasKey(x => new { x.ClusterId, x.Service, x.At, x.Node });
+            if (table == TrafficStore.Minutes)
+                rows.IsUnlogged().HasIndex(x => x.At);
+        }
     }
 
     private static void AddAlerts(ModelBuilder builder)

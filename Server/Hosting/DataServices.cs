@@ -54,6 +54,7 @@ public static class DataServices
         services.AddSingleton<ReplicaStore>();
         services.AddSingleton<OperationStore>();
         services.AddSingleton<PictureStore>();
+        services.AddSingleton<TrafficStore>();
         services.AddSingleton<ClusterKeys>();
         services.AddSingleton<ClusterSigner>();
         services.AddSingleton<AuditLog>();

@@ -6,6 +6,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Traffic;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Pages;
@@ -54,6 +55,7 @@ public static class PortalServices
         services.AddSingleton<DemonstrationService>();
         AddOperations(services);
         AddAlerts(services);
+        AddTraffic(services);
         AddInstallation(services);
         services.AddSingleton<UserService>();
         AccessRules.Add(services, configuration);
@@ -96,9 +98,19 @@ public static class PortalServices
         services.AddSingleton<TrialService>();
         services.AddSingleton<IResumable>(s => s.GetRequiredService<TrialService>());
         services.AddSingleton<WhatIfService>();
+        services.AddSingleton<ReadinessService>();
+        services.AddHostedService<ReadinessWatch>();
         services.AddSingleton<DrillService>();
         services.AddSingleton<PlanService>();
         services.AddSingleton<AgentReview>();
+    }
+
+    private static void AddTraffic(IServiceCollection services)
+    {
+        services.AddSingleton<TrafficMarks>();
+        services.AddSingleton<TrafficService>();
+        services.AddHostedService<TrafficRecorder>();
+        services.AddHostedService<TrafficRollup>();
     }
 
     private static void AddInstallation(IServiceCollection services)

@@ -20,6 +20,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <value>Rises with everything that people want to see at once; not with counters.</value>
     public long News { get; init; }
 
+    public FailoverReadiness? Readiness { get; init; }
+
     private ImmutableDictionary<string, (NodeReport Report, DateTimeOffset At)> Reports { get; init; } = ImmutableDictionary.Create<string, (NodeReport, DateTimeOffset)>(StringComparer.Ordinal);
 
     private ImmutableHashSet<string> ConnectedNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
@@ -92,6 +94,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         RevisionHash = Head.Revision.Hash,
         UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
         Alerts = Alerts,
+        Readiness = Readiness,
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         RecentEvents = History.Newest(ShownEvents),

@@ -76,6 +76,8 @@ public sealed class LiveCluster : IAsyncDisposable
 
     public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 
+    public void Assessed(FailoverReadiness readiness) => Write(p => p with { Readiness = readiness });
+
     /// <summary>An operation has begun, or moved on.</summary>
     public void Operated(ClusterOperation operation) => Write(p => p.WithOperation(operation));
 

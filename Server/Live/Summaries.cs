@@ -25,6 +25,7 @@ public static class Summaries
         && (a.NodesTotal, a.NodesUp, a.AgentsConnected, a.AgentsOnRevision) == (b.NodesTotal, b.NodesUp, b.AgentsConnected, b.AgentsOnRevision)
         && a.Addresses.SequenceEqual(b.Addresses)
         && a.OpenAlerts.SequenceEqual(b.OpenAlerts)
+        && ReferenceEquals(a.Readiness, b.Readiness)
         && ReferenceEquals(a.LastFailover, b.LastFailover)
         && a.NewestReport is null == b.NewestReport is null
         && (a.NewestReport - b.NewestReport ?? TimeSpan.Zero).Duration() < TimeSpan.FromSeconds(1);

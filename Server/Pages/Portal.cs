@@ -5,6 +5,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Traffic;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
@@ -21,6 +22,7 @@ namespace ClusterPortal.Server.Pages;
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
+    TrafficService traffic, ReadinessService readiness,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
     AlertTest alertTest, NavigationManager navigation) : IPortal

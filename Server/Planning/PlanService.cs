@@ -9,7 +9,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Planning;
 
 /// <summary>Says what a change would do before it is made. Changes nothing.</summary>
-public sealed class PlanService(TopologyService topologies, WhatIfService whatIf, EventStore events, LiveClusters live, AgentReview agents)
+public sealed class PlanService(
+    TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live, AgentReview agents)
 {
     private const int MostLateness = 20;
 
@@ -36,6 +37,7 @@ public sealed class PlanService(TopologyService topologies, WhatIfService whatIf
             Moves = planner.Moves(),
             Hurt = planner.Hurt(),
             Timing = timing,
+            Readiness = await readiness.AfterAsync(status, before, topology, predicted.Groups, cancellationToken),
             Notes = [.. predicted.Notes, .. notes],
         });
     }

@@ -12,9 +12,12 @@ namespace ClusterPortal.Server.WhatIf;
 internal static class KnownConditions
 {
     public static ConditionsChanged Of(IReadOnlyList<ConditionReport> reported, ClusterTopology before, ClusterTopology after) =>
-        new(Eligibility.Of(after, reported
-            .Where(report => ReferenceEquals(before, after) || Declaration(before, report) == Declaration(after, report))
+        new(Eligibility.Of(after, Unchanged(reported, before, after)
             .Select(report => report with { State = ConditionState.Passing }))); // a pending one would hold the prediction up for ever
+
+    public static IEnumerable<ConditionReport> Unchanged(
+        IReadOnlyList<ConditionReport> reported, ClusterTopology before, ClusterTopology after) =>
+        reported.Where(report => ReferenceEquals(before, after) || Declaration(before, report) == Declaration(after, report));
 
     private static string? Declaration(ClusterTopology topology, ConditionReport report)
     {

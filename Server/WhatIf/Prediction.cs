@@ -31,7 +31,7 @@ public sealed class Prediction
         ArgumentNullException.ThrowIfNull(topology);
         (_status, _topology) = (status, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
-        _cluster = new(Pinned(), topology.Nodes.Select(n => (n.Name, ReportOf(n.Name))));
+        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))]);
         _cutsNow = CutsNow();
         TellPings(topology, []);
         _cluster.Settle();
@@ -103,6 +103,21 @@ public sealed class Prediction
 
         return outcomes;
     }
+
+    /// <summary>Where the groups run once the cluster has come to rest after a failure. To be asked once.</summary>
+    internal FailureOutcome Lose(string? node, List<LinkCut> cuts)
+    {
+        var before = Runners();
+        cuts.ForEach(_cluster.Cut);
+        if (node is not null)
+            _cluster[node]?.PowerOff();
+        _cluster.Recover();
+        return new(before, Runners(), _cluster.Reports(), _cluster.IsWhole, _cluster.Time.Steps);
+    }
+
+    private ILookup<string, string> Runners() => _topology.Groups
+        .SelectMany(g => _cluster.Nodes.Where(n => n.Answers(g.Name)).Select(n => (Group: g.Name, Node: n.Name)))
+        .ToLookup(r => r.Group, r => r.Node, StringComparer.Ordinal);
 
     private void TellConditions(ClusterTopology topology)
     {

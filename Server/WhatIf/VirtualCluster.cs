@@ -15,14 +15,19 @@ internal sealed class VirtualCluster
     private readonly HashSet<(string From, string To)> _cuts = [];
     private readonly Dictionary<string, (bool Answers, long Since, long Silent)> _answering = new(StringComparer.Ordinal);
     private readonly List<PredictedEvent> _told = [];
+    private readonly HashSet<(string Node, string Device)> _brokenDevices;
+    private readonly long _longestWatchdogMs;
     private ClusterTopology _topology;
     private long _revision = 1;
     private long? _start;
+    private int _fencing;
 
     /// <param name="nodes">Each with its last report if there is one.</param>
-    public VirtualCluster(ClusterTopology topology, IEnumerable<(string Name, NodeReport? Report)> nodes)
+    public VirtualCluster(ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes)
     {
         _topology = topology;
+        _brokenDevices = [.. nodes.SelectMany(n => (n.Report?.FenceDevices ?? []).Where(f => !f.Ok).Select(f => (n.Name, f.Device)))];
+        _longestWatchdogMs = nodes.Max(n => n.Report?.WatchdogMs) ?? 0;
         Nodes = [.. nodes.Select((node, index) => new VirtualNode(this, new NodeStart
         {
             Name = node.Name,
@@ -89,7 +94,19 @@ internal sealed class VirtualCluster
     {
         var deadtime = TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs);
         Run(deadtime * 2);
-        for (var i = 0; i < 20 && IsWhole && !IsQuiet(); i++)
+        for (var i = 0; i < 20 && IsWhole && !IsQuiet(_ => false); i++)
+            Run(deadtime);
+    }
+
+    /// <summary>Until every group runs or waits for an operator, but no longer than fencing and watchdogs can take.</summary>
+    public void Recover()
+    {
+        var deadtime = TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs);
+        var fenceMs = _topology.Nodes.SelectMany(n => FencePlan.Levels(_topology, n.Name).Select(l => FencePlan.DelayMs(l, n.Name, 1)));
+        var longest = (deadtime * 20) + TimeSpan.FromMilliseconds(_longestWatchdogMs + fenceMs.DefaultIfEmpty().Max() + 10_000);
+        var end = Time.Now + longest.Ticks;
+        Run(deadtime * 3);
+        while (IsWhole && Time.Now < end && (_fencing > 0 || !IsQuiet(p => p.Remedies.Count > 0)))
             Run(deadtime);
     }
 
@@ -102,12 +119,18 @@ internal sealed class VirtualCluster
         }
     }
 
-    /// <summary>The node's first fence level succeeds a second after its delay, unless the node that asked is off by then.</summary>
+    /// <summary>
+    /// The node's first fence level whose devices pass their checks succeeds a second after its delay, unless the node that asked is off
+    /// by then.
+    /// </summary>
     public void Fence(VirtualNode by, string node)
     {
-        var delayMs = FencePlan.Levels(_topology, node) is [var first, ..] ? FencePlan.DelayMs(first, node, chance: 0.5) : (int?)null;
+        var level = FencePlan.Levels(_topology, node).FirstOrDefault(l => !l.Any(d => _brokenDevices.Contains((by.Name, d.Name))));
+        var delayMs = level is null ? (int?)null : FencePlan.DelayMs(level, node, chance: 0.5);
+        _fencing++;
         Time.After(TimeSpan.FromMilliseconds((delayMs ?? 0) + 1_000), () =>
         {
+            _fencing--;
             if (by.IsOn && delayMs is not null)
                 this[node]?.PowerOff();
             by.Take(delayMs is null ? new FenceFailed(node, Sentence.Text($"no fence device can fence {node}")) : new NodeFenced(node));
@@ -127,8 +150,8 @@ internal sealed class VirtualCluster
         _answering[group] = (!seen.Answers, Time.Now, seen.Silent + (seen.Answers ? 0 : Time.Now - seen.Since));
     }
 
-    private bool IsQuiet() => Reports().All(r =>
+    private bool IsQuiet(Func<PlacementReport, bool> isStuck) => Reports().All(r =>
         (r.Membership.ViewInstalled || !r.Membership.Quorate)
         && r.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping))
-        && r.Placement.All(p => p.WaitingFor is null or "no-candidate"));
+        && r.Placement.All(p => p.WaitingFor is null or "no-candidate" || isStuck(p)));
 }

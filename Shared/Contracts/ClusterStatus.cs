@@ -23,6 +23,9 @@ public sealed record ClusterStatus
     /// <value>Open alerts and the latest deliveries.</value>
     public ClusterAlerts Alerts { get; init; } = ClusterAlerts.None;
 
+    /// <value>Whether it would survive any single failure; null: not checked yet.</value>
+    public FailoverReadiness? Readiness { get; init; }
+
     /// <value>The newest revision's topology.</value>
     public required Topology.ClusterTopology Topology { get; init; }
 
@@ -81,6 +84,9 @@ public sealed record ClusterSummary(
     FailoverStory? LastFailover)
 {
     public IReadOnlyList<ClusterAlert> OpenAlerts { get; init; } = [];
+
+    /// <value>Null: not checked yet.</value>
+    public FailoverReadiness? Readiness { get; init; }
 }
 
 /// <param name="Node">Null: nobody that we know of.</param>

@@ -19,4 +19,7 @@ public sealed record TopologyPlan(IReadOnlyList<ValidationProblem> Problems, IRe
 
     /// <value>Null when the timing stays as it is.</value>
     public TimingReview? Timing { get; init; }
+
+    /// <value>Whether the cluster would survive any single failure after the change; null without changes or with errors.</value>
+    public FailoverReadiness? Readiness { get; init; }
 }

@@ -61,6 +61,7 @@ public static class ClusterJudge
             status.Failovers is [var newest, ..] ? newest : null)
         {
             OpenAlerts = status.Alerts.Open,
+            Readiness = status.Readiness,
         };
     }
 

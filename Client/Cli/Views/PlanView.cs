@@ -12,6 +12,7 @@ internal static class PlanView
             + $" ({Wording.Reason(move.Reason)}){(move.GapMs is { } gap ? $", with {gap:0} ms of downtime" : "")}."),
         .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} break ({hurt.Why})."),
         .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
+        .. (plan.Readiness?.Risks ?? []).Select(risk => $"Risk: {risk.Message} {risk.Remedy}"),
         .. plan.Notes.Select(note => "Note: " + note),
     ];
 

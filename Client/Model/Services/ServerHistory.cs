@@ -9,7 +9,13 @@ public sealed record ServerHistory(IReadOnlyList<(double From, double To)> Outag
 {
     public static readonly TimeSpan Shown = TimeSpan.FromHours(24);
 
-    public static ServerHistory Of(IEnumerable<ClusterEvent> events, string service, string remote, DateTimeOffset now)
+    /// <value>When the portal had results of its check, in the same parts. The rest has no data.</value>
+    public IReadOnlyList<(double From, double To)> Observed { get; init; } = [];
+
+    public TimeSpan ObservedTime => Shown * Observed.Sum(o => o.To - o.From);
+
+    public static ServerHistory Of(
+        IEnumerable<ClusterEvent> events, string service, string remote, DateTimeOffset now, IEnumerable<TimeRange>? observed = null)
     {
         var start = now - Shown;
         double Part(DateTimeOffset at) => Math.Clamp((at - start) / Shown, 0, 1);
@@ -32,6 +38,9 @@ public sealed record ServerHistory(IReadOnlyList<(double From, double To)> Outag
 
         if (since is { } open)
             outages.Add((Part(open), 1));
-        return new ServerHistory(outages, last);
+        return new ServerHistory(outages, last)
+        {
+            Observed = [.. (observed ?? []).Select(o => (From: Part(o.From), To: Part(o.To))).Where(o => o.To > o.From)],
+        };
     }
 }

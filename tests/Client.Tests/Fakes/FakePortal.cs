@@ -27,6 +27,9 @@ public sealed class FakePortal : IPortal
 
     public List<EventQuery> Queries { get; } = [];
 
+    /// <value>The traffic of so many hours; null: a sample.</value>
+    public Func<int, TrafficHistory>? Recorded { get; set; }
+
     /// <value>Calls that change something, in order.</value>
     public List<string> Calls { get; } = [];
 
@@ -66,6 +69,13 @@ public sealed class FakePortal : IPortal
             .ToList();
         return Task.FromResult(new EventPage(found, query.Cursor is null && found.Count > 3 ? "next" : null));
     }
+
+    public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(TrafficSamples.AtRisk));
+
+    public Task<Answer<TrafficHistory>> Traffic(
+        string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(Recorded?.Invoke(hours) ?? TrafficSamples.History(at ?? Now, hours, realServer)));
 
     public Task<IReadOnlyList<RevisionInfo>> Revisions(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult<IReadOnlyList<RevisionInfo>>(

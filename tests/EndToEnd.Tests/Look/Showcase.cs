@@ -18,7 +18,13 @@ public static class Showcase
         var topology = Samples.Topology() with { Timing = Fast };
         var portal = new FakePortal
         {
-            Status = Samples.FailedOver() with { Topology = topology, Operations = Operations(), Demonstration = true },
+            Status = Samples.FailedOver() with
+            {
+                Topology = topology,
+                Operations = Operations(),
+                Demonstration = true,
+                Readiness = TrafficSamples.AtRisk,
+            },
             Document = new TopologyDocument(CanonicalJson.WriteIndented(topology), "\"12\"", 12),
             Files = [new("topology.json", "{}") { Said = [$"Health checks, and what happens when one fails: a dead server stays in the table."] }],
             Report = ImportSamples.Report(),

@@ -1,0 +1,16 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Pages;
+
+/// <summary>Traffic history and failover readiness.</summary>
+public sealed partial class Portal
+{
+    public Task<Answer<TrafficHistory>> Traffic(
+        string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, _ => traffic.ReadAsync(cluster, service, hours, realServer, at, cancellationToken));
+
+    public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Viewer, async _ => live.Find(cluster) is { } there
+            ? Answers.Ok(await readiness.OfAsync(there, cancellationToken))
+            : Answers.NoCluster<FailoverReadiness>(cluster));
+}

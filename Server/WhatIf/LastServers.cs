@@ -1,0 +1,27 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.WhatIf;
+
+/// <summary>Finds the virtual services whose working real servers are all on one node of the cluster.</summary>
+internal static class LastServers
+{
+    public static IEnumerable<(string Node, string Service)> Of(ClusterStatus status, ClusterTopology topology)
+    {
+        if (topology.VirtualServices.Count == 0)
+            yield break;
+        var nodes = new ServerNodes(topology);
+        var down = status.Nodes.Where(n => n.Connected).SelectMany(n => n.Report?.Checks ?? [])
+            .Where(c => c.State == CheckState.Down).Select(c => (c.Service, c.RealServer)).ToHashSet();
+        foreach (var service in topology.VirtualServices.Where(s => !topology.Groups.Any(g => g.Name == s.Group && g.Disabled)))
+        {
+            var hosts = service.RealServers
+                .Where(r => r is { Weight: > 0, Drain: false })
+                .Where(r => down.Count == 0 || !down.Contains((service.Name, IpvsCompiler.ServerName(service, r))))
+                .Select(nodes.Of);
+            if (hosts.FirstOrDefault() is { } node && hosts.All(other => other == node))
+                yield return (node, service.Name);
+        }
+    }
+}

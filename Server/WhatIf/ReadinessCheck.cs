@@ -1,0 +1,121 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.WhatIf;
+
+/// <summary>Simulates the loss of each node and each heartbeat path, one at a time, from how the cluster stands.</summary>
+public sealed class ReadinessCheck
+{
+    /// <summary>For all failures of a cluster together: about ten seconds of one CPU.</summary>
+    public const long MostSteps = 1_500_000;
+
+    private readonly ClusterStatus _status;
+    private readonly ClusterTopology _topology;
+    private readonly List<Group> _groups;
+    private readonly List<ReadinessRisk> _risks = [];
+    private ILookup<string, string>? _runners;
+    private long _stepsLeft;
+
+    private ReadinessCheck(ClusterStatus status, ClusterTopology topology, long mostSteps)
+    {
+        // No heartbeat is lost by chance in the simulation, so more than four in a deadtime would only cost time.
+        var keepalive = Math.Max(topology.Timing.KeepaliveMs, topology.Timing.DeadtimeMs / 4);
+        var timing = topology.Timing with { KeepaliveMs = keepalive, WarntimeMs = topology.Timing.DeadtimeMs };
+        (_status, _topology, _stepsLeft) = (status, topology with { Timing = timing }, mostSteps);
+        _groups = [.. EnabledResources.Of(topology).Groups.Where(g => !g.Disabled && g.Resources.Count > 0)];
+    }
+
+    public static FailoverReadiness Of(
+        ClusterStatus status, ClusterTopology topology, long mostSteps = MostSteps, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(topology);
+        // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
+        var allReport = status.Nodes.All(n => n is { Connected: true, Report: not null });
+        return new ReadinessCheck(status, topology, mostSteps).Run(g => allReport && !status.Nodes.Any(n => Runs(n, g)), cancellationToken);
+    }
+
+    /// <summary>For the cluster as it would be after a change.</summary>
+    /// <param name="groups">Where the groups would run then.</param>
+    public static FailoverReadiness After(ClusterStatus status, ClusterTopology before, ClusterTopology draft,
+        IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(draft);
+        return new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, MostSteps / 3).Run(_ => false, cancellationToken);
+    }
+
+    private static bool Runs(NodeStatus node, Group group) =>
+        node is { Connected: true, Report: { } report } && report.Groups.Any(g => g.Group == group.Name && g.State == GroupState.Started);
+
+    private FailoverReadiness Run(Func<Group, bool> isStopped, CancellationToken cancellationToken)
+    {
+        var failures = _topology.Nodes.Count + (_topology.Nodes.Count > 1 ? _topology.Paths.Count : 0);
+        var blind = !_status.Nodes.Any(n => n is { Connected: true, Report: not null });
+        if (_groups.Count == 0)
+            return new(FailoverReadiness.NoGroups, failures, 0, []) { FromTopologyOnly = blind };
+        var done = 0;
+        // The likeliest risks come first, in case the steps run out.
+        foreach (var node in _status.Nodes.OrderByDescending(n => _groups.Count(g => Runs(n, g))))
+            done += LoseNode(node.Name, cancellationToken) ? 1 : 0;
+        foreach (var path in _topology.Paths.Where(_ => _topology.Nodes.Count > 1))
+            done += LosePath(path, cancellationToken) ? 1 : 0;
+        foreach (var host in LastServers.Of(_status, _topology).GroupBy(s => s.Node, s => s.Service, StringComparer.Ordinal))
+            _risks.Add(ReadinessRisks.OfLastServer(host.Key, [.. host]));
+        List<string> stopped =
+            [.. _groups.Where(g => g.Unmanaged != true && (isStopped(g) || _runners?.Contains(g.Name) == false)).Select(g => g.Name)];
+        var word = _risks.Count > 0 ? FailoverReadiness.AtRisk
+            : stopped.Count > 0 ? FailoverReadiness.NotRunning
+            : done < failures ? FailoverReadiness.Incomplete
+            : FailoverReadiness.Survives;
+        return new(word, failures, done, _risks) { Stopped = stopped, FromTopologyOnly = blind };
+    }
+
+    private bool LoseNode(string node, CancellationToken cancellationToken)
+    {
+        if (Simulate(node, [], cancellationToken) is not { } outcome)
+            return false;
+        Judge(outcome, ReadinessRisk.Node, node, group => ReadinessRemedies.ForNode(_status, _topology, outcome, node, group));
+        return true;
+    }
+
+    private bool LosePath(HeartbeatPath path, CancellationToken cancellationToken)
+    {
+        var cuts = PathLoss.Cuts(_status, _topology, path);
+        if (cuts.Count == 0)
+            return true;
+        if (Simulate(node: null, cuts, cancellationToken) is not { } outcome)
+            return false;
+        Judge(outcome, ReadinessRisk.Path, path.Name, _ => ReadinessRemedies.ForPath(_topology, path));
+        return true;
+    }
+
+    private FailureOutcome? Simulate(string? node, List<LinkCut> cuts, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_stepsLeft <= 0)
+            return null;
+        var outcome = new Prediction(_status, _topology).Lose(node, cuts);
+        _stepsLeft -= outcome.Steps;
+        if (!outcome.IsWhole)
+            return null;
+        _runners = outcome.Before;
+        return outcome;
+    }
+
+    private void Judge(FailureOutcome outcome, string failure, string name, Func<string, (string Reason, Sentence Remedy)> explain)
+    {
+        var harmed = _groups.Select(g => (Group: g.Name, Effect: Effect(outcome, g))).Where(h => h.Effect is not null);
+        foreach (var alike in harmed.GroupBy(h => (Effect: h.Effect!, Why: explain(h.Group)), h => h.Group))
+            _risks.Add(ReadinessRisks.Of(failure, name, alike.Key.Effect, [.. alike], alike.Key.Why));
+    }
+
+    private static string? Effect(FailureOutcome outcome, Group group) =>
+        (Before: outcome.Before[group.Name].Count(), After: outcome.After[group.Name].Count()) switch
+        {
+            ( > 0, 0) => ReadinessRisk.Outage,
+            (_, > 1) when !group.OnEveryMember && group.Resources.Any(r => r.Exclusive) => ReadinessRisk.SplitBrain,
+            _ => null,
+        };
+}

@@ -1,0 +1,45 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.WhatIf;
+
+/// <summary>A hash of everything that <see cref="ReadinessCheck"/> depends on. Counters and ages are not part of it.</summary>
+public static class ReadinessInputs
+{
+    public static int Of(ClusterStatus status, ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(topology);
+        var hash = new HashCode();
+        hash.Add((status.Cluster.Revision, status.RevisionHash));
+        foreach (var node in status.Nodes)
+        {
+            if (node is { Connected: true, Report: { } report })
+                Add(ref hash, report);
+        }
+
+        foreach (var last in LastServers.Of(status, topology))
+            hash.Add(last);
+        return hash.ToHashCode();
+    }
+
+    private static void Add(ref HashCode hash, NodeReport report)
+    {
+        hash.Add((report.Node, report.Membership.Standby, report.WatchdogMs));
+        foreach (var group in report.Groups)
+            hash.Add((group.Group, group.State, group.FailCount));
+        foreach (var peer in report.Peers)
+        {
+            hash.Add((peer.Node, peer.Up));
+            foreach (var path in peer.Paths)
+                hash.Add(path.State);
+        }
+
+        foreach (var condition in report.Conditions)
+            hash.Add((condition.Group, condition.Name, condition.RulesOut, condition.Weight));
+        foreach (var ping in report.Pings)
+            hash.Add((ping.Group, ping.Reachable));
+        foreach (var device in report.FenceDevices)
+            hash.Add((device.Device, device.Ok));
+    }
+}

@@ -1,0 +1,30 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.WhatIf;
+
+/// <summary>Says what a failure would do.</summary>
+internal static class ReadinessRisks
+{
+    private const int MostNamed = 8;
+
+    public static ReadinessRisk Of(
+        string failure, string name, string effect, IReadOnlyList<string> groups, (string Reason, Sentence Remedy) why)
+    {
+        var message = (failure, effect) switch
+        {
+            (ReadinessRisk.Node, ReadinessRisk.Outage) => Sentence.Text($"If node {name} fails, {Names(groups)} would run nowhere."),
+            (ReadinessRisk.Node, _) => Sentence.Text($"If node {name} fails, {Names(groups)} would run on several nodes (split-brain)."),
+            (_, ReadinessRisk.Outage) => Sentence.Text($"If heartbeat path {name} fails, {Names(groups)} would run nowhere."),
+            _ => Sentence.Text($"If heartbeat path {name} fails, {Names(groups)} would run on several nodes (split-brain)."),
+        };
+        return new(failure, name, effect, groups, why.Reason, message, Sentence.Text(why.Remedy));
+    }
+
+    public static ReadinessRisk OfLastServer(string node, IReadOnlyList<string> services) => new(
+        ReadinessRisk.Node, node, ReadinessRisk.NoRealServer, services, "last-real-server",
+        Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
+        Sentence.Text($"Add a real server on another machine, or bring back one that is down or drained."));
+
+    private static string Names(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MostNamed)) + (names.Count > MostNamed ? ", …" : "");
+}

@@ -1,0 +1,3 @@
+namespace ClusterPortal.Shared.Contracts;
+
+public sealed record TimeRange(DateTimeOffset From, DateTimeOffset To);

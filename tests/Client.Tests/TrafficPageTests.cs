@@ -1,0 +1,61 @@
+using Bunit;
+using ClusterPortal.Client.Model.Services;
+using ClusterPortal.Client.Pages;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Tests;
+
+public sealed class TrafficPageTests : Circuit
+{
+    [Fact]
+    public void The_charts_follow_the_chosen_range()
+    {
+        var page = Service();
+        Assert.Equal(5, page.FindAll("[aria-labelledby=traffic] figure").Count);
+        Assert.Contains("Failover to lvs-backup", page.Markup, StringComparison.Ordinal);
+        page.FindAll("[aria-labelledby=traffic] button")[^1].Click();
+        page.WaitForAssertion(() => Assert.Contains("mean of 168 minutes", page.Markup, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_cluster_three_minutes_old_is_not_green_for_a_day()
+    {
+        Portal.History.Clear();
+        Portal.Recorded = hours => TrafficSamples.History(Samples.Now, hours, realServer: null) with
+        {
+            RealServers = [new("192.168.2.253:80", [new(Samples.Now.AddMinutes(-3), Samples.Now)])],
+        };
+        var strips = Service().FindAll("svg.strip");
+        var known = Assert.Single(strips, strip => strip.QuerySelector(".up") is not null);
+        Assert.Equal("3", known.QuerySelector(".up")!.GetAttribute("width"));
+        Assert.Contains("in the 3 minutes with data", known.GetAttribute("aria-label"), StringComparison.Ordinal);
+        Assert.Contains(strips, strip => strip.GetAttribute("aria-label") == "No data for the last 24 hours.");
+    }
+
+    [Fact]
+    public void A_gap_is_where_no_line_has_a_value_and_zero_is_a_value() => Assert.Equal(
+        [[0, 2], [4, 5]], TrafficCharts.Gaps([new("a", 0, [null, null, 0, null, null]), new("b", 1, [null, null, null, 1, null])]));
+
+    [Theory]
+    [InlineData("en", "Would not survive the loss of: heartbeat path lan", "Add a second path")]
+    [InlineData("zh-Hans", "无法承受以下故障：心跳路径 lan", "添加第二条路径")]
+    public void A_risk_is_on_the_overview_and_with_its_remedy_on_the_map(string culture, string headline, string remedy)
+    {
+        Use(culture);
+        Portal.Status = Portal.Status with { Readiness = TrafficSamples.AtRisk };
+        Assert.Equal(headline, Render<Overview>().Find(".readiness .state.warn").TextContent);
+        var map = Render<Map>(p => p.Add(m => m.Cluster, Portal.Status.Cluster.Name));
+        Assert.Contains(remedy, map.Find("[aria-labelledby=readiness] .remedy").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_outdated_result_is_not_green()
+    {
+        Portal.Status = Portal.Status with { Readiness = new(FailoverReadiness.Survives, 5, 5, []) { Outdated = true } };
+        Assert.Contains("unknown", Render<Overview>().Find(".readiness .state").ClassList, StringComparer.Ordinal);
+    }
+
+    private IRenderedComponent<ServicePage> Service() =>
+        Render<ServicePage>(p => p.Add(s => s.Cluster, Portal.Status.Cluster.Name).Add(s => s.Service, "http"));
+}
