@@ -61,7 +61,7 @@ public sealed class LdirectordOracleTests
             .Select(l => $"\t{l}\n"));
     }
 
-    /// <summary>The table once it is the expected one, or after three minutes.</summary>
+    /// <summary>The table once it is the expected one, or after ten minutes. Each server takes several runs of ipvsadm.</summary>
     private static string Programmed(LabHost host, string configuration, string expected)
     {
         var folder = Directory.CreateTempSubdirectory("cplab-").FullName;
@@ -71,7 +71,7 @@ public sealed class LdirectordOracleTests
         try
         {
             var clock = Stopwatch.StartNew();
-            while (Text(host.Kernel.Ipvs.Read().Table) != expected && clock.Elapsed.TotalSeconds < 180)
+            while (Text(host.Kernel.Ipvs.Read().Table) != expected && clock.Elapsed.TotalMinutes < 10)
                 Assert.False(process.WaitForExit(500), "ldirectord refused:\n" + configuration);
             return Text(host.Kernel.Ipvs.Read().Table);
         }

@@ -1,5 +1,3 @@
-using ClusterPortal.Agent.Simulation;
-
 namespace ClusterPortal.Agent.Core.Tests.Simulation;
 
 /// <summary>Three groups in a chain or ring of constraints: a standby empties its node, and every group runs again.</summary>
