@@ -15,7 +15,7 @@ public static class RightsRules
     {
         if (!Rights.IsRole(role))
             return Answers.Invalid<Rights>(
-                "/role", "unknown-role", $"\"{role}\" is none of {Roles.Viewer}, {Roles.Operator}, {Roles.Admin}.");
+                "/role", "unknown-role", $"\"{role}\" is not a valid role. Use {Roles.Viewer}, {Roles.Operator} or {Roles.Admin}.");
         if (clusters is null or [Grant.AllClusters])
             return Answers.Ok(new Rights(role!));
         return clusters.Count is > 0 and <= MaxClusters && clusters.All(IsClusterName)

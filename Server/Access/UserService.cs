@@ -55,7 +55,7 @@ public sealed class UserService(AccessStore access, AccessCache cache, TimeProvi
             return new(default, error);
         if (days is < 0 or > MaxTokenDays)
             return Answers.Invalid<CreatedToken>("/days", "out-of-range",
-                $"A token lives for 1 to {MaxTokenDays} days, or for ever with 0.");
+                $"A token is valid for 1 to {MaxTokenDays} days, or forever with 0.");
         return Answers.Ok(await access.CreateTokenAsync(
             actor.Name, name, rights.Value!, days == 0 ? null : time.GetUtcNow().AddDays(days), slot: null, replaces: null,
             cancellationToken));

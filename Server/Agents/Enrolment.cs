@@ -31,7 +31,7 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
                 $"\"{kind}\" is not agent, probe or adopt.");
         if (minutes is < 1 or > MaxEnrollmentMinutes)
             return Answers.Invalid<CreatedEnrollmentToken>("/minutes", "out-of-range",
-                $"An enrolment token lives for 1 to {MaxEnrollmentMinutes} minutes.");
+                $"An enrolment token is valid for 1 to {MaxEnrollmentMinutes} minutes.");
         if (node is not null && kind == AgentKinds.Agent && head!.Topology.Nodes.All(n => n.Name != node))
             return Answers.Invalid<CreatedEnrollmentToken>("/node", "unknown-node",
                 $"Cluster \"{head.Name}\" has no node \"{node}\". It has: {string.Join(", ", head.Topology.Nodes.Select(n => n.Name))}.");

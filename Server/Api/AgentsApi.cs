@@ -18,11 +18,11 @@ public static class AgentsApi
         var agents = api.MapGroup("").WithTags("Agents");
         agents.MapPost("/enroll", Enrol).WithSummary("Enrol a node with a one-time token").AllowAnonymous()
             .WithDescription("Called by the agent. A node that was enrolled before gets a new identity, and the old one is revoked.").WithMetadata(new BodyExample(Examples.Enroll));
-        agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("The nonce an agent signs to connect").AllowAnonymous();
-        agents.MapGet("/enrollment-tokens", Tokens).WithSummary("The newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin)
+        agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("Get the nonce that an agent signs to connect").AllowAnonymous();
+        agents.MapGet("/enrollment-tokens", Tokens).WithSummary("List the newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin)
             .WithMetadata(new FiltersClusters());
-        agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Make an enrolment token").RequireAuthorization(Roles.Admin)
-            .WithDescription("Good for one node, for 60 minutes unless said otherwise, at most a day. The secret is shown once.")
+        agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Create an enrolment token").RequireAuthorization(Roles.Admin)
+            .WithDescription("Valid for one node, for 60 minutes by default and a day at most. The secret is shown only once.")
             .WithMetadata(new BodyExample(Examples.EnrollmentToken), new FiltersClusters());
         agents.MapDelete("/clusters/{cluster}/agents/{node}", Revoke).WithSummary("Revoke a node's agent").RequireAuthorization(Roles.Admin)
             .WithDescription("Its connection to the portal ends at once, and it must be enrolled again to return. The node keeps the "
@@ -66,6 +66,6 @@ public static class AgentsApi
     /// <param name="Node">Only this node may use it; null: any node of the topology.</param>
     /// <param name="Kind">agent; probe, which measures from a client's place; or adopt, for a running cluster whose portal is
     /// lost.</param>
-    /// <param name="Minutes">How long it is good.</param>
+    /// <param name="Minutes">How long the token is valid.</param>
     public sealed record NewEnrollmentToken(string Cluster, string? Node = null, string Kind = AgentKinds.Agent, int Minutes = DefaultMinutes);
 }

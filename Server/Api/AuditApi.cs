@@ -11,7 +11,7 @@ public static class AuditApi
     private const int MaxPage = 1_000;
 
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/audit", Read).WithTags("Access").WithSummary("The audit log, newest first").WithDescription("The next page: before=the lowest id of this one.").RequireAuthorization(Roles.Admin)
+        api.MapGet("/audit", Read).WithTags("Access").WithSummary("List audit log entries, newest first").WithDescription("For the next page, set before to the lowest id on this page.").RequireAuthorization(Roles.Admin)
             .WithMetadata(new FiltersClusters());
 
     private static async Task<Ok<IReadOnlyList<AuditEntry>>> Read(

@@ -13,7 +13,7 @@ public static class ClustersApi
     public static void Map(RouteGroupBuilder api)
     {
         var clusters = api.MapGroup("/clusters").WithTags("Clusters");
-        clusters.MapGet("/", List).WithSummary("All clusters, the worst first").RequireAuthorization(Roles.Viewer)
+        clusters.MapGet("/", List).WithSummary("List clusters, the least healthy first").RequireAuthorization(Roles.Viewer)
             .WithMetadata(new FiltersClusters());
         clusters.MapPost("/", Create).WithSummary("Create a cluster from its topology").RequireAuthorization(Roles.Admin)
             .WithDescription("The body is a complete topology, which names the cluster and becomes revision 1.")

@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Api;
 public static class SchemaApi
 {
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/schema/topology.json", Get).WithTags("Topology").WithSummary("JSON Schema of the topology document").RequireAuthorization(Roles.Viewer)
+        api.MapGet("/schema/topology.json", Get).WithTags("Topology").WithSummary("Get the JSON Schema of the topology").RequireAuthorization(Roles.Viewer)
             .WithMetadata(new FiltersClusters());
 
     private static ContentHttpResult Get() => TypedResults.Text(TopologySchema.Text, "application/schema+json");

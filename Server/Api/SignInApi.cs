@@ -12,11 +12,11 @@ public static class SignInApi
     public static void Map(RouteGroupBuilder api)
     {
         var access = api.MapGroup("").WithTags("Access");
-        access.MapPost("/sign-in", SignIn).WithSummary("Sign in with name and password; answers a cookie").AllowAnonymous().WithMetadata(new BodyExample(Examples.SignIn));
-        access.MapPost("/sign-out", SignOut).WithSummary("End the session").RequireAuthorization(Roles.Viewer)
+        access.MapPost("/sign-in", SignIn).WithSummary("Sign in with name and password, and receive a session cookie").AllowAnonymous().WithMetadata(new BodyExample(Examples.SignIn));
+        access.MapPost("/sign-out", SignOut).WithSummary("Sign out").RequireAuthorization(Roles.Viewer)
             .WithMetadata(new FiltersClusters());
-        access.MapGet("/me", Me).WithSummary("Who you are").RequireAuthorization(Roles.Viewer).WithMetadata(new FiltersClusters());
-        access.MapPost("/sign-in-links", CreateLink).WithSummary("Make a one-time sign-in link").RequireAuthorization(Roles.Admin)
+        access.MapGet("/me", Me).WithSummary("Get the current user or token").RequireAuthorization(Roles.Viewer).WithMetadata(new FiltersClusters());
+        access.MapPost("/sign-in-links", CreateLink).WithSummary("Create a one-time sign-in link").RequireAuthorization(Roles.Admin)
             .WithDescription("Valid once, for 24 hours. The default user is admin. A user who does not exist yet is created with the given role.").WithMetadata(new BodyExample(Examples.SignInLink));
     }
 
@@ -28,7 +28,7 @@ public static class SignInApi
                 return TypedResults.NoContent();
             case SignInOutcome.TooManyTries:
                 http.Response.Headers.RetryAfter = "60";
-                return Problems.Of(StatusCodes.Status429TooManyRequests, "too-many-requests", "Too many tries. Wait a minute.");
+                return Problems.Of(StatusCodes.Status429TooManyRequests, "too-many-requests", "Too many sign-in attempts. Try again in a minute.");
             default:
                 return Problems.Of(StatusCodes.Status401Unauthorized, "unauthenticated", "Name or password is wrong.");
         }
@@ -57,8 +57,8 @@ public static class SignInApi
 
     public sealed record Credentials(string Name, string Password);
 
-    /// <param name="Name">Whom it signs in; <c>admin</c> unless said.</param>
-    /// <param name="Role">For a person who is made by it; admin unless said.</param>
+    /// <param name="Name">The user to sign in. Default: <c>admin</c>.</param>
+    /// <param name="Role">The role, if the user has to be created. Default: admin.</param>
     /// <param name="Clusters">Limits that role to these clusters.</param>
     public sealed record NewSignInLink(string? Name = null, string? Role = null, IReadOnlyList<string>? Clusters = null);
 

@@ -91,11 +91,11 @@ public static class UsersApi
         return revoked.Error is { } error ? Problems.Of(error) : TypedResults.NoContent();
     }
 
-    /// <param name="Password">Needed for a new person; null: as it is.</param>
+    /// <param name="Password">Required for a new user; null leaves it unchanged.</param>
     /// <param name="Clusters">Limits the role to these clusters; ["*"] lifts the limit; null: as it is.</param>
     public sealed record SaveUser(string Role, string? Password = null, IReadOnlyList<string>? Clusters = null);
 
-    /// <param name="Days">How long it is good; 0: for ever.</param>
+    /// <param name="Days">How long the token is valid; 0 is forever.</param>
     /// <param name="Clusters">Limits the token to these clusters; null: the whole portal.</param>
     public sealed record NewToken(string Name, string Role, int Days = 90, IReadOnlyList<string>? Clusters = null);
 }

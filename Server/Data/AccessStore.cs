@@ -55,8 +55,8 @@ public sealed partial class AccessStore(
         if (rights.Everywhere != Roles.Admin && await IsLastAdminAsync(db, normalized, cancellationToken))
             return LastAdmin<UserInfo>(name);
         if (account is null && password is null)
-            return Answers.Not<UserInfo>(Codes.Invalid, $"A new person needs a password.",
-                [ValidationProblem.Of("/password", "missing", $"A new person needs a password.")]);
+            return Answers.Not<UserInfo>(Codes.Invalid, $"A new user needs a password.",
+                [ValidationProblem.Of("/password", "missing", $"A new user needs a password.")]);
         var what = account is null ? AuditAction.CreateUser : AuditAction.ChangeUser;
         if (account is not null && password is not null)
             await db.SignInLinks.Where(l => EF.Functions.ILike(l.Name, Literal(name), "\\")).ExecuteDeleteAsync(cancellationToken);
@@ -158,7 +158,7 @@ public sealed partial class AccessStore(
 
     private static string NewStamp() => Guid.NewGuid().ToString("N");
 
-    private static Answer<T> LastAdmin<T>(string name) => Answers.Not<T>(Codes.Conflict, $"\"{name}\" is the only admin: make another one first.");
+    private static Answer<T> LastAdmin<T>(string name) => Answers.Not<T>(Codes.Conflict, $"\"{name}\" is the only admin. Create another admin first.");
 
     /// <summary>Admins of only some clusters do not count: they cannot manage users.</summary>
     private static async Task<bool> IsLastAdminAsync(PortalDb db, string normalized, CancellationToken cancellationToken) =>

@@ -160,6 +160,6 @@ public sealed partial class PortalLink(
         + "\"clusterportal create node-command NODE\" and then its command here. Until then the node keeps running without the portal.")]
     private partial void LogNotEnrolled(string portal, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "the portal {Portal} is away: {Reason} Trying on; the cluster does not need it to go on.")]
+    [LoggerMessage(LogLevel.Warning, "the portal {Portal} is unreachable: {Reason} Retrying; the cluster keeps running without it.")]
     private partial void LogAway(string portal, string reason);
 }

@@ -35,7 +35,7 @@ internal sealed class PortalClient : IDisposable
         return new PortalAnswer(json ?? throw NotThePortal(response), response.Headers.ETag?.Tag, response.Headers.Date);
     }
 
-    /// <summary>Without a time limit: even the headers of a stream may wait for its first event.</summary>
+    /// <summary>Without a time limit: an older portal sends the headers of a stream only with its first event.</summary>
     public async Task<HttpResponseMessage> OpenStreamAsync(string path, string lastEventId)
     {
         var request = new PortalRequest(HttpMethod.Get, path)

@@ -70,7 +70,7 @@ public sealed class TwoPortals : IAsyncLifetime
         $"ip link set lo up; {string.Join(' ', Nginx("node", "unix:" + In("a.sock"), "unix:" + In("b.sock")))} & exec \"$@\"",
         "sh", Agent, "run", "--state-dir", stateDirectory);
 
-    public HttpClient Client(string from = "127.0.0.1") => new(new SocketsHttpHandler
+    public HttpClient Client() => new(new SocketsHttpHandler
     {
         UseProxy = false,
         AllowAutoRedirect = false,
@@ -82,13 +82,6 @@ public sealed class TwoPortals : IAsyncLifetime
                 RevocationMode = X509RevocationMode.NoCheck,
                 CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(In("ca.pem")) },
             },
-        },
-        ConnectCallback = async (_, cancellationToken) =>
-        {
-            var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            socket.Bind(new IPEndPoint(IPAddress.Parse(from), 0));
-            await socket.ConnectAsync(_front, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
         },
     })
     {

@@ -45,6 +45,7 @@ public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<Secure
     public async Task It_installs_enrols_and_starts_once_and_refuses_a_second_identity()
     {
         await Child.RunAsync(0, ["sh", "-c", Package, portal.In("downloads"), .. Child.Agent]);
+        await portal.StartAsync("--PathBase", "/ha");
         var cluster = await portal.NewClusterAsync();
         var command = (await portal.TokenAsync(cluster, "lb1")).Command!;
         using var machine = await MachineAsync();
@@ -52,7 +53,7 @@ public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<Secure
         Assert.Contains("enable --quiet --now clusterportal-agent", await OnAsync(machine, 0, "cat /run/systemctl.log"));
         const string Files = "cat /var/lib/clusterportal-agent/identity.json /etc/clusterportal/agent.conf";
         var before = await OnAsync(machine, 0, Files);
-        Assert.Contains($"portal = {portal.Url}", before);
+        Assert.Contains($"portal = {portal.Url}/ha", before);
 
         Assert.Contains("already enrolled", await OnAsync(machine, 0, command));
         var foreign = (await portal.TokenAsync(await portal.NewClusterAsync(), "lb1")).Command!;
