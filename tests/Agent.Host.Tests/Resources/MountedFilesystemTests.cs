@@ -27,6 +27,23 @@ public sealed class MountedFilesystemTests : IDisposable
     }
 
     [RootFact]
+    public async Task A_copy_in_another_namespace_does_not_hold_back_a_file_system_in_memory()
+    {
+        var data = Filesystem("data");
+        Assert.Null(data.Start(Long));
+        using var container = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-c", "echo ready; exec cat"])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+        using var untilTheEnd = container.StandardInput;
+        Assert.Equal("ready", await container.StandardOutput.ReadLineAsync());
+        Assert.Null(data.Stop(Long, default));
+        Assert.Equal(ResourceCondition.Stopped, data.Ask(Long, default, default)!.Condition);
+    }
+
+    [RootFact]
     public void A_directory_on_which_something_else_is_mounted_is_refused()
     {
         var first = Filesystem("data");

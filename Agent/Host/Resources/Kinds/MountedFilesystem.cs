@@ -83,7 +83,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         var device = Device(longest, cancellation);
         if (top is not null && IsOurs(top, device))
             return Mounted(top, longest, interval, cancellation);
-        var other = made ?? mounts.Concat(IsShare ? [] : MountTable.Elsewhere())
+        var other = made ?? mounts.Concat(IsShare || IsInMemory ? [] : MountTable.Elsewhere())
             .FirstOrDefault(m => m.Directory == directory ? IsOurs(m, device) : !IsBind && device.IsDiskOf(m));
         if (other is not null)
         {
@@ -141,6 +141,9 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
 
     /// <summary>umount(8), -f: for an unreachable NFS server.</summary>
     private string[] Force => resource.FsType is "nfs" or "nfs4" or "cifs" ? ["-f"] : [];
+
+    /// <summary>No other node can reach it, so the copy that a container's namespace keeps does no harm.</summary>
+    private bool IsInMemory => resource.FsType is "tmpfs" or "ramfs";
 
     private bool IsBind => _options.Any(o => o is "bind" or "rbind");
 
