@@ -187,9 +187,9 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task<ClusterOperation> EndedAsync(Guid operation) =>
         (await UntilAsync(s => s.Operations.Any(o => o.Id == operation && o.EndedAt is not null), "the operation ends")).Operations.Single(o => o.Id == operation);
 
-    /// <summary>Everybody is there, up to date, and hears the others.</summary>
-    public Task WholeAsync() => UntilAsync(
-        s => s.Nodes.All(n => n is { Connected: true, Report.Membership.ViewMembers.Count: 3 } && n.Report.RevisionNumber == s.Cluster.Revision && n.Report.Peers.Count(p => p.Up) == 2), "the cluster is whole");
+    /// <summary>Everybody is there, up to date, and hears the others. One term: a restarted agent's old report does not count.</summary>
+    public Task WholeAsync() => UntilAsync(s => InOneView(s) &&
+        s.Nodes.All(n => n is { Connected: true, Report.Membership.ViewMembers.Count: 3 } && n.Report.RevisionNumber == s.Cluster.Revision && n.Report.Peers.Count(p => p.Up) == 2), "the cluster is whole");
 
     public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> isSo, string what)
     {
@@ -228,6 +228,10 @@ public sealed class RealCluster : IAsyncDisposable
     }
 
     public static bool Runs(ClusterStatus status, string node, string group = "vip") => status.Nodes.Single(n => n.Name == node).Report!.Groups.Any(g => g.Group == group && g.State == GroupState.Started);
+
+    private static bool InOneView(ClusterStatus status) => status.Nodes.All(n =>
+        n.Report?.Membership is { Quorate: true } view && view.ViewTerm == status.Nodes[0].Report?.Membership.ViewTerm
+        && (view.ViewInstalled || view.Coordinator != n.Name));
 
     private ClusterTopology Declare() => new()
     {
