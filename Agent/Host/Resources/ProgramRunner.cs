@@ -81,8 +81,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         Of(group).Post(() =>
         {
             Say(group, resource, GroupState.Stopping, "");
-            Release(resource);
-            var refusal = GroupConditions.OnlyMonitors(resource) ? null : Control(resource).Stop(_end.Token);
+            var refusal = Release(resource, control => control.Stop(_end.Token));
             if (refusal is null)
                 Forget(group, resource);
             else
@@ -151,8 +150,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     public void Clear(string group, Resource resource, Action<string?> done) => Of(group).Post(() =>
     {
         var ran = false;
-        Release(resource);
-        var refusal = GroupConditions.OnlyMonitors(resource) ? null : Control(resource).Clear(out ran, _end.Token);
+        var refusal = Release(resource, control => control.Clear(out ran, _end.Token));
         if (refusal is null)
             Forget(group, resource);
         if (refusal is null && ran)
@@ -231,11 +229,12 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         Order?.Hold(resource);
     }
 
-    private void Release(Resource resource)
+    private string? Release(Resource resource, Func<ResourceControl, string?> stop)
     {
         _kept.TryRemove(resource, out _);
-        if (Order is not null)
-            ShutdownOrder.Release(resource);
+        return Order is null ? Stop() : ShutdownOrder.Release(resource, Stop);
+
+        string? Stop() => GroupConditions.OnlyMonitors(resource) ? null : stop(Control(resource));
     }
 
     private void Forget(string group, Resource resource)

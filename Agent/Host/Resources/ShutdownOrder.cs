@@ -44,12 +44,28 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
             LogUnordered(resource.Name, end.Trouble ?? end.Said);
     }
 
-    /// <summary>Before the resource is stopped: a stop job of its unit would wait for the agent's own.</summary>
+    /// <summary>
+    /// A unit is released before its stop, whose job would otherwise wait for the agent's own. A virtual machine is released after it,
+    /// because the stop needs libvirt.
+    /// </summary>
+    public static string? Release(Resource resource, Func<string?> stop)
+    {
+        ArgumentNullException.ThrowIfNull(stop);
+        if (!IsMachine(resource))
+            Release(resource);
+        var refusal = stop();
+        if (IsMachine(resource))
+            Release(resource);
+        return refusal;
+    }
+
     public static void Release(Resource resource)
     {
         if (OrderOf(resource) is not null)
             Run("systemctl", "stop", "--job-mode=ignore-dependencies", NameOf(resource));
     }
+
+    private static bool IsMachine(Resource resource) => resource is VmResource or OcfResource { Type: "VirtualDomain" };
 
     private static bool IsOfSystemService(string cgroup) =>
         (cgroup.StartsWith("0::", StringComparison.Ordinal) || cgroup.Contains(":name=systemd:", StringComparison.Ordinal))
@@ -60,8 +76,7 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
     {
         FilesystemResource mount => MountedAt(mount.Directory),
         OcfResource { Type: "Filesystem" } ocf when ocf.Parameters.TryGetValue("directory", out var directory) => MountedAt(directory),
-        VmResource or OcfResource { Type: "VirtualDomain" } =>
-            "After=libvirtd.service virtqemud.service libvirt-guests.service virt-guest-shutdown.target",
+        _ when IsMachine(resource) => "After=libvirtd.service virtqemud.service libvirt-guests.service virt-guest-shutdown.target",
         _ => UnitOf(resource) is { } unit ? $"After={Quoted(unit)}" : null,
     };
 
