@@ -39,6 +39,7 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
                 Devices[primitive.Id] = device;
         }
 
+        var stack = tree.Primitives.Find(p => p.Agent.IsOcf("o2cb")) ?? tree.Primitives.Find(IsOcfs2Stack);
         foreach (var members in tree.TopLevel.Values)
         {
             var clone = UnitBuilder.StaysClone(members);
@@ -47,6 +48,8 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
                 var operations = new Operations(cib, options, primitive);
                 if (Sensors.IsSensor(primitive))
                     sensors.Add(primitive);
+                else if (primitive == stack)
+                    TranslateStack(primitive, operations, clone);
                 else if (primitive.Agent.Class is not "stonith" && !primitive.Agent.IsOcf("remote") && !IsReplaced(primitive))
                     Translate(primitive, operations, clone);
                 operations.IgnoreRest();
@@ -55,13 +58,24 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
         }
     }
 
+    private bool IsOcfs2Stack(Primitive primitive) =>
+        primitive.Agent.IsOcf("o2cb") || (_hasOcfs2 && !_needsDlm && primitive.Agent.Type is "controld" or "dlm");
+
+    /// <summary>As a resource, and not started at boot, the stack outlives the mounts at a shutdown.</summary>
+    private void TranslateStack(Primitive primitive, Operations operations, bool clone)
+    {
+        var unit = new SystemdResource { Name = _names.Take(primitive.Id), Unit = "o2cb", OnEveryMember = clone };
+        primitive.Resource = operations.Apply(unit, Devices.Count > 0);
+        primitive.Element.Warn($"{primitive.Id} needs corosync, so OCFS2's own o2cb stack replaces it, as the unit o2cb. Write "
+            + $"/etc/ocfs2/cluster.conf, set O2CB_ENABLED=true, and run \"tunefs.ocfs2 --update-cluster-stack\" while the file system is "
+            + $"unmounted on all nodes.");
+    }
+
     private bool IsReplaced(Primitive primitive)
     {
-        if (primitive.Agent.IsOcf("o2cb") || (_hasOcfs2 && !_needsDlm && primitive.Agent.Type is "controld" or "dlm"))
+        if (IsOcfs2Stack(primitive))
         {
-            primitive.Element.Drop($"{primitive.Id} needs corosync, so OCFS2's own o2cb stack replaces it. Write /etc/ocfs2/cluster.conf, "
-                + $"enable o2cb at boot, and run \"tunefs.ocfs2 --update-cluster-stack\" while the file system is unmounted on "
-                    + $"all nodes.");
+            primitive.Element.Drop($"{primitive.Id} needs corosync. OCFS2's own o2cb stack has its own lock manager, and replaces it.");
         }
         else if (primitive.Agent.IsOcf("ClusterMon", "SysInfo", "HealthCPU", "HealthIOWait", "HealthSMART", "NodeUtilization", "ifspeed"))
             primitive.Element.Drop(

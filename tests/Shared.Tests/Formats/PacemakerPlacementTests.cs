@@ -137,7 +137,8 @@ public class PacemakerPlacementTests
     public void Virtual_machines_on_OCFS2_need_neither_DLM_nor_addresses()
     {
         var import = new PacemakerImport(Fixtures.Files("pacemaker-kvm-ocfs2"));
-        Assert.True(Assert.IsType<FilesystemResource>(Assert.Single(import.Group("storage").Resources)).OnEveryMember);
+        Assert.True(import.Group("storage").Resources
+            is [SystemdResource { Unit: "o2cb", OnEveryMember: true }, FilesystemResource { OnEveryMember: true }]);
         Assert.NotNull(LiveMigration.MachineOf(import.Group("vm1").Resources));
         Assert.Equal("vm1 after storage, vm1 with storage", import.Constraints());
         Assert.Equal("192.168.4.0", Assert.Single(import.Topology.Paths).Network);
