@@ -64,6 +64,17 @@ public sealed class AgentFormTests : Circuit
         Assert.Equal((120_000, 90_000, 20_000), (resource.StartTimeoutMs, resource.StopTimeoutMs, resource.MonitorTimeoutMs));
     }
 
+    [Fact]
+    public void Choosing_an_agent_takes_its_timeouts_as_defaults()
+    {
+        Portal.Agents["ocf:heartbeat:pgsql"] = new("PostgreSQL", Parameters, [new("start", 120_000), new("monitor", 30_000)]);
+        var page = Open("db");
+        page.Find(".editor .entry button[aria-expanded]").Click();
+        page.FindAll(".editor input[value=mysql]")[^1].Change("pgsql");
+        var resource = Edited(page).Groups[0].Resources[0];
+        Assert.Equal((120_000, 20_000, 30_000), (resource.StartTimeoutMs, resource.StopTimeoutMs, resource.MonitorTimeoutMs));
+    }
+
     private static ClusterTopology Edited(IRenderedComponent<TopologyPage> page) => CanonicalJson.Read(page.Instance.Draft!.Text);
 
     private IRenderedComponent<TopologyPage> Open(string part)
