@@ -44,6 +44,7 @@ public static class AgentCommandLine
         ControlCommands.ConfirmFenced(),
         ControlCommands.Drill(),
         ControlCommands.Restart(time),
+            DrbdCommand.FencePeer(time),
         CutOverCommand.Build(time),
         RestoreHostCommand.Build(),
         IpvsCommands.Build(),

@@ -45,6 +45,8 @@ internal sealed class ControlRequests(
                 return cluster.Cleanup(command);
             case "confirm-fenced":
                 return cluster.ConfirmFenced(command);
+            case SoleCopy.Verb:
+                return cluster.IsSoleCopy(request.Group);
             case "drill":
                 var result = commands.ExecuteAsync(command).GetAwaiter().GetResult();
                 return new ControlResponse(result.Ok, Error: result.Error);
