@@ -7,6 +7,7 @@ bench() {
   [ "${1:-}" != addresses ] || { bench_addresses "${2:-3}" "${3:-1000}"; return; }
   [ "${1:-}" != real-server ] || { bench_real_server "${2:-3}"; return; }
   [ "${1:-}" != ipvs ] || { bench_ipvs "${2:-qemu}"; return; }
+  [ "${1:-}" != web ] || { bench_web "${2:-3}"; return; }
   [ "${1:-}" != connections ] || { bench_connections; return; }
   [ "${1:-}" != dashboard ] || { shift; bench_dashboard "$@"; return; }
   [ "${1:-}" != checks ] || { bench_checks "${2:-}"; return; }
@@ -129,4 +130,15 @@ bench_connections() {
   step "Building"
   dotnet build "$root/tests/Lab" -c Release -v quiet -nologo
   lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" --TestCaseFilter:Proof=long "--logger:console;verbosity=detailed"
+}
+
+# The web pair on NFS under heartbeat, Pacemaker and the agent, on the same booted guests.
+bench_web() { # runs
+  [[ $1 =~ ^[1-9]$ ]] || fail "\"$1\" is not a number of runs from 1 to 9."
+  cd "$root"
+  check_sdk
+  publish_agent
+  build_tests Machines.Tests
+  PORTAL_RUNS=$1 dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter Proof=bench \
+    --logger 'console;verbosity=detailed' </dev/null
 }

@@ -52,7 +52,7 @@ soak_guests() { # filter
   prepare_guests
   build_tests Machines.Tests
   publish_first_release
-  dotnet test tests/Machines.Tests -c Release --no-build --nologo ${1:+--filter "FullyQualifiedName~$1"} </dev/null
+  dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter "Proof!=bench${1:+&FullyQualifiedName~$1}" </dev/null
 }
 
 # The agent of release 0.1.0, built from the repository's history as its manual said.

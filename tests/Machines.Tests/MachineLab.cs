@@ -34,10 +34,15 @@ internal sealed class MachineLab : IDisposable
 
     /// <summary>For a larger image, with the services that clusters run.</summary>
     public static (string Name, string Value) WithServices { get; } =
-        ("MACHINES_PACKAGES", "rpm psmisc apache2 nfs-common nfs-kernel-server "
+        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server "
         + "resource-agents fence-agents libvirt-daemon-system libvirt-clients qemu-system-x86 drbd-utils ocfs2-tools");
 
     public static string Repository => PortalScript.Repository;
+
+    /// <summary>The private key that lets root into every guest.</summary>
+    public static string SshKey { get; } = Path.Combine(
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") ?? $"{Environment.GetEnvironmentVariable("HOME")}/.cache",
+        "clusterportal-machines/key");
 
     /// <summary>Of its network namespace; guest 1 is called this with a 1 appended.</summary>
     public string Name { get; }
@@ -57,6 +62,13 @@ internal sealed class MachineLab : IDisposable
     public string? Try(int guest, string line) => _portal.Run(Words("run", guest, line)) is (0, var output, _) ? output : null;
 
     public void Copy(int guest, string folder, params string[] files) => Must("copy", guest, [.. files, folder]);
+
+    public void InstallFenceAgent(int guest)
+    {
+        // The first call starts the lab's power switch.
+        lock (_portal)
+            Must("fence", guest);
+    }
 
     public void PowerOff(int guest) => Must("off", guest);
 

@@ -1,0 +1,10 @@
+namespace ClusterPortal.Machines.Tests.Services;
+
+internal enum Fault
+{
+    Standby,
+    CleanPowerOff,
+    PowerCut,
+    HungAgent,
+    Partition,
+}

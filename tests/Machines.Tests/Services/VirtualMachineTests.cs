@@ -1,0 +1,55 @@
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
+using ClusterPortal.Shared.Topology;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Machines.Tests.Services;
+
+/// <summary>A virtual machine on OCFS2, judged by what it sends itself.</summary>
+public sealed class VirtualMachineTests(ITestOutputHelper output)
+{
+    private const string Booted = "booted";
+
+    [RootFact]
+    public void The_example_migrates_live_or_restarts_after_fencing() =>
+        Suffer(ExampleCluster.Example("kvm-ocfs2"), Enum.GetValues<Fault>());
+
+    [RootFact]
+    public void The_imported_Pacemaker_cluster_does_so_too()
+    {
+        var files = Directory.GetFiles(Path.Combine(MachineLab.Repository, "tests/Shared.Tests/Fixtures/pacemaker-kvm-ocfs2"))
+            .Select(path => new ImportFile(Path.GetFileName(path), File.ReadAllBytes(path)))
+            .Append(new ImportFile("hosts", "192.0.2.11 kvm1\n192.0.2.12 kvm2\n192.0.2.13 kvm3\n"u8.ToArray()));
+        Suffer(Importer.Read(new ImportRequest { Name = "kvm", Files = [.. files] }).Topology!, Fault.Standby, Fault.PowerCut);
+    }
+
+    private void Suffer(ClusterTopology topology, params Fault[] faults)
+    {
+        using var cluster = new ExampleCluster(topology, output);
+        var nodes = topology.Nodes.Select(n => n.Name).ToList();
+        nodes.ForEach(node => cluster.Lab.Copy(cluster.GuestOf(node), "/root/.ssh", MachineLab.SshKey));
+        cluster.Prepare(_ => KvmHosts.Host);
+        cluster.Run("kvm1", KvmHosts.Storage);
+        using var machine = Client.OfBeacons(cluster.Lab, (guest, sent) => sent is [0] ? Booted : cluster.NodeOf(guest));
+        cluster.Start();
+        foreach (var fault in faults)
+        {
+            cluster.Lab.Until(() => nodes.All(n => cluster.Runs(n, "storage")) && machine.Steady is { } host && cluster.Runs(host, "vm1"),
+                "the storage or the virtual machine does not run");
+            var from = machine.Answers[^1];
+            machine.Restart();
+            cluster.Cause(fault, from);
+            cluster.Lab.Until(() => machine.Steady is { } host && host != from, $"the virtual machine has not moved ({fault})");
+            var (to, planned) = (machine.Answers[^1], fault is Fault.Standby or Fault.CleanPowerOff);
+            Assert.Equal(planned ? [from, to] : [from, Booted, to], machine.Turns);
+            Assert.True(planned || cluster.WasOff(from), $"{from} was not fenced");
+            cluster.Say($"{fault}: down for {machine.LongestGap.TotalSeconds:F1} s");
+
+            machine.Restart();
+            cluster.Repair(fault, from);
+            cluster.WaitUntilWhole();
+            Assert.DoesNotContain(Booted, machine.Answers);
+        }
+    }
+}

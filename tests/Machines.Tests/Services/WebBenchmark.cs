@@ -1,0 +1,147 @@
+using System.Globalization;
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Shared.Topology;
+using Xunit.Abstractions;
+using static ClusterPortal.Machines.Tests.GuestCluster;
+
+namespace ClusterPortal.Machines.Tests.Services;
+
+/// <summary>
+/// <c>./portal bench web</c>: the web pair under heartbeat, Pacemaker and ClusterPortal, one after the other on the same guests.
+/// All run the OCF agents IPaddr2, Filesystem and apache, and declare a node dead after 10 s. It prints figures and judges none.
+/// </summary>
+public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
+{
+    private static readonly (string Type, Dictionary<string, string> Parameters)[] Agents =
+    [
+        ("IPaddr2", new() { ["ip"] = WebServers.Vip, ["cidr_netmask"] = "24", ["nic"] = "eth0" }),
+        ("Filesystem", new() { ["device"] = "192.0.2.30:/html", ["directory"] = "/var/www/html", ["fstype"] = "nfs" }),
+        ("apache", new() { ["configfile"] = "/etc/apache2/apache2.conf" }),
+    ];
+
+    private static readonly string[] Pair = ["web1", "web2"];
+
+    private readonly ExampleCluster _cluster = new(WithOcfAgents(), output, image: ("MACHINES_PACKAGES", Predecessors.Packages));
+
+    [RootFact]
+    [Trait("Proof", "bench")]
+    public void Downtime_beside_heartbeat_and_Pacemaker()
+    {
+        _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
+        using var client = WebServers.Client(_cluster.Lab, pauseMs: 50);
+
+        OnPair(Heartbeat);
+        Measure(client, "heartbeat", "/usr/share/heartbeat/hb_standby", "/usr/share/heartbeat/hb_takeover");
+        Stop("heartbeat");
+
+        OnPair(Corosync);
+        _cluster.Lab.Until(() => _cluster.Try("web1", "crm_mon -1 | grep 'Online: . web1 web2'") is not null, "Pacemaker has not started");
+        _cluster.Run("web1", PacemakerResources());
+        Measure(client, "Pacemaker", "crm_standby --update on", "crm_standby --update off");
+        Stop("pacemaker corosync");
+
+        _cluster.Start();
+        Measure(client, "ClusterPortal", $"{Unit} standby", $"{Unit} online");
+    }
+
+    public void Dispose() => _cluster.Dispose();
+
+    private void Measure(Client client, string name, string leave, string comeBack)
+    {
+        var runs = int.Parse(Environment.GetEnvironmentVariable("PORTAL_RUNS") ?? "3", CultureInfo.InvariantCulture);
+        Move(); // loads web2's kernel modules and programs
+        Report("planned move", [.. Enumerable.Range(0, runs).Select(_ => Move())]);
+        Report("power cut", [.. Enumerable.Range(0, runs).Select(_ => Downtime(
+            () => _cluster.Cause(Fault.PowerCut, "web1"), () => _cluster.Repair(Fault.PowerCut, "web1")))]);
+
+        double Move() => Downtime(() => _cluster.Run("web1", leave), () => _cluster.Run("web1", comeBack));
+
+        double Downtime(Action cause, Action repair)
+        {
+            Settle("web1");
+            _cluster.Run("web1", "sync");
+            cause();
+            Settle("web2", restart: false);
+            var seconds = client.LongestGap.TotalSeconds;
+            repair();
+            Settle("web1");
+            return seconds;
+        }
+
+        // heartbeat ignores a request to move for 10 s after the last one.
+        void Settle(string node, bool restart = true)
+        {
+            _cluster.Lab.Until(() => client.Answers.TakeLast(200).Count(a => a == node) == 200 && client.Steady == node,
+                $"{node} does not serve under {name}");
+            if (restart)
+                client.Restart();
+        }
+
+        void Report(string fault, List<double> seconds)
+        {
+            seconds.Sort();
+            _cluster.Say($"| {name} | {fault} | {seconds[0]:F1} / {seconds[seconds.Count / 2]:F1} / {seconds[^1]:F1} s |");
+        }
+    }
+
+    private void OnPair(string lines) => Parallel.ForEach(Pair, node => _cluster.Run(node, lines + "\nsync"));
+
+    private void Stop(string units)
+    {
+        foreach (var node in Pair.AsEnumerable().Reverse())
+            _cluster.Run(node, $"systemctl disable --now {units}; sync");
+    }
+
+    private static ClusterTopology WithOcfAgents()
+    {
+        var example = ExampleCluster.Example("web-nfs");
+        var resources = Agents.Select(a => new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters, MonitorIntervalMs = 0 });
+        return example with { Groups = [example.Groups[0] with { Resources = [.. resources] }] };
+    }
+
+    private static string Heartbeat => $"""
+        cd /etc/ha.d
+        printf 'keepalive 1\ndeadtime 10\ninitdead 60\nbcast eth0\nauto_failback on\nlogfacility daemon\nnode web1 web2\n' >ha.cf
+        printf 'auth 1\n1 sha1 lab\n' >authkeys
+        chmod 600 authkeys
+        echo web1 {string.Join(' ', Agents.Select(a => $"{a.Type}::{string.Join(a.Type == "IPaddr2" ? "/" : "::", a.Parameters.Values)}"))} \
+          >haresources
+        systemctl enable --now heartbeat
+        """;
+
+    /// <summary>Corosync misses a node after the token timeout plus the consensus timeout.</summary>
+    private static string Corosync => $$"""
+        cat >/etc/corosync/corosync.conf <<'END'
+        totem {
+          version: 2
+          cluster_name: lab
+          token: 9000
+          consensus: 1000
+          crypto_cipher: none
+          crypto_hash: none
+        }
+        quorum {
+          provider: corosync_votequorum
+          two_node: 1
+        }
+        nodelist {
+        {{string.Concat(Enumerable.Range(1, 2).Select(i => $"node {{\nname: web{i}\nnodeid: {i}\nring0_addr: 192.0.2.1{i}\n}}\n"))}}
+        }
+        END
+        systemctl enable --now corosync pacemaker
+        """;
+
+    private static string PacemakerResources()
+    {
+        var primitives = Agents.Select(a => $"""<primitive id="{a.Type}" class="ocf" provider="heartbeat" type="{a.Type}">"""
+            + $"""<instance_attributes id="{a.Type}-p">"""
+            + string.Concat(a.Parameters.Select(p => $"""<nvpair id="{a.Type}-{p.Key}" name="{p.Key}" value="{p.Value}"/>"""))
+            + "</instance_attributes></primitive>");
+        return $"""
+            crm_attribute --name stonith-enabled --update false
+            crm_attribute --type op_defaults --name timeout --update 120s
+            cibadmin --create --scope resources --xml-text '<group id="web">{string.Concat(primitives)}</group>'
+            cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc="web" node="web1" score="100"/>'
+            """;
+    }
+}

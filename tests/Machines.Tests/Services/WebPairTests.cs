@@ -1,0 +1,52 @@
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Machines.Tests.Services;
+
+/// <summary>examples/web-nfs.yaml: a VIP, an NFS document root and Apache, without fencing.</summary>
+public sealed class WebPairTests(ITestOutputHelper output) : IDisposable
+{
+    private readonly ExampleCluster _cluster = new(ExampleCluster.Example("web-nfs"), output);
+
+    [RootFact]
+    public void Every_fault_fails_over_and_back()
+    {
+        _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
+        _cluster.Start();
+        using var client = WebServers.Client(_cluster.Lab);
+        foreach (var fault in Enum.GetValues<Fault>())
+        {
+            _cluster.Lab.Until(() => client.Steady == "web1", "web1 does not serve");
+            client.Restart();
+            _cluster.Cause(fault, "web1");
+            _cluster.Lab.Until(() => client.Steady == "web2", $"web2 has not taken over ({fault})");
+            Assert.Equal(["web1", "web2"], client.Turns);
+            _cluster.AssertOneOwner(WebServers.Vip);
+            _cluster.Say($"{fault}: down for {client.LongestGap.TotalSeconds:F1} s");
+
+            client.Restart();
+            _cluster.Repair(fault, "web1");
+            _cluster.Lab.Until(() => client.Steady == "web1", $"web1 has not got the group back ({fault})");
+            _cluster.WaitUntilWhole();
+            _cluster.AssertOneOwner(WebServers.Vip);
+            Assert.Null(_cluster.Try("web2", "systemctl is-active apache2 || grep /var/www/html /proc/mounts"));
+            _cluster.Say($"failback: down for {client.LongestGap.TotalSeconds:F1} s");
+        }
+    }
+
+    [RootFact]
+    public void A_node_that_loses_the_NFS_server_gives_the_group_up()
+    {
+        _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
+        _cluster.Start();
+        using var client = WebServers.Client(_cluster.Lab);
+        _cluster.Lab.Until(() => client.Steady == "web1", "web1 does not serve");
+        client.Restart();
+        _cluster.Run("nfs", "ip rule add to 192.0.2.11 ipproto tcp sport 2049 blackhole");
+        _cluster.Lab.Until(() => client.Steady == "web2", "web2 has not taken over");
+        _cluster.AssertOneOwner(WebServers.Vip);
+        _cluster.Say($"down for {client.LongestGap.TotalSeconds:F1} s");
+    }
+
+    public void Dispose() => _cluster.Dispose();
+}
