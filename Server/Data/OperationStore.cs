@@ -5,7 +5,7 @@ namespace ClusterPortal.Server.Data;
 
 /// <summary>An operation whose replica has fallen silent, taken over by this one.</summary>
 /// <param name="Context">What its owner left to go on with; null: nobody can.</param>
-public sealed record AdoptedOperation(Guid ClusterId, ClusterOperation Operation, string? Context);
+public sealed record AdoptedOperation(Guid ClusterId, ClusterOperation Operation, string? Context, string? CancelledBy);
 
 /// <summary>
 /// Operations with their progress. Each belongs to one replica for as long as that renews its lease; the database's clock decides,
@@ -76,7 +76,7 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
             UPDATE operations SET owner = {replica.Id}, owned_until = now() + {Lease}
             WHERE state = {(int)OperationState.Running} AND owned_until < now() AND owner <> {replica.Id} RETURNING *
             """).AsNoTracking().ToListAsync(cancellationToken);
-        return [.. rows.Select(r => new AdoptedOperation(r.ClusterId, Shape(r), r.Context))];
+        return [.. rows.Select(r => new AdoptedOperation(r.ClusterId, Shape(r), r.Context, r.CancelledBy))];
     }
 
     /// <returns>False: it has ended already, or never was.</returns>

@@ -41,7 +41,12 @@ public sealed partial class OperationAdopter(OperationStore store, OperationRunn
         var operation = adopted.Operation;
         Adopted(log, operation.Kind, operation.Subject);
         var canGoOn = adopted.Context is not null && _resumables.ContainsKey(operation.Kind) && live.Find(adopted.ClusterId) is not null;
-        runner.Begin(adopted.ClusterId, operation, adopted.Context, canGoOn ? _resumables[operation.Kind].ResumeAsync : Close);
+        runner.Begin(adopted.ClusterId, operation, adopted.Context, run =>
+        {
+            if (adopted.CancelledBy is { } by)
+                run.Cancel(by); // before the next step, which it was meant to prevent
+            return canGoOn ? _resumables[operation.Kind].ResumeAsync(run) : Close(run);
+        });
     }
 
     private static Task Close(OperationRun run) =>

@@ -38,7 +38,14 @@ public sealed class OperationRun : IDisposable
     public void Cancel(string by)
     {
         CancelledBy ??= by;
-        _ending.Cancel();
+        try
+        {
+            _ending.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // It has ended meanwhile.
+        }
     }
 
     /// <summary>Another replica has it now.</summary>

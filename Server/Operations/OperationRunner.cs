@@ -56,7 +56,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         if (known.State != OperationState.Running || !known.MayCancel)
             return Answers.Not<ClusterOperation>(Codes.Conflict, known.State == OperationState.Running ? (Sentence)$"This operation cannot be cancelled." : $"The operation has already finished.");
         if (run is not null)
-            run.Cancel(actor.Name);
+            await CancelHereAsync(run, actor.Name);
         else if (!await store.AskToCancelAsync(head.Id, id, actor.Name, cancellationToken))
             return Answers.Not<ClusterOperation>(Codes.Conflict, $"The operation has already finished.");
         return Answers.Ok(known);
@@ -82,6 +82,21 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
             run.Cancel(by);
         else if (run is null)
             live.Find(clusterId)?.Operated(found.Operation);
+    }
+
+    /// <summary>Stored first, so that a portal that resumes the operation knows. It works without the database too.</summary>
+    private async Task CancelHereAsync(OperationRun run, string by)
+    {
+        try
+        {
+            await store.AskToCancelAsync(run.ClusterId, run.Now.Id, by, CancellationToken.None).WaitAsync(RenewEvery, time);
+        }
+        catch (Exception e) when (e is TimeoutException || Database.IsAway(e))
+        {
+            NotStored(log, run.Now.Kind, e.Message);
+        }
+
+        run.Cancel(by);
     }
 
     private async Task RunAsync(OperationRun run, Func<OperationRun, Task> work)
@@ -156,13 +171,21 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
     {
         run.Tell(o => o with { EndedAt = time.GetUtcNow(), MayCancel = false });
         var ended = run.Now;
-        try
+
+        // Until its end is stored it counts as running, which blocks changes, and no portal adopts its own operations.
+        for (var attempt = 0; attempt == 0 || !lifetime.ApplicationStopping.IsCancellationRequested; attempt++)
         {
-            await SaveAsync(run, ended);
-        }
-        catch (Exception e) when (Database.IsAway(e))
-        {
-            NotStored(log, ended.Kind, e.Message);
+            try
+            {
+                await SaveAsync(run, ended);
+                break;
+            }
+            catch (Exception e) when (Database.IsAway(e))
+            {
+                if (attempt == 0)
+                    NotStored(log, ended.Kind, e.Message);
+                await Task.Delay(RenewEvery, time, lifetime.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
 
         await audit.TryWriteAsync(ended.By, ended.Kind, live.Find(run.ClusterId)?.Head.Name, $"{ended.Subject}", ended.Error ?? "ok", CancellationToken.None);

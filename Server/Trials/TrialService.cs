@@ -17,6 +17,9 @@ namespace ClusterPortal.Server.Trials;
 public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations,
     OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
 {
+    /// <summary>The author of a rollback.</summary>
+    private const string Portal = "portal";
+
     /// <summary>How long a node may take to report a revision that it was given.</summary>
     private static readonly TimeSpan TakeTimeout = TimeSpan.FromSeconds(30);
 
@@ -53,7 +56,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         if (saved.Error is { } error)
             return new(null, error);
         return saved.Value!.Number == revision
-            ? Answers.Ok(runner.Begin(there.Head.Id, operation, context, run => RunAsync(run, baseline)))
+            ? Answers.Ok(runner.Begin(there.Head.Id, operation, context, run => RunAsync(run, baseline, () => ReleaseAllAsync(run, baseline))))
             : Answers.Not<ClusterOperation>(Codes.Conflict, $"The document contains no changes.");
     }
 
@@ -61,19 +64,48 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     {
         ArgumentNullException.ThrowIfNull(run);
         var baseline = StoredJson.Read<TrialBaseline>(run.Context!);
-        // Agents that come back one after the other have not lost anything: the portal was away.
-        var until = time.GetUtcNow() + ReturnTimeout;
-        while (time.GetUtcNow() < until && Picture(run).Nodes.Any(n => baseline.Peers.ContainsKey(n.Name) && !(n.Connected && n.Report is not null)))
-            await run.PauseAsync(LookEvery);
-        await RunAsync(run, baseline);
+        if (await HasEndedAsync(run, baseline))
+            return;
+        await RunAsync(run, baseline, async () =>
+        {
+            // Agents that come back one after the other have not lost anything: the portal was away.
+            var until = time.GetUtcNow() + ReturnTimeout;
+            while (time.GetUtcNow() < until
+                && Picture(run).Nodes.Any(n => baseline.Peers.ContainsKey(n.Name) && !(n.Connected && n.Report is not null)))
+                await run.PauseAsync(LookEvery);
+            return await ReleaseAllAsync(run, baseline);
+        });
     }
 
-    private async Task RunAsync(OperationRun run, TrialBaseline baseline)
+    /// <summary>The last portal may have committed the outcome and died before it could store the operation's end.</summary>
+    private async Task<bool> HasEndedAsync(OperationRun run, TrialBaseline baseline)
+    {
+        if (await revisions.FindAsync(run.ClusterId, baseline.Revision + 1, CancellationToken.None) is not { } next)
+            return false;
+        if (next.Info.By != Portal)
+        {
+            Finish(run, baseline); // users can save again only after the last wave
+            return true;
+        }
+
+        if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before
+            || TopologyDiff.Compute(before.Topology, next.Topology).Count > 0)
+            return false; // a recovery has replaced it
+        TellRolledBack(run, baseline, next.Info.Number);
+        run.Tell(o => o with
+        {
+            State = run.CancelledBy is null ? OperationState.RolledBack : OperationState.Cancelled,
+            Error = o.Error ?? next.Info.Why,
+        });
+        return true;
+    }
+
+    private async Task RunAsync(OperationRun run, TrialBaseline baseline, Func<Task<Sentence?>> release)
     {
         Sentence? harm;
         try
         {
-            harm = await ReleaseAllAsync(run, baseline);
+            harm = await release();
         }
         catch (OperationCanceledException) when (run.CancelledBy is not null)
         {
@@ -83,16 +115,32 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         }
 
         if (harm is null)
+        {
+            Finish(run, baseline);
             return;
+        }
+
         await TakeBackAsync(run, baseline, harm);
         run.Tell(o => o with { State = OperationState.RolledBack });
     }
+
+    /// <summary>What the last portal stored may lag behind what it did.</summary>
+    private static void Finish(OperationRun run, TrialBaseline baseline)
+    {
+        foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running && baseline.Peers.ContainsKey(s.Name)))
+            run.Step(step.Name, OperationState.Done);
+        run.Tell(o => o with { Error = null });
+    }
+
+    private static void TellRolledBack(OperationRun run, TrialBaseline baseline, long number) =>
+        run.Step(Sentence.Text($"revision {number}"), OperationState.Done, $"as revision {baseline.Revision - 1}");
 
     /// <summary>Null: everybody has it and is well. Else what harm it did.</summary>
     private async Task<Sentence?> ReleaseAllAsync(OperationRun run, TrialBaseline baseline)
     {
         while (true)
         {
+            run.Ending.ThrowIfCancellationRequested();
             if (live.Find(run.ClusterId)?.Head is not { } head || head.Revision.Number != baseline.Revision)
                 throw new OperationFailedException($"A newer revision has replaced this one.");
             if (head.Trial is not { } trial)
@@ -101,9 +149,28 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
             if (trial.Released.Count > 0 && await WatchAsync(run, baseline, trial.Released) is { } harm)
                 return harm;
             var next = await NextAsync(run, baseline, trial.Released);
-            if (await revisions.ReleaseAsync(run.ClusterId, baseline.Revision, run.Now.Id, next.Count > 0 ? next : null, run.Ending) is not { } released)
-                throw new OperationFailedException($"Another portal has taken over the rollout.");
-            await loader.TakeAsync(released);
+            await ReleaseAsync(run, baseline, next.Count > 0 ? next : null);
+        }
+    }
+
+    /// <summary>While the database is away the rollout pauses. The caller then reads how far it is, and watches those nodes again.</summary>
+    private async Task ReleaseAsync(OperationRun run, TrialBaseline baseline, IReadOnlyList<string>? nodes)
+    {
+        for (var isKnown = true; ; isKnown = false)
+        {
+            try
+            {
+                if (!isKnown)
+                    await loader.ReadClustersAsync(run.ClusterId, run.Ending); // the failed commit may have been stored
+                else
+                    await loader.TakeAsync(await revisions.ReleaseAsync(run.ClusterId, baseline.Revision, run.Now.Id, nodes, run.Ending)
+                        ?? throw new OperationFailedException($"Another portal has taken over the rollout."));
+                return;
+            }
+            catch (Exception e) when (Database.IsAway(e))
+            {
+                await run.PauseAsync(TimeSpan.FromSeconds(1));
+            }
         }
     }
 
@@ -170,7 +237,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                 if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before)
                     throw new OperationFailedException($"There is no revision {baseline.Revision - 1} to go back to.");
                 var saved = await topologies.SaveAsync(
-                    new(new Actor("portal", Roles.Admin), head.Name, before.Topology, head.ETag,
+                    new(new Actor(Portal, Roles.Admin), head.Name, before.Topology, head.ETag,
                         Sentence.Text(
                         $"revision {baseline.Revision} rolled back: {harm}"))
                     { What = AuditAction.Rollback, EndsTrial = run.Now.Id },
@@ -178,7 +245,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                 if (saved.Error is { } error)
                     throw new OperationFailedException(
                         $"Revision {baseline.Revision} caused a failure ({harm}) and could not be rolled back: {error.Message}");
-                run.Step(Sentence.Text($"revision {saved.Value!.Number}"), OperationState.Done, $"as revision {baseline.Revision - 1}");
+                TellRolledBack(run, baseline, saved.Value!.Number);
                 return;
             }
             catch (Exception e) when (Database.IsAway(e))

@@ -42,6 +42,32 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
         Assert.Equal(HttpStatusCode.OK, (await PatchAsync(admin, cluster, etag)).StatusCode);
     }
 
+    [Fact]
+    [Trait("Suite", "extended")]
+    public async Task A_rollout_pauses_while_the_database_is_away_and_then_finishes()
+    {
+        var topology = Samples.Topology(Samples.Name()) with
+        {
+            Timing = new() { KeepaliveMs = 100, WarntimeMs = 150, DeadtimeMs = 300, InitdeadMs = 1_000 },
+        };
+        var etag = await portal.CreateAsync(topology);
+        await using var agent = await Trials.PlayedAgent.StartAsync(portal, topology, "lb1", "lb1");
+        await portal.UntilAsync(topology.Name, s => s.Nodes[0].Report is not null);
+        using var admin = portal.Admin();
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{topology.Name}/topology?trial=true");
+        request.Content = PortalFixture.Json(topology with { Description = "new" });
+        request.Headers.TryAddWithoutValidation("If-Match", etag);
+        var operation = (await (await admin.SendAsync(request)).Content.ReadFromJsonAsync<ClusterOperation>())!;
+        await portal.UntilAsync(topology.Name, s => s.Nodes[0].Report!.RevisionNumber == 2);
+
+        await portal.StopDatabaseAsync();
+        await portal.UntilAsync(topology.Name, s => s.PortalTrouble is not null && s.Operations[0].Steps[0].State == OperationState.Done);
+        await portal.StartDatabaseAsync();
+        Assert.Equal(OperationState.Done, (await portal.EndedAsync(topology.Name, operation)).State);
+        await portal.UntilAsync(topology.Name, s => s.PortalTrouble is null);
+        Assert.Equal(3, (await portal.DescribeAsync(topology.Name, "next")).Number);
+    }
+
     private static async Task<HttpResponseMessage> PatchAsync(HttpClient admin, string cluster, string etag)
     {
         using var request = new HttpRequestMessage(HttpMethod.Patch, $"/api/v1/clusters/{cluster}/nodes/web1") { Content = JsonContent.Create(new { priority = 3 }) };
