@@ -59,6 +59,7 @@ app.Use(Refusals.WatchAsync);
 app.UseSameSiteWrites();
 app.UseRateLimiter();
 app.UseAuthorization();
+app.UseMiddleware<BodyLimits>();
 app.UseAntiforgery();
 app.UseMiddleware<StreamLimits>();
 app.UseMiddleware<StreamGuard>();

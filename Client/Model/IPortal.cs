@@ -14,6 +14,9 @@ public interface IPortal
     /// <summary>The person; null when signed out.</summary>
     Task<PortalUser?> WhoAmI();
 
+    /// <summary>True for an admin while the database's keys are stored unencrypted.</summary>
+    Task<bool> LacksSealingKey();
+
     /// <summary>The clusters, worst first: what is now, then every change, in one call and without a gap.</summary>
     Feed<IReadOnlyList<ClusterSummary>> WatchClusters();
 

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Agents;
 
@@ -21,7 +22,7 @@ public sealed class AgentEvents(AgentDirectory agents, EventStore store, LiveClu
             return agents.LastSequence(agent.Id);
 
         // What cannot be kept as it is (a probe that speaks for a node, endless text) is acknowledged and left out.
-        var fit = history.Where(e => IsFit(agent, e)).ToList();
+        var fit = history.Where(e => IsFit(agent, e)).Select(e => Redactor.Of(cluster.Head.Topology).Clean(e)).ToList();
         try
         {
             var stored = await store.AddAsync(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit, cancellationToken);

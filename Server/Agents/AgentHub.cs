@@ -2,6 +2,7 @@ using System.Security.Claims;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
 
@@ -77,9 +78,9 @@ public sealed class AgentHub(
         var agent = Me.Agent;
         if (!agent.IsProbe)
         {
-            Me.Report = Me.Joiner.Join(report) with { Node = agent.Node };
             if (live.Find(agent.ClusterId) is not { } cluster)
                 return Task.CompletedTask;
+            Me.Report = Redactor.Of(cluster.Head.Topology).Clean(Me.Joiner.Join(report) with { Node = agent.Node });
             cluster.Reported(Me.Report, time.GetUtcNow());
             reception.Reported(cluster.Head, report);
             if (Me.HasOvertaken(report))

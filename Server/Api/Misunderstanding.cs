@@ -23,6 +23,8 @@ internal static partial class Misunderstanding
     private static ValidationProblem Of(JsonException json)
     {
         var place = json.Path?.TrimStart('$').Replace('.', '/').Replace('[', '/').Replace("]", "", StringComparison.Ordinal) ?? "";
+        if (json.Message == RequestLists.Rule)
+            return new(place, "out-of-range", json.Message);
         if (json.InnerException is JsonException syntax)
             return new(place, "not-json", $"The body is not JSON: {syntax.Message}");
         if (Missing().Match(json.Message) is { Success: true } missing)

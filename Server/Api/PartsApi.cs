@@ -115,11 +115,11 @@ public static class PartsApi
             return new(null, error);
         try
         {
-            return JsonNode.Parse(text.Value!, documentOptions: new() { AllowDuplicateProperties = false }) is JsonObject body
+            return DocumentParts.Parse(text.Value!) is { } body
                 ? new(body, null)
                 : Answers.Not<JsonObject?>(Codes.Invalid, $"The body must be a JSON object.", [ValidationProblem.Of("", "not-json", $"The body must be a JSON object.")]);
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return Answers.Not<JsonObject?>(Codes.Invalid, $"The body is not JSON: {e.Message}", [new("", "not-json", e.Message)]);
         }

@@ -61,6 +61,8 @@ public static class Problems
         problem.Title = Title(word);
         if (problem.Status == StatusCodes.Status400BadRequest)
             problem.Detail ??= "Its path, query or body is not as /swagger describes it.";
+        if (problem.Status == StatusCodes.Status413PayloadTooLarge)
+            problem.Detail ??= $"A body has at most {BodyLimits.SmallBytes} bytes; a topology or an import {Requests.MaxBodyBytes}.";
         if (context.Exception is not BadHttpRequestException bad)
             return;
         var misunderstood = Misunderstanding.Of(bad);

@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Data;
 public sealed record SharedReport(Guid ClusterId, string Node, NodeReport? Report);
 
 /// <summary>What portals that share a database tell each other about the agents connected to each: reports, and commands passed on.</summary>
-public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica)
+public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica, ClusterKeys keys)
 {
     /// <summary>A replica or a report that is older than this counts no more. By the database's clock.</summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(5);
@@ -72,7 +72,7 @@ public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica)
             WITH put AS (INSERT INTO forwarded_commands (id, replica, cluster_id, node, at, command) VALUES ($1, $2, $3, $4, now(), $5))
             SELECT pg_notify($6, $7)
             """);
-        Add(command, forwarded.Id, to, clusterId, node, StoredJson.Write(forwarded), Notifications.Channel, $"{Notifications.Command} {forwarded.Id} {to}");
+        Add(command, forwarded.Id, to, clusterId, node, keys.SealText(StoredJson.Write(forwarded)), Notifications.Channel, $"{Notifications.Command} {forwarded.Id} {to}");
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
@@ -82,13 +82,13 @@ public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica)
         await using var command = source.CreateCommand("SELECT cluster_id, node, command FROM forwarded_commands WHERE id = $1 AND replica = $2 AND result IS NULL");
         Add(command, id, replica.Id);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
-        return await reader.ReadAsync(cancellationToken) ? (reader.GetGuid(0), reader.GetString(1), StoredJson.Read<AgentCommand>(reader.GetString(2))) : null;
+        return await reader.ReadAsync(cancellationToken) ? (reader.GetGuid(0), reader.GetString(1), StoredJson.Read<AgentCommand>(keys.OpenText(reader.GetString(2)))) : null;
     }
 
     public async Task AnswerAsync(Guid id, CommandResult result, CancellationToken cancellationToken)
     {
         await using var command = source.CreateCommand("WITH put AS (UPDATE forwarded_commands SET result = $2 WHERE id = $1) SELECT pg_notify($3, $4)");
-        Add(command, id, StoredJson.Write(result), Notifications.Channel, $"{Notifications.Command} {id} {Guid.Empty}");
+        Add(command, id, keys.SealText(StoredJson.Write(result)), Notifications.Channel, $"{Notifications.Command} {id} {Guid.Empty}");
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
@@ -96,7 +96,7 @@ public sealed class ReplicaStore(NpgsqlDataSource source, Replica replica)
     {
         await using var command = source.CreateCommand("SELECT result FROM forwarded_commands WHERE id = $1");
         Add(command, id);
-        return await command.ExecuteScalarAsync(cancellationToken) is string text ? StoredJson.Read<CommandResult>(text) : null;
+        return await command.ExecuteScalarAsync(cancellationToken) is string text ? StoredJson.Read<CommandResult>(keys.OpenText(text)) : null;
     }
 
     private static void Add(NpgsqlCommand command, params ReadOnlySpan<object> values)

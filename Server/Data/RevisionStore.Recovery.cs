@@ -87,7 +87,7 @@ public sealed partial class RevisionStore
         {
             var number = Math.Max(head.Number + 1, held.Number + 2);
             Sentence why = $"revision {head.Number} again, as {number}: {held.Holder} holds revision {held.Number} of another history";
-            await InsertAsync(db, row, head, (number, head.Hash, head.Document), why, cancellationToken);
+            await InsertAsync(db, row, head, (number, head.Hash, _documents.Of(head).Text), why, cancellationToken);
             (row.TrialBase, row.Released) = (null, []);
         }
 
@@ -138,12 +138,12 @@ public sealed partial class RevisionStore
         using var key = keys.OpenSigningKey(row.SealedSigningKey);
         var envelope = RevisionSigning.Sign(row.Id, next.Number, next.PreviousHash, next.Document, key);
         var (text, topology) = (Sentence.Text(why), CanonicalJson.Read(next.Document));
-        var earlier = before is null ? null : CanonicalJson.Read(before.Document);
+        var earlier = before is null ? null : _documents.Of(before).Topology;
         db.Revisions.Add(new RevisionRow
         {
             ClusterId = row.Id,
             Number = envelope.Number,
-            Document = envelope.Document,
+            Document = keys.SealText(envelope.Document),
             Hash = envelope.Hash,
             PreviousHash = envelope.PreviousHash,
             Signature = envelope.Signature,

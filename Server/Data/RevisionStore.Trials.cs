@@ -55,8 +55,11 @@ public sealed partial class RevisionStore
         return head;
     }
 
-    private static async Task<ClusterHead> WithTrialAsync(PortalDb db, ClusterRow row, ClusterHead head, CancellationToken cancellationToken) =>
-        row.TrialBase is { } number
-            ? head with { Trial = new(Envelope(await db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == number, cancellationToken)), row.Released.ToHashSet(StringComparer.Ordinal)) }
-            : head;
+    private async Task<ClusterHead> WithTrialAsync(PortalDb db, ClusterRow row, ClusterHead head, CancellationToken cancellationToken)
+    {
+        if (row.TrialBase is not { } number)
+            return head;
+        var before = await db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == number, cancellationToken);
+        return head with { Trial = new(Envelope(before, keys.OpenText(before.Document)), row.Released.ToHashSet(StringComparer.Ordinal)) };
+    }
 }

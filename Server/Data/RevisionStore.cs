@@ -43,6 +43,8 @@ public sealed record Commit(string Cluster, ClusterTopology Topology, string? ET
 /// <summary>Clusters and their revisions. A revision, its audit entry and its notification are one transaction.</summary>
 public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases, ClusterKeys keys, AuditLog audit, Replica replica, TimeProvider time)
 {
+    private readonly RevisionDocuments _documents = new(keys);
+
     /// <summary>Revision 1 of a new cluster.</summary>
     public async Task<CommitResult> CreateAsync(Commit commit, CancellationToken cancellationToken)
     {
@@ -68,7 +70,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             return new CommitResult.NameTaken();
         }
 
-        var result = await AppendAsync(db, row, previous: null, commit, cancellationToken);
+        var result = await AppendAsync(db, row, previous: null, commit, CanonicalJson.Write(commit.Topology), cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return result;
     }
@@ -88,11 +90,12 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             return new CommitResult.Refused(Refusal(unknown.Values));
         if (row.TrialBase is not null && !(commit.EndsTrial is { } trial ? await IsOursAsync(db, trial, cancellationToken) : await IsLeftAsync(db, row.Id, cancellationToken)))
             return new CommitResult.OnTrial(head.Number);
-        if (CanonicalJson.Write(commit.Topology) == head.Document)
+        var document = CanonicalJson.Write(commit.Topology);
+        if (document == _documents.OfNewest(head).Text)
             return new CommitResult.Unchanged(Head(row, head), Info(head));
         if (commit.Refusal(Head(row, head)) is { } refusal)
             return new CommitResult.Refused(refusal);
-        var result = await AppendAsync(db, row, head, commit, cancellationToken);
+        var result = await AppendAsync(db, row, head, commit, document, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return result;
     }
@@ -116,6 +119,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         await db.NotifyAsync(Notifications.Cluster, row.Id, cancellationToken);
         await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
+        _documents.Forget(row.Id);
         return true;
     }
 
@@ -126,6 +130,8 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         var rows = await db.Clusters.AsNoTracking().Where(c => c.DeletedAt == null && (only == null || c.Id == only))
             .Join(db.Revisions, c => new { c.Id, Number = c.Head }, r => new { Id = r.ClusterId, r.Number }, (c, r) => new { c, r })
             .ToListAsync(cancellationToken);
+        if (only is { } id && rows.Count == 0)
+            _documents.Forget(id);
         var heads = new List<ClusterHead>(rows.Count);
         foreach (var x in rows)
             heads.Add(await WithTrialAsync(db, x.c, Head(x.c, x.r), cancellationToken));
@@ -144,7 +150,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return await db.Revisions.AsNoTracking().SingleOrDefaultAsync(r => r.ClusterId == clusterId && r.Number == number, cancellationToken) is { } row
-            ? (Info(row), CanonicalJson.Read(row.Document))
+            ? (Info(row), _documents.Of(row).Topology)
             : null;
     }
 
@@ -158,16 +164,18 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             : await numbers.Where(n => n < number).MaxAsync(cancellationToken);
     }
 
-    private async Task<CommitResult> AppendAsync(PortalDb db, ClusterRow row, RevisionRow? previous, Commit commit, CancellationToken cancellationToken)
+    private async Task<CommitResult> AppendAsync(
+        PortalDb db, ClusterRow row, RevisionRow? previous, Commit commit, string document, CancellationToken cancellationToken)
     {
         using var key = keys.OpenSigningKey(row.SealedSigningKey);
-        var envelope = RevisionSigning.Sign(row.Id, (previous?.Number ?? 0) + 1, previous?.Hash ?? "", CanonicalJson.Write(commit.Topology), key);
-        var changes = previous is null ? 0 : TopologyDiff.Compute(CanonicalJson.Read(previous.Document), commit.Topology).Count;
+        var envelope = RevisionSigning.Sign(row.Id, (previous?.Number ?? 0) + 1, previous?.Hash ?? "", document, key);
+        var before = previous is null ? null : _documents.Of(previous).Topology;
+        var changes = before is null ? 0 : TopologyDiff.Compute(before, commit.Topology).Count;
         var revision = new RevisionRow
         {
             ClusterId = row.Id,
             Number = envelope.Number,
-            Document = envelope.Document,
+            Document = keys.SealText(envelope.Document),
             Hash = envelope.Hash,
             PreviousHash = envelope.PreviousHash,
             Signature = envelope.Signature,
@@ -178,13 +186,14 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             Changes = changes,
         };
         db.Revisions.Add(revision);
+        _documents.Remember(revision, document);
         row.Head = envelope.Number;
         row.Version++;
         row.Released = [];
         row.TrialBase = commit.Trial is null ? null : previous?.Number;
         if (commit.Trial is { } operation)
             db.Operations.Add(operation);
-        if (previous is null || VoterSet.Differs(CanonicalJson.Read(previous.Document), commit.Topology))
+        if (before is null || VoterSet.Differs(before, commit.Topology))
             row.VotersSince = envelope.Number;
         await audit.AppendAsync(db, commit.By, commit.What, row.Name, changes == 1 ? (Sentence)$"revision {envelope.Number}, one change: {commit.Why}" : $"revision {envelope.Number}, {changes} changes: {commit.Why}", "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
@@ -201,13 +210,15 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
     private static string Why(string text, string? keyed) =>
         keyed is null ? text : KeyedText.Link(text, StoredJson.Read<KeyedMessage>(keyed));
 
-    private ClusterHead Head(ClusterRow row, RevisionRow revision) => new(
+    private ClusterHead Head(ClusterRow row, RevisionRow revision) => Head(row, revision, _documents.OfNewest(revision));
+
+    private ClusterHead Head(ClusterRow row, RevisionRow revision, RevisionDocuments.Opened document) => new(
         row.Id,
         row.Name,
         row.CreatedAt,
         row.Version,
-        Envelope(revision),
-        CanonicalJson.Read(revision.Document),
+        Envelope(revision, document.Text),
+        document.Topology,
         keys.OpenRing(row.SealedKeyRing),
         row.PublicKey,
         row.VotersSince)
@@ -215,11 +226,11 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         Unknown = UnknownOf(row),
     };
 
-    private static RevisionEnvelope Envelope(RevisionRow row) => new()
+    private static RevisionEnvelope Envelope(RevisionRow row, string document) => new()
     {
         ClusterId = row.ClusterId,
         Number = row.Number,
-        Document = row.Document,
+        Document = document,
         Hash = row.Hash,
         PreviousHash = row.PreviousHash,
         Signature = row.Signature,

@@ -51,7 +51,7 @@ public sealed class RevisionRow
 
     public long Number { get; init; }
 
-    /// <value>Exactly the text that was hashed.</value>
+    /// <value>The text that was hashed: sealed, unless an earlier release stored it.</value>
     public required string Document { get; init; }
 
     public required string Hash { get; init; }

@@ -22,12 +22,15 @@ namespace ClusterPortal.Server.Pages;
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
-    TrafficService traffic, ReadinessService readiness,
+    TrafficService traffic, ReadinessService readiness, SealingKey sealing,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
     AlertTest alertTest, NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
+
+    [FiltersClusters]
+    public Task<bool> LacksSealingKey() => Task.FromResult(sealing.File is null && Actor.Has(Roles.Admin));
 
     [FiltersClusters]
     public Feed<IReadOnlyList<ClusterSummary>> WatchClusters() => Actor.Visible(live.WatchOverview());

@@ -49,25 +49,26 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     {
         var hurt = new List<HurtConnections>();
         var moved = Moves().Where(m => m.From is not null).ToDictionary(m => m.Group, StringComparer.Ordinal);
+        var groups = before.VirtualServices.ToLookup(s => s.Name, s => s.Group, StringComparer.Ordinal);
+        var operations = _table.ToLookup(o => (IpvsadmText.Local(o.ServiceKey), IpvsadmText.Protocol(o.ServiceKey)));
         foreach (var node in status.Nodes)
         {
             foreach (var service in node.Report?.Table.Services ?? [])
             {
-                if (before.VirtualServices.FirstOrDefault(s => s.Name == service.Name) is not { Group: { } group } || RunnerOf(group) != node.Name)
+                if (groups[service.Name ?? ""].FirstOrDefault() is not { } group || RunnerOf(group) != node.Name)
                     continue;
                 if (moved.TryGetValue(group, out var move) && !(move.To is not null && HasSync(group)))
                     Add(hurt, node.Name, service, service.Destinations, server: false, move.To is null ? "group-stopped" : "group-moved");
                 else
-                    HurtBy(hurt, node.Name, service);
+                    HurtBy(hurt, node.Name, service, [.. operations[(service.Local, service.Protocol)]]);
             }
         }
 
         return hurt;
     }
 
-    private void HurtBy(List<HurtConnections> hurt, string node, ServiceReport service)
+    private static void HurtBy(List<HurtConnections> hurt, string node, ServiceReport service, List<IpvsOperation> operations)
     {
-        var operations = _table.Where(o => IpvsadmText.Local(o.ServiceKey) == service.Local && IpvsadmText.Protocol(o.ServiceKey) == service.Protocol).ToList();
         if (operations.OfType<DeleteService>().Any())
             Add(hurt, node, service, service.Destinations, server: false, "service-removed");
         foreach (var gone in operations.OfType<DeleteDestination>())
@@ -104,12 +105,17 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
             .SelectMany(g =>
             g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(g.Key, was, now) : 0))
             .Where(r => r is not DirectorResource && !GroupConditions.IsStoredScript(r));
-        var stops = Changed(held).Reverse()
+        var stops = Shown(Changed(held).Reverse())
             .Select(r => MigratesTo(r) is { } target ? ResourceSteps.Migrate(r, target) : ResourceSteps.Stop(r));
         var table = IsDirector(after, node) || IsDirector(before, node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
         return [.. stops, .. table,
-            .. Changed(holds).Select(r => MigratesTo(r) is null ? ResourceSteps.Start(r) : ResourceSteps.Resume(r))];
+            .. Shown(Changed(holds)).Select(r => MigratesTo(r) is null ? ResourceSteps.Start(r) : ResourceSteps.Resume(r))];
     }
+
+    /// <summary>Resources are compared with their secrets, and shown without them.</summary>
+    private IReadOnlyList<Resource> Shown(IEnumerable<Resource> resources) => Secrets.Hide(
+        new ClusterTopology { Name = "", Groups = [new Group { Name = "", Resources = [.. resources] }] },
+            before, after).Groups[0].Resources;
 
     /// <summary>The node to which the change migrates this virtual machine live; null if it does not.</summary>
     private string? MigratesTo(Resource resource) =>

@@ -25,6 +25,7 @@ public sealed class PlanService(
         if (checkedPlan.Value is not { } plan || TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 || live.Find(cluster) is not { } there)
             return checkedPlan;
         var (status, before) = (there.Snapshots.Now, there.Head.Topology);
+        topology = TopologySecrets.Restore(topology, before).Topology; // else *** would count as a change
         var predicted = await whatIf.PredictAsync(there, p => p.Answer(new WhatIfQuestion { Seconds = Seconds }, topology), cancellationToken);
         var planner = new ChangePlanner(status, before, topology, predicted.Groups);
         var timing = before.Timing == topology.Timing ? null : new TimingReview(before.Timing, topology.Timing, await LatenessAsync(there, cancellationToken));

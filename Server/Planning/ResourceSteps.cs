@@ -9,7 +9,9 @@ internal static class ResourceSteps
 {
     public static PlannedStep Start(Resource resource) => resource switch
     {
-        IpResource ip => new($"RTM_NEWADDR {ip.Address}", "ip address add " + Address(ip)),
+        IpResource ip => new($"RTM_NEWADDR {ip.Address}", "ip address add " + Address(ip)
+            + (ip.Broadcast is { } broadcast ? " broadcast " + Word(broadcast) : "")
+                + (ip.Label is { } label ? " label " + Word(label) : "")),
         RouteResource route => new($"RTM_NEWROUTE {route.Destination}",
             (route.Prepend is true ? "ip route prepend " : "ip route add ") + Line(RoutingText.Of(route).Split(' '))),
         RuleResource rule => new($"RTM_NEWRULE {rule.Name}", Rule("add", rule)),
@@ -21,7 +23,8 @@ internal static class ResourceSteps
         CommandResource command => new($"start {command.Name}", Line(command.Start)),
         VmResource vm => new($"start {vm.Name}", Line(["virsh", "-c", vm.Hypervisor, "create", vm.Config])),
         PrimaryResource role => new($"start {role.Name}", $"promote {role.Of}"),
-        _ => new($"start {resource.Name}", $"start {resource.Identity}"),
+        OcfResource ocf => new($"start {ocf.Name}", Ocf(ocf, "start")),
+        _ => new($"start {resource.Name}", Line(["start", resource.Name])),
     };
 
     public static PlannedStep Stop(Resource resource) => resource switch
@@ -35,7 +38,8 @@ internal static class ResourceSteps
         CommandResource command => new($"stop {command.Name}", Line(command.Stop)),
         VmResource vm => new($"stop {vm.Name}", Line(["virsh", "-c", vm.Hypervisor, "shutdown", vm.Name])),
         PrimaryResource role => new($"stop {role.Name}", $"demote {role.Of}"),
-        _ => new($"stop {resource.Name}", $"stop {resource.Identity}"),
+        OcfResource ocf => new($"stop {ocf.Name}", Ocf(ocf, "stop")),
+        _ => new($"stop {resource.Name}", Line(["stop", resource.Name])),
     };
 
     public static PlannedStep Migrate(Resource machine, string node) =>
@@ -48,6 +52,12 @@ internal static class ResourceSteps
     private static string Script(LsbResource script, string verb) =>
         (script.Script.StartsWith('/') ? ""
             : "PATH=/etc/ha.d/resource.d:/etc/init.d:$PATH ") + Line([script.Script, .. script.Arguments, verb]);
+
+    private static string Ocf(OcfResource ocf, string verb) => Line(
+    [
+        "env", "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=" + ocf.Name, .. ocf.Parameters.Select(p => $"OCF_RESKEY_{p.Key}={p.Value}"),
+        $"/usr/lib/ocf/resource.d/{ocf.Provider}/{ocf.Type}", verb,
+    ]);
 
     private static string Line(IEnumerable<string> words) => string.Join(' ', words.Select(Word));
 

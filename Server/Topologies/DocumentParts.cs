@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Shared.Topology;
 
@@ -16,18 +17,34 @@ public sealed class DocumentParts(ClusterTopology topology)
 
     public string Text => _document.ToJsonString();
 
+    /// <summary>Reads a part that a user has sent; null if it is no object.</summary>
+    /// <exception cref="JsonException">It is no JSON, or too deep.</exception>
+    /// <exception cref="InvalidOperationException">A string is no valid UTF-16.</exception>
+    public static JsonObject? Parse(string json)
+    {
+        var options = new JsonDocumentOptions
+        {
+            AllowDuplicateProperties = false,
+            MaxDepth = 32,
+        };
+        var part = JsonNode.Parse(json, documentOptions: options) as JsonObject;
+        _ = part?.ToJsonString(); // strings are decoded only when they are used
+        return part;
+    }
+
     /// <summary>The list; null when its parent is not there.</summary>
     public JsonArray? List(string list, string? parent = null)
     {
         if (parent is null)
             return Array(_document, list);
-        return Array(_document, "virtualServices").FirstOrDefault(s => NameOf(s!) == parent) is JsonObject service ? Array(service, list) : null;
+        return Service(parent) is JsonObject service ? Array(service, list) : null;
     }
 
     public JsonNode? Find(PartAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);
-        return List(address.List, address.Parent)?.FirstOrDefault(e => KeyOf(e!, address.Parent) == address.Name);
+        var service = Service(address.Parent);
+        return List(address.List, address.Parent)?.FirstOrDefault(e => KeyIn(service, e!) == address.Name);
     }
 
     /// <summary>Puts an entry in the place of the one with that name, or at the end. False: the parent is not there.</summary>
@@ -59,9 +76,16 @@ public sealed class DocumentParts(ClusterTopology topology)
     public string? KeyOf(JsonNode entry, string? parent)
     {
         ArgumentNullException.ThrowIfNull(entry);
-        if (NameOf(entry) is { } name || parent is null)
+        return KeyIn(Service(parent), entry);
+    }
+
+    private JsonNode? Service(string? name) =>
+        name is null ? null : Array(_document, "virtualServices").FirstOrDefault(s => NameOf(s!) == name);
+
+    private static string? KeyIn(JsonNode? service, JsonNode entry)
+    {
+        if (NameOf(entry) is not null || service is null)
             return NameOf(entry);
-        var service = Array(_document, "virtualServices").First(s => NameOf(s!) == parent)!;
         var port = Number(entry["port"]) is > 0 and var own ? own : Number(service["port"]);
         var address = entry["address"]?.ToString() ?? "";
         return string.Create(CultureInfo.InvariantCulture, $"{(address.Contains(':', StringComparison.Ordinal) ? $"[{address}]" : address)}:{port}");

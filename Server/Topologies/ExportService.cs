@@ -13,10 +13,10 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
     {
         ["json"] = t => [new("topology.json", CanonicalJson.WriteIndented(t))],
         ["yaml"] = t => [new("topology.yaml", Yaml.FromJson(CanonicalJson.Write(t)))],
-        ["heartbeat"] = Exporter.Heartbeat,
-        ["ldirectord"] = Exporter.Ldirectord,
+        ["heartbeat"] = t => Exporter.Heartbeat(WithPlaceholders(t)),
+        ["ldirectord"] = t => Exporter.Ldirectord(WithPlaceholders(t)),
         ["ipvsadm"] = Exporter.Ipvsadm,
-        ["keepalived"] = Exporter.Keepalived,
+        ["keepalived"] = t => Exporter.Keepalived(WithPlaceholders(t)),
     };
 
     public static IEnumerable<string> Formats => Writers.Keys;
@@ -31,6 +31,9 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
         var topology = revision is null or 0 ? head.Topology : (await revisions.FindAsync(head.Id, revision.Value, cancellationToken))?.Topology;
         return topology is null
             ? Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.")
-            : Answers.Ok(write(Secrets.Hide(topology)));
+            : Answers.Ok(write(Secrets.Hide(topology, head.Topology)));
     }
+
+    /// <summary>These files reach a shell, where asterisks would be a pattern.</summary>
+    private static ClusterTopology WithPlaceholders(ClusterTopology hidden) => SecretPlaces.Rewrite(hidden, _ => "PUT-THE-SECRET-HERE");
 }

@@ -129,7 +129,9 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
 
     /// <summary>A revision, its secrets hidden.</summary>
     public async Task<(RevisionInfo Info, ClusterTopology Topology)?> RevisionAsync(string cluster, long number, CancellationToken cancellationToken) =>
-        live.Find(cluster)?.Head is { } head && await store.FindAsync(head.Id, number, cancellationToken) is { } found ? (found.Info, Secrets.Hide(found.Topology)) : null;
+        live.Find(cluster)?.Head is { } head && await store.FindAsync(head.Id, number, cancellationToken) is { } found
+            ? (found.Info, Secrets.Hide(found.Topology, head.Topology))
+            : null;
 
     public async Task<Answer<IReadOnlyList<TopologyChange>>> DiffAsync(string cluster, long? from,
         long to, CancellationToken cancellationToken)
@@ -140,7 +142,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before
             || await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
             return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revisions {from} and {to}.");
-        return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology));
+        return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology, head.Topology));
     }
 
     private async Task<Answer<RevisionInfo>> StaleAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>

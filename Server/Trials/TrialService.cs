@@ -56,7 +56,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         if (saved.Error is { } error)
             return new(null, error);
         return saved.Value!.Number == revision
-            ? Answers.Ok(runner.Begin(there.Head.Id, operation, context, run => RunAsync(run, baseline, () => ReleaseAllAsync(run, baseline))))
+            ? Answers.Ok(runner.Begin(there.Head.Id, operation, context,
+                run => RunAsync(run, baseline, () => ReleaseAllAsync(run, baseline))))
             : Answers.Not<ClusterOperation>(Codes.Conflict, $"The document contains no changes.");
     }
 
@@ -153,7 +154,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         }
     }
 
-    /// <summary>While the database is away the rollout pauses. The caller then reads how far it is, and watches those nodes again.</summary>
+    /// <summary>While the database is away the rollout pauses. The caller then watches the released nodes again.</summary>
     private async Task ReleaseAsync(OperationRun run, TrialBaseline baseline, IReadOnlyList<string>? nodes)
     {
         for (var isKnown = true; ; isKnown = false)

@@ -144,9 +144,13 @@ public sealed class Prediction
     private List<PredictedService> Services(ClusterTopology after, IReadOnlyList<string> lost)
     {
         var services = new List<PredictedService>();
-        foreach (var service in after.VirtualServices.Where(s => lost.Any(l => l.StartsWith(s.Name + "/", StringComparison.Ordinal))))
+        var hit = lost.Where(l => l.Contains('/', StringComparison.Ordinal)).Select(l => l.Split('/', 2)[0])
+            .ToHashSet(StringComparer.Ordinal);
+        var down = _status.Nodes.SelectMany(n => n.Report?.Checks ?? []).Where(c => c.State == CheckState.Down)
+            .Select(c => $"{c.Service}/{c.RealServer}").Concat(lost).ToHashSet(StringComparer.Ordinal);
+        foreach (var service in after.VirtualServices.Where(s => hit.Contains(s.Name)))
         {
-            var table = IpvsCompiler.Compile(service, (s, r) => !lost.Contains($"{s.Name}/{IpvsCompiler.ServerName(s, r)}", StringComparer.Ordinal) && IsUp(s, r));
+            var table = IpvsCompiler.Compile(service, (s, r) => !down.Contains($"{s.Name}/{IpvsCompiler.ServerName(s, r)}"));
             var fallback = service.Fallback is { } stand ? IpvsCompiler.FallbackKey(service, stand) : (IpvsDestinationKey?)null;
             var taking = table.Destinations.Where(d => d.Weight > 0).ToList();
             services.Add(new(service.Name, [.. taking.Where(d => d.Key != fallback).Select(d => IpvsCompiler.Endpoint(d.Key))], taking.Any(d => d.Key == fallback) ? IpvsCompiler.Endpoint(fallback!.Value) : null));
@@ -154,9 +158,6 @@ public sealed class Prediction
 
         return services;
     }
-
-    private bool IsUp(VirtualService service, RealServer server) => !_status.Nodes.SelectMany(n => n.Report?.Checks ?? [])
-        .Any(c => c.State == CheckState.Down && c.Service == service.Name && c.RealServer == IpvsCompiler.ServerName(service, server));
 
     /// <summary>The topology under which groups start where they really run, and those that run nowhere do not start.</summary>
     private ClusterTopology Pinned() => _topology with

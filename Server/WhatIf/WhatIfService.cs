@@ -29,8 +29,8 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
             var parsed = TopologyText.Parse(document);
             if (parsed.Error is { } malformed)
                 return new(null, malformed);
-            draft = parsed.Value;
-            if (TopologyRules.Check(draft!) is var problems && TopologyRules.Forbid(problems))
+            draft = TopologySecrets.Restore(parsed.Value!, there.Head.Topology).Topology; // else *** would count as a change
+            if (TopologyRules.Check(draft) is var problems && TopologyRules.Forbid(problems))
                 return Answers.Invalid<WhatIfAnswer>(problems);
         }
 

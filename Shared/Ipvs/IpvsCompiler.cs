@@ -26,8 +26,9 @@ public static class IpvsCompiler
         ArgumentNullException.ThrowIfNull(topology);
         ArgumentNullException.ThrowIfNull(group);
         var directors = group.Resources.OfType<DirectorResource>().ToList();
-        return [.. topology.VirtualServices.Where(s => directors.Any(d =>
-            d.VirtualServices.Count == 0 ? s.Group == group.Name : d.VirtualServices.Contains(s.Name, StringComparer.Ordinal)))];
+        var named = directors.SelectMany(d => d.VirtualServices).ToHashSet(StringComparer.Ordinal);
+        var takesOwn = directors.Exists(d => d.VirtualServices.Count == 0);
+        return [.. topology.VirtualServices.Where(s => (takesOwn && s.Group == group.Name) || named.Contains(s.Name))];
     }
 
     /// <summary>One service with its destinations.</summary>

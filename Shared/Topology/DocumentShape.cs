@@ -11,51 +11,78 @@ namespace ClusterPortal.Shared.Topology;
 internal sealed class DocumentShape
 {
     private readonly List<ValidationProblem> _problems = [];
+    private readonly Dictionary<JsonTypeInfo, Layout> _layouts = [];
+    private readonly Dictionary<Type, IReadOnlyList<string>> _words = [];
+
+    /// <summary>The way to the current value. It becomes a pointer only for a problem, because most documents have none.</summary>
+    private readonly List<(string? Name, int Index)> _path = [];
 
     public static IReadOnlyList<ValidationProblem> Check(JsonElement root, JsonTypeInfo model)
     {
         var shape = new DocumentShape();
-        shape.Value(root, model, "", nullable: false);
+        shape.Value(root, model, nullable: false);
         return shape._problems;
     }
 
     private bool Full => _problems.Count >= ProblemLimits.Most;
 
-    private void Add(string pointer, string code, Sentence message)
+    private string Pointer => _path.Aggregate("", (at, step) =>
+        step.Name is null ? JsonPointer.Append(at, step.Index) : JsonPointer.Append(at, ProblemLimits.Shortened(step.Name)));
+
+    private Sentence Name => _path.Count == 0 ? (Sentence)$"The document" : $"{Pointer}";
+
+    /// <param name="member">The problem is about this member of the current value.</param>
+    private void Add(string code, Sentence message, string? member = null)
     {
         if (!Full)
-            _problems.Add(ProblemLimits.Shortened(ValidationProblem.Of(pointer, code, message)));
+            _problems.Add(ProblemLimits.Shortened(
+                ValidationProblem.Of(member is null ? Pointer : JsonPointer.Append(Pointer, member), code, message)));
     }
 
-    private void Value(JsonElement element, JsonTypeInfo model, string pointer, bool nullable)
+    private void Below((string? Name, int Index) step, JsonElement element, JsonTypeInfo model, bool nullable)
     {
-        if (element.ValueKind is JsonValueKind.Null)
+        _path.Add(step);
+        Value(element, model, nullable);
+        _path.RemoveAt(_path.Count - 1);
+    }
+
+    private void Value(JsonElement element, JsonTypeInfo model, bool nullable)
+    {
+        switch (model.Kind, element.ValueKind)
         {
-            if (!nullable)
-                Add(pointer, "null", $"{Name(pointer)} may not be null; leave it out to have its default.");
-            return;
-        }
-        switch (model.Kind)
-        {
-            case JsonTypeInfoKind.Object when Expect(element, JsonValueKind.Object, $"an object", pointer):
-                Object(element, model, pointer);
+            case (_, JsonValueKind.Null):
+                if (!nullable)
+                    Add("null", $"{Name} may not be null; leave it out to have its default.");
                 break;
-            case JsonTypeInfoKind.Enumerable when Expect(element, JsonValueKind.Array, $"a list", pointer):
-                var i = 0;
+            case (JsonTypeInfoKind.Object, JsonValueKind.Object):
+                Object(element, model);
+                break;
+            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
+                var (i, entry) = (0, Info(model, model.ElementType!));
                 foreach (var item in element.EnumerateArray().TakeWhile(_ => !Full))
-                    Value(item, Info(model, model.ElementType!), JsonPointer.Append(pointer, i++), nullable: false);
+                    Below((null, i++), item, entry, nullable: false);
                 break;
-            case JsonTypeInfoKind.Dictionary when Expect(element, JsonValueKind.Object, $"an object", pointer):
-                foreach (var property in Once(element, pointer))
-                    Value(property.Value, Info(model, model.ElementType!), JsonPointer.Append(pointer, property.Name), nullable: false);
+            case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object):
+                var seen = new HashSet<string>(StringComparer.Ordinal);
+                foreach (var property in element.EnumerateObject().TakeWhile(_ => !Full))
+                {
+                    if (seen.Add(property.Name))
+                        Below((property.Name, 0), property.Value, Info(model, model.ElementType!), nullable: false);
+                    else
+                        Twice(property.Name);
+                }
+
                 break;
-            case JsonTypeInfoKind.None:
-                Scalar(element, model, pointer);
+            case (JsonTypeInfoKind.None, _):
+                Scalar(element, model);
+                break;
+            default:
+                WrongType(model.Kind is JsonTypeInfoKind.Enumerable ? (Sentence)$"a list" : $"an object", element);
                 break;
         }
     }
 
-    private void Object(JsonElement element, JsonTypeInfo model, string pointer)
+    private void Object(JsonElement element, JsonTypeInfo model)
     {
         if (model.PolymorphismOptions is { } polymorphism)
         {
@@ -64,87 +91,82 @@ internal sealed class DocumentShape
             if (derived.DerivedType is null)
             {
                 var words = string.Join(", ", polymorphism.DerivedTypes.Select(d => d.TypeDiscriminator));
-                Add(JsonPointer.Append(pointer, polymorphism.TypeDiscriminatorPropertyName), "unknown-word", $"kind must be one of {words}.");
+                Add("unknown-word", $"kind must be one of {words}.", polymorphism.TypeDiscriminatorPropertyName);
                 return;
             }
-            Members(element, Info(model, derived.DerivedType), pointer, polymorphism.TypeDiscriminatorPropertyName);
+            Members(element, Info(model, derived.DerivedType), polymorphism.TypeDiscriminatorPropertyName);
             return;
         }
-        Members(element, model, pointer, discriminator: null);
+        Members(element, model, discriminator: null);
     }
 
-    private void Members(JsonElement element, JsonTypeInfo model, string pointer, string? discriminator)
+    private void Members(JsonElement element, JsonTypeInfo model, string? discriminator)
     {
-        var missing = model.Properties.Where(p => p.Set is not null || p.AssociatedParameter is not null)
-            .Where(p => p.IsRequired || p.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false })
-            .Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var property in Once(element, pointer))
+        if (!_layouts.TryGetValue(model, out var layout))
+            _layouts[model] = layout = new Layout(model);
+        Span<bool> seen = stackalloc bool[layout.Members.Count + 1]; // the last is the discriminator's
+        foreach (var property in element.EnumerateObject())
         {
-            missing.Remove(property.Name);
-            if (property.Name == discriminator)
+            if (Full)
+                return;
+            var name = property.Name;
+            var isMember = layout.Members.TryGetValue(name, out var member);
+            if (!isMember && name != discriminator)
+            {
+                Add("unknown-property", $"There is no property {name} here. {Known(model)}", name);
                 continue;
-            var member = model.Properties.FirstOrDefault(p => p.Name == property.Name);
-            var at = JsonPointer.Append(pointer, property.Name);
-            if (member is null)
-                Add(at, "unknown-property", $"There is no property {property.Name} here. {Known(model)}");
-            else
-                Value(property.Value, Info(model, member.PropertyType), at, member.IsSetNullable);
-        }
-        foreach (var name in missing.Order(StringComparer.Ordinal))
-            Add(JsonPointer.Append(pointer, name), "required", $"{Name(pointer)} needs the property {name}.");
-    }
+            }
 
-    private IEnumerable<JsonProperty> Once(JsonElement element, string pointer)
-    {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var property in element.EnumerateObject().TakeWhile(_ => !Full))
+            ref var isSeen = ref seen[isMember ? member.Place : layout.Members.Count];
+            if (isSeen)
+                Twice(name);
+            else if (isMember)
+                Below((name, 0), property.Value, Info(model, member.Property.PropertyType), member.Property.IsSetNullable);
+            isSeen = true;
+        }
+
+        foreach (var name in layout.Required)
         {
-            if (seen.Add(property.Name))
-                yield return property;
-            else
-                Add(JsonPointer.Append(pointer, property.Name), "duplicate-property", $"{property.Name} is given twice.");
+            if (!seen[layout.Members[name].Place])
+                Add("required", $"{Name} needs the property {name}.", name);
         }
     }
 
-    private void Scalar(JsonElement element, JsonTypeInfo model, string pointer)
+    private void Twice(string name) => Add("duplicate-property", $"{name} is given twice.", name);
+
+    private void Scalar(JsonElement element, JsonTypeInfo model)
     {
-        var type = Nullable.GetUnderlyingType(model.Type) ?? model.Type;
-        if (type == typeof(string))
-            Expect(element, JsonValueKind.String, $"text", pointer);
-        else if (type == typeof(bool))
-            Is(element.ValueKind is JsonValueKind.True or JsonValueKind.False, $"true or false", element, pointer);
-        else if (type == typeof(int))
-            Is(element.ValueKind is JsonValueKind.Number && element.TryGetInt32(out _), $"a whole number", element, pointer);
-        else if (type == typeof(long))
-            Is(element.ValueKind is JsonValueKind.Number && element.TryGetInt64(out _), $"a whole number", element, pointer);
-        else if (type.IsEnum)
+        var (type, kind) = (model.Type.IsGenericType ? Nullable.GetUnderlyingType(model.Type)! : model.Type, element.ValueKind);
+        if (type.IsEnum)
         {
-            var words = Words(type, model.Options);
-            if (element.ValueKind is not JsonValueKind.String || !words.Contains(element.GetString(), StringComparer.Ordinal))
-                Add(pointer, "unknown-word", $"{Name(pointer)} must be one of {string.Join(", ", words)}; it is {Shown(element)}.");
+            if (!_words.TryGetValue(type, out var words))
+                _words[type] = words = Words(type, model.Options);
+            if (kind is not JsonValueKind.String || !words.Contains(element.GetString(), StringComparer.Ordinal))
+                Add("unknown-word", $"{Name} must be one of {string.Join(", ", words)}; it is {Shown(element)}.");
+            return;
         }
-        else
-            throw new NotSupportedException($"The model has a {type} at {pointer}, which this check does not know.");
+
+        var wanted = Type.GetTypeCode(type) switch
+        {
+            TypeCode.String => kind is JsonValueKind.String ? null : (Sentence)$"text",
+            TypeCode.Boolean => kind is JsonValueKind.True or JsonValueKind.False ? null : (Sentence)$"true or false",
+            TypeCode.Int32 => kind is JsonValueKind.Number && element.TryGetInt32(out _) ? null : (Sentence)$"a whole number",
+            TypeCode.Int64 => kind is JsonValueKind.Number && element.TryGetInt64(out _) ? null : (Sentence)$"a whole number",
+            _ => throw new NotSupportedException($"The model has a {type} at {Pointer}, which this check does not know."),
+        };
+        if (wanted is not null)
+            WrongType(wanted, element);
     }
 
     /// <summary>The words that an enum is written as, from the serializer itself: attributes may be trimmed away.</summary>
     public static IReadOnlyList<string> Words(Type type, JsonSerializerOptions options) =>
         [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(v => JsonSerializer.Serialize(Enum.ToObject(type, v), options.GetTypeInfo(type)).Trim('"'))];
 
-    private bool Expect(JsonElement element, JsonValueKind kind, Sentence what, string pointer) => Is(element.ValueKind == kind, what, element, pointer);
-
-    private bool Is(bool right, Sentence what, JsonElement element, string pointer)
-    {
-        if (!right)
-            Add(pointer, "wrong-type", $"{Name(pointer)} must be {what}; it is {Shown(element)}.");
-        return right;
-    }
+    private void WrongType(Sentence what, JsonElement element) => Add("wrong-type", $"{Name} must be {what}; it is {Shown(element)}.");
 
     private static JsonTypeInfo Info(JsonTypeInfo parent, Type type) => parent.Options.GetTypeInfo(type);
 
     private static Sentence Known(JsonTypeInfo model) => $"Known are {string.Join(", ", model.Properties.Select(p => p.Name))}.";
-
-    private static Sentence Name(string pointer) => pointer.Length == 0 ? (Sentence)$"The document" : $"{pointer}";
 
     private static Sentence Shown(JsonElement element) => element.ValueKind switch
     {
@@ -152,4 +174,17 @@ internal sealed class DocumentShape
         JsonValueKind.Array => $"a list",
         _ => $"{(element.GetRawText() is { Length: > 40 } text ? text[..40] + "…" : element.GetRawText())}",
     };
+
+    private sealed class Layout(JsonTypeInfo model)
+    {
+        public Dictionary<string, (int Place, JsonPropertyInfo Property)> Members { get; } =
+            model.Properties.Index().ToDictionary(p => p.Item.Name, p => p, StringComparer.Ordinal);
+
+        public string[] Required { get; } =
+        [
+            .. model.Properties.Where(p => p.Set is not null || p.AssociatedParameter is not null)
+                .Where(p => p.IsRequired || p.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false })
+                .Select(p => p.Name).Order(StringComparer.Ordinal),
+        ];
+    }
 }

@@ -11,11 +11,12 @@ public static class FencePlan
         var declared = topology.FenceLevels?.Where(l => l.Nodes.Contains(node, StringComparer.Ordinal)).ToList() ?? [];
         if (declared.Count == 0)
             return [.. devices.Select(d => new[] { d })];
+        var named = devices.ToLookup(d => d.Name, StringComparer.Ordinal);
         // A level that lacks one of its devices would pass with a power supply still on, so it is left out whole.
         return
         [
-            .. declared.Where(l => l.Devices.Count > 0 && l.Devices.All(name => devices.Exists(d => d.Name == name)))
-                .Select(l => l.Devices.Select(name => devices.First(d => d.Name == name)).ToArray()),
+            .. declared.Where(l => l.Devices.Count > 0 && l.Devices.All(named.Contains))
+                .Select(l => l.Devices.Select(name => named[name].First()).ToArray()),
         ];
     }
 

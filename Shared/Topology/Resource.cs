@@ -174,6 +174,9 @@ public sealed record OcfResource : Resource
 
     public IReadOnlyDictionary<string, string> Parameters { get; set; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
+    /// <value>Parameters that are secrets although their names do not say so.</value>
+    public IReadOnlyList<string>? SecretParameters { get; init; }
+
     /// <value>True: a clone whose copies start as secondaries. A <see cref="PrimaryResource"/> promotes one.</value>
     public bool? Promotable { get; init; }
 

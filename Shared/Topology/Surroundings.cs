@@ -23,6 +23,9 @@ public sealed record FenceDevice
 
     public IReadOnlyDictionary<string, string> Parameters { get; set; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
+    /// <value>Parameters that are secrets although their names do not say so.</value>
+    public IReadOnlyList<string>? SecretParameters { get; init; }
+
     /// <value>What the device calls a node, by the node's name (pcmk_host_map): an outlet, a virtual machine. Its own name unless set.</value>
     public IReadOnlyDictionary<string, string> Plugs { get; set; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 

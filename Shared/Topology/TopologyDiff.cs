@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Shared.Contracts;
@@ -12,98 +13,128 @@ public static class TopologyDiff
 
     /// <param name="before">Null: there was none, everything is added.</param>
     /// <param name="after">What it becomes.</param>
-    public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after)
+    public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after) =>
+        Compute(before, after, newest: null);
+
+    /// <param name="newest">What it marks as secret is hidden as well.</param>
+    public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after, ClusterTopology? newest)
     {
+        ArgumentNullException.ThrowIfNull(after);
+        if (before is not null)
+            (before, after) = WithoutEqualServices(before, after);
         var changes = new List<TopologyChange>();
-        var old = before is null ? [] : Document(before);
-        Objects("", old, Document(after), changes);
+        var nothing = JsonElement.Parse("{}");
+        Objects("", before is null ? new(nothing, nothing) : Value.Of(before, after, newest), Value.Of(after, before, newest), changes);
         return changes;
-    }
-
-    private static JsonObject Document(ClusterTopology topology) => JsonNode.Parse(CanonicalJson.Write(topology))!.AsObject();
-
-    private static void Objects(string pointer, JsonObject before, JsonObject after, List<TopologyChange> changes)
-    {
-        foreach (var (name, _) in before.Concat(after.Where(p => !before.ContainsKey(p.Key))))
-            Values(JsonPointer.Append(pointer, name), before[name], after[name], changes);
-    }
-
-    private static void Values(string pointer, JsonNode? before, JsonNode? after, List<TopologyChange> changes)
-    {
-        if (JsonNode.DeepEquals(before, after))
-            return;
-        if (before is JsonObject oldObject && after is JsonObject newObject)
-            Objects(pointer, oldObject, newObject, changes);
-        else if (before is JsonArray oldList && after is JsonArray newList && oldList.Concat(newList).All(e => e is JsonObject))
-            Lists(pointer, oldList, newList, changes);
-        else if (before is null || after is null)
-            changes.Add(new TopologyChange(pointer, before is null ? "added" : "removed", Text(pointer, before), Text(pointer, after)));
-        else
-            changes.Add(new TopologyChange(pointer, "changed", Text(pointer, before), Text(pointer, after)));
-    }
-
-    private static void Lists(string pointer, JsonArray before, JsonArray after, List<TopologyChange> changes)
-    {
-        var (oldKeys, newKeys) = (Keys(before), Keys(after));
-        for (var i = 0; i < before.Count; i++)
-        {
-            var j = newKeys.IndexOf(oldKeys[i]);
-            Values(JsonPointer.Append(pointer, oldKeys[i]), before[i], j < 0 ? null : after[j], changes);
-        }
-        for (var j = 0; j < after.Count; j++)
-        {
-            if (!oldKeys.Contains(newKeys[j], StringComparer.Ordinal))
-                Values(JsonPointer.Append(pointer, newKeys[j]), null, after[j], changes);
-        }
-        // The order of resources is the order they start in.
-        var (kept, keptNow) = (oldKeys.Where(newKeys.Contains).ToList(), newKeys.Where(oldKeys.Contains).ToList());
-        if (!kept.SequenceEqual(keptNow, StringComparer.Ordinal))
-            changes.Add(new TopologyChange(pointer, "changed", "order: " + string.Join(", ", kept), "order: " + string.Join(", ", keptNow)));
     }
 
     /// <summary>What names each entry; one that is named twice, or not at all, goes by its place.</summary>
     public static List<string> Keys(JsonArray list)
     {
         ArgumentNullException.ThrowIfNull(list);
-        var seen = new HashSet<string>(list.Count, StringComparer.Ordinal);
-        var keys = new List<string>(list.Count);
-        foreach (var (i, entry) in list.Index())
+        return Unique(list.Select(entry => Key(field => entry!.AsObject()[field]?.ToString())));
+    }
+
+    /// <summary>Services are most of a large document. Leaving out those that are equal and in the same place saves writing them.</summary>
+    private static (ClusterTopology, ClusterTopology) WithoutEqualServices(ClusterTopology before, ClusterTopology after)
+    {
+        var (old, now) = (before.VirtualServices, after.VirtualServices);
+        if (!old.Select(s => s.Name).SequenceEqual(now.Select(s => s.Name), StringComparer.Ordinal)
+            || now.DistinctBy(s => s.Name, StringComparer.Ordinal).Count() < now.Count)
+            return (before, after);
+        var changed = old.Zip(now).Where(pair => !Bytes(pair.First).AsSpan().SequenceEqual(Bytes(pair.Second))).ToList();
+        return (before with { VirtualServices = [.. changed.Select(pair => pair.First)] },
+            after with { VirtualServices = [.. changed.Select(pair => pair.Second)] });
+
+        static byte[] Bytes(VirtualService service) => JsonSerializer.SerializeToUtf8Bytes(service, ContractJson.Default.VirtualService);
+    }
+
+    private static void Objects(string pointer, Value before, Value after, List<TopologyChange> changes) =>
+        Entries(pointer, before.Members(), after.Members(), changes);
+
+    private static void Values(string pointer, Value before, Value after, List<TopologyChange> changes)
+    {
+        if (before.Real.ValueKind is JsonValueKind.Object && after.Real.ValueKind is JsonValueKind.Object)
+            Objects(pointer, before, after, changes);
+        else if (before.IsListOfObjects && after.IsListOfObjects)
+            Lists(pointer, before.Entries(), after.Entries(), changes);
+        else
+            changes.Add(new TopologyChange(pointer, "changed", before.Text, after.Text));
+    }
+
+    private static void Lists(
+        string pointer, OrderedDictionary<string, Value> before, OrderedDictionary<string, Value> after, List<TopologyChange> changes)
+    {
+        Entries(pointer, before, after, changes);
+        // The order of resources is the order they start in.
+        var (kept, keptNow) = (before.Keys.Where(after.ContainsKey).ToList(), after.Keys.Where(before.ContainsKey).ToList());
+        if (!kept.SequenceEqual(keptNow, StringComparer.Ordinal))
+            changes.Add(new TopologyChange(pointer, "changed", "order: " + string.Join(", ", kept), "order: " + string.Join(", ", keptNow)));
+    }
+
+    private static void Entries(
+        string pointer, OrderedDictionary<string, Value> before, OrderedDictionary<string, Value> after, List<TopologyChange> changes)
+    {
+        foreach (var (key, old) in before)
         {
-            var key = Key(entry!.AsObject()) ?? "";
-            keys.Add(key.Length == 0 || !seen.Add(key) ? $"{key}#{i}" : key);
+            if (!after.TryGetValue(key, out var now))
+                changes.Add(new TopologyChange(Below(pointer, key), "removed", old.Text, null));
+            else if (!JsonMarshal.GetRawUtf8Value(old.Real).SequenceEqual(JsonMarshal.GetRawUtf8Value(now.Real)))
+                Values(Below(pointer, key), old, now, changes);
         }
-        return keys;
+
+        foreach (var (key, now) in after.Where(entry => !before.ContainsKey(entry.Key)))
+            changes.Add(new TopologyChange(Below(pointer, key), "added", null, now.Text));
     }
 
-    private static string? Key(JsonObject entry)
+    /// <summary>A plan is also made of documents that break the rules, where a name may have megabytes.</summary>
+    private static string Below(string pointer, string key) => JsonPointer.Append(pointer, ProblemLimits.Shortened(key));
+
+    private static List<string> Unique(IEnumerable<string?> keys)
     {
-        if (entry["name"] is { } name)
-            return name.ToString();
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var unique = new List<string>();
+        foreach (var (i, key) in keys.Index())
+        {
+            var name = string.IsNullOrEmpty(key) ? $"#{i}" : key;
+            while (!seen.Add(name))
+                name += $"#{i}";
+            unique.Add(name);
+        }
+
+        return unique;
+    }
+
+    private static string? Key(Func<string, string?> field)
+    {
         // Of a node: its address on a path. Of a service: a real server. Of a group: preferences and constraints.
-        if (entry["path"] is { } path)
-            return path.ToString();
-        if (entry["address"] is { } address)
-            return address + ":" + (entry["port"] ?? "0");
-        if (entry["node"] is { } node)
-            return node.ToString();
-        return entry["group"] is { } group ? $"{entry["kind"]} {group}" : null;
+        return field("name") ?? field("path")
+            ?? (field("address") is { } address ? $"{address}:{field("port") ?? "0"}" : null)
+            ?? field("node")
+            ?? (field("group") is { } group ? $"{field("kind")} {group}" : null);
     }
 
-    private static string? Text(string pointer, JsonNode? node)
+    /// <summary>A part of a document, and the same part with its secrets hidden. The first is compared, the second is shown.</summary>
+    private readonly record struct Value(JsonElement Real, JsonElement Shown)
     {
-        if (node is null)
-            return null;
-        if (Secrets.IsSecret(pointer[(pointer.LastIndexOf('/') + 1)..]))
-            return Blot;
-        if (pointer == "/alerts/webhooks")
-            node = Secrets.HideWebhooks(node);
-        return node is JsonValue value && value.GetValueKind() is JsonValueKind.String ? value.ToString() : Blotted(node).ToJsonString(CanonicalJson.Model.Options);
-    }
+        public string Text => Shown.ValueKind is JsonValueKind.String ? Shown.GetString()! : Shown.GetRawText();
 
-    private static JsonNode Blotted(JsonNode node)
-    {
-        var copy = node.DeepClone();
-        Secrets.BlotAll(copy, Blot);
-        return copy;
+        public bool IsListOfObjects =>
+            Real.ValueKind is JsonValueKind.Array && Real.EnumerateArray().All(entry => entry.ValueKind is JsonValueKind.Object);
+
+        public static Value Of(ClusterTopology topology, ClusterTopology? other, ClusterTopology? newest) => new(
+            CanonicalJson.ToElement(topology), CanonicalJson.ToElement(Secrets.Hide(topology, other, newest)));
+
+        public OrderedDictionary<string, Value> Members() => new(
+            Real.EnumerateObject().Zip(Shown.EnumerateObject(),
+                (real, shown) => KeyValuePair.Create(real.Name, new Value(real.Value, shown.Value))),
+            StringComparer.Ordinal);
+
+        public OrderedDictionary<string, Value> Entries()
+        {
+            var entries = Real.EnumerateArray().Zip(Shown.EnumerateArray(), (real, shown) => new Value(real, shown)).ToList();
+            var keys = Unique(entries.Select(e => Key(field => e.Shown.TryGetProperty(field, out var value) ? value.ToString() : null)));
+            return new(keys.Zip(entries, KeyValuePair.Create), StringComparer.Ordinal);
+        }
     }
 }

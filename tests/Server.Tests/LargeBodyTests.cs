@@ -52,6 +52,51 @@ public sealed class LargeBodyTests(PortalFixture portal) : IDisposable
         Assert.Equal(errors, await ErrorsAsync(answer));
     }
 
+    [Theory]
+    [InlineData("preview", """{"cuts":[null]}""")]
+    [InlineData("preview", """{"serversLost":[null]}""")]
+    [InlineData("actions/drill", """{"name":"d","steps":[null]}""")]
+    [InlineData("actions/drill", """{"name":"d","steps":[{"name":"s","seconds":1,"cuts":[null]}]}""")]
+    [InlineData("preview", """{"nodesLost":[MANY"lb1"]}""")]
+    public async Task A_list_holds_neither_null_nor_too_many(string route, string body)
+    {
+        var cluster = Samples.Name();
+        await portal.CreateAsync(Samples.Topology(cluster));
+        var many = string.Concat(Enumerable.Repeat("\"lb1\",", Api.RequestLists.MostEntries));
+        using var content = new StringContent(body.Replace("MANY", many, StringComparison.Ordinal), Encoding.UTF8, "application/json");
+        using var answer = await _admin.PostAsync($"/api/v1/clusters/{cluster}/{route}", content);
+        Assert.Equal(1, await ErrorsAsync(answer));
+    }
+
+    [Theory]
+    [InlineData("/api/v1/sign-in")]
+    [InlineData("/api/v1/tokens")]
+    [InlineData("/api/v1/clusters/any/actions/standby")]
+    public async Task A_route_that_takes_no_document_refuses_a_large_body(string route)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, route);
+        request.Content = new StringContent($"{{{new string(' ', Api.BodyLimits.SmallBytes)}}}", Encoding.UTF8, "application/json");
+        request.Headers.ExpectContinue = true;
+        using var answer = await _admin.SendAsync(request);
+        Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);
+        Assert.Contains($"{Api.BodyLimits.SmallBytes}", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"name":"\ud800"}""")]
+    [InlineData("""{"\ud800":1}""")]
+    [InlineData("""{"addresses":[{"path":"\udc00"}]}""")]
+    public async Task A_part_with_a_broken_string_is_refused(string body)
+    {
+        var cluster = Samples.Name();
+        var etag = await portal.CreateAsync(Samples.Topology(cluster));
+        using var request = new HttpRequestMessage(HttpMethod.Patch, $"/api/v1/clusters/{cluster}/nodes/lb1");
+        request.Content = new StringContent(body, Encoding.UTF8, "application/json");
+        request.Headers.TryAddWithoutValidation("If-Match", etag);
+        using var answer = await _admin.SendAsync(request);
+        Assert.Equal(1, await ErrorsAsync(answer));
+    }
+
     private async Task<int> PostAsync(string body, string type)
     {
         using var content = new StringContent(body, Encoding.UTF8, type);

@@ -65,6 +65,7 @@ internal sealed class Composition
     {
         DirectorResource => resource.Identity,
         IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Interface} {ip.Label} {ip.Broadcast}",
+        OcfResource { SecretParameters: not null } ocf => AsRun(ocf with { SecretParameters = null }),
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
         _ => JsonSerializer.Serialize(

@@ -118,7 +118,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         var said = end.Trouble is { } trouble ? trouble : end.Said.Length > 0 ? end.Said : Sentence.Text($"exit code {end.ExitCode}");
         foreach (var (name, value) in device.Parameters)
         {
-            if (Secrets.IsSecret(name) && value.Length > 0)
+            if ((Secrets.IsSecret(name) || device.SecretParameters?.Contains(name, StringComparer.Ordinal) == true) && value.Length > 0)
                 said = said.Replace(value, "***", StringComparison.Ordinal);
         }
 

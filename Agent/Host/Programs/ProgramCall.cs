@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Programs;
 
@@ -16,7 +17,7 @@ public sealed record ProgramCall(params IReadOnlyList<string> Arguments)
     /// <value>It may leave a daemon behind that holds its output open for ever: nobody waits long for the output's end.</value>
     public bool LeavesDaemon { get; init; }
 
-    public override string ToString() => string.Join(' ', Arguments);
+    public override string ToString() => string.Join(' ', InlineSecrets.Hide(Arguments));
 }
 
 /// <summary>How a program ended.</summary>

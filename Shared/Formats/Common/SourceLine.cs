@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
@@ -100,8 +101,9 @@ internal sealed class SourceLine
             if (outcome < ImportOutcome.Warning)
                 (outcome, column) = (ImportOutcome.Warning, dirt[0].Column);
         }
-        var message = Blotted(said is [var only] ? only : Sentence.Join(said));
-        return new ImportLine(File, Number, Math.Max(1, column), Blotted(outcome), outcome, message.ToString()) { Said = message };
+        var message = Blotted(said is [var only] ? only : Sentence.Join(said)).WithArguments(InlineSecrets.Hide);
+        var text = InlineSecrets.Hide(Blotted(outcome));
+        return new ImportLine(File, Number, Math.Max(1, column), text, outcome, message.ToString()) { Said = message };
     }
 
     private int Comment()

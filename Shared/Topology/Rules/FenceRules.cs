@@ -30,6 +30,7 @@ internal static class FenceRules
         if (device.Nodes.Count == 0)
             findings.Warning(at + "/nodes", "fences-nobody", $"The fence device {device.Name} names no node that it can fence.");
         findings.Range(at + "/timeoutMs", device.TimeoutMs, 1_000, 3_600_000, " ms");
+        findings.SecretParameters(at, device.SecretParameters, device.Parameters);
         findings.Range(at + "/attempts", device.Attempts, 1, 10);
         findings.Range(at + "/delayMs", device.DelayMs, 0, LongestDelayMs, " ms");
         foreach (var name in device.Parameters.Keys.Where(FenceParameters.OverridesAction))
@@ -62,7 +63,7 @@ internal static class FenceRules
         {
             findings.Range(JsonPointer.Append(at + "/nodeDelaysMs", node), delay, 0, LongestDelayMs, " ms");
             if (!device.Nodes.Contains(node, StringComparer.Ordinal))
-                NotListed(JsonPointer.Append(at + "/nodeDelaysMs", node), device, node, findings);
+                NotListed(JsonPointer.Append(at + "/nodeDelaysMs", node), device.Name, node, findings);
         }
 
         if (device.PlugParameter is { } name && (!IsWord(name) || FenceParameters.OverridesAction(name)))
@@ -76,11 +77,11 @@ internal static class FenceRules
     {
         foreach (var node in device.Nodes.Where(n => topology.Nodes.Any(known => known.Name == n)).Distinct(StringComparer.Ordinal))
         {
-            var levels = FencePlan.Levels(topology, node).Where(l => l.Any(d => d.Name == device.Name)).ToList();
-            if (levels.Count == 0 && device.Unfence != true)
+            var (used, useless) = findings.Index.LevelsOf(node);
+            if (!used.Contains(device.Name) && device.Unfence != true)
                 findings.Warning(at + "/nodes", "fence-device-unused",
                     $"{device.Name} is in no fence level of {node}, so it never fences it.");
-            else if (levels.Exists(l => l.All(d => FenceParameters.OnlyDecides(d.Agent))))
+            else if (useless.Contains(device.Name))
                 findings.Warning(at + "/agent", "fences-nothing", FenceParameters.FencesNothing(device.Name));
         }
     }
@@ -91,18 +92,19 @@ internal static class FenceRules
             findings.Error(at, "required", $"The fence level {level.Name} needs at least one node and one device.");
         foreach (var (i, node) in level.Nodes.Index())
             findings.Known($"{at}/nodes/{i}", node, topology.Nodes.Select(n => n.Name), $"node");
+        var nodes = level.Nodes.Distinct(StringComparer.Ordinal).ToList();
         foreach (var (i, name) in level.Devices.Index())
         {
-            findings.Known($"{at}/devices/{i}", name, topology.FenceDevices.Select(d => d.Name), $"fence device");
-            if (topology.FenceDevices.FirstOrDefault(d => d.Name == name) is not { } device)
+            findings.Known($"{at}/devices/{i}", name, findings.Index.Devices, $"fence device");
+            if (!findings.Index.Fenced.TryGetValue(name, out var fenced))
                 continue;
-            foreach (var node in level.Nodes.Except(device.Nodes, StringComparer.Ordinal))
-                NotListed($"{at}/devices/{i}", device, node, findings);
+            foreach (var node in nodes.Where(node => !fenced.Contains(node)))
+                NotListed($"{at}/devices/{i}", name, node, findings);
         }
     }
 
-    private static void NotListed(string at, FenceDevice device, string node, Findings findings) =>
-        findings.Error(at, "node-not-listed", $"The fence device {device.Name} does not list {node}. Add it to the device's nodes.");
+    private static void NotListed(string at, string device, string node, Findings findings) =>
+        findings.Error(at, "node-not-listed", $"The fence device {device} does not list {node}. Add it to the device's nodes.");
 
     private static bool IsWord(string text) =>
         text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');

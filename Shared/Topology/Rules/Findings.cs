@@ -3,15 +3,17 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Shared.Topology.Rules;
 
 /// <summary>Collects broken rules.</summary>
-internal sealed class Findings
+internal sealed class Findings(ClusterTopology topology)
 {
     private readonly List<ValidationProblem> _problems = [];
     private int _errors;
 
+    public TopologyIndex Index { get; } = new(topology);
+
     /// <summary>Runs rules until they end, have found as many errors as are shown, or find the cluster too large.</summary>
-    public static IReadOnlyList<ValidationProblem> Of(Action<Findings> rules)
+    public static IReadOnlyList<ValidationProblem> Of(ClusterTopology topology, Action<Findings> rules)
     {
-        var findings = new Findings();
+        var findings = new Findings(topology);
         try
         {
             rules(findings);
@@ -26,7 +28,7 @@ internal sealed class Findings
     public void Error(string pointer, string code, Sentence message)
     {
         _problems.Add(ProblemLimits.Shortened(ValidationProblem.Of(pointer, code, message)));
-        if (++_errors == ProblemLimits.Most || code is "too-many-nodes" or "too-many-groups")
+        if (++_errors == ProblemLimits.Most || code is "too-many-nodes" or "too-many-groups" or "too-many-conditions")
             throw new OperationCanceledException();
     }
 
@@ -47,8 +49,15 @@ internal sealed class Findings
     /// <summary>A name must be that of something that exists.</summary>
     public void Known(string pointer, string name, IEnumerable<string> known, Sentence what)
     {
-        if (!known.Contains(name, StringComparer.Ordinal))
+        if (!(known is IReadOnlySet<string> set ? set.Contains(name) : known.Contains(name, StringComparer.Ordinal)))
             Error(pointer, "unknown-" + what.ToString().Replace(' ', '-'), $"There is no {what} {name}.");
+    }
+
+    /// <summary>A misspelt name would leave the secret in plain view.</summary>
+    public void SecretParameters(string owner, IReadOnlyList<string>? marked, IReadOnlyDictionary<string, string> parameters)
+    {
+        foreach (var (i, name) in (marked ?? []).Index().Where(m => !parameters.ContainsKey(m.Item)))
+            Error($"{owner}/secretParameters/{i}", "unknown-parameter", $"{name} is marked as secret, but no parameter has that name.");
     }
 
     private static string Last(string pointer) => pointer[(pointer.LastIndexOf('/') + 1)..];

@@ -30,7 +30,7 @@ internal static class NodeRules
         foreach (var (i, address) in node.Addresses.Index())
         {
             var at = JsonPointer.Append(list, i);
-            findings.Known(at + "/path", address.Path, topology.Paths.Select(p => p.Name), $"path");
+            findings.Known(at + "/path", address.Path, findings.Index.Paths, $"path");
             if (!seen.Add(address.Path))
                 findings.Error(at + "/path", "duplicate-path", $"{node.Name} has an address on {address.Path} already.");
             if (AddressForm.Check(address.Address, at + "/address", findings) is { } ip && System.Net.IPAddress.IsLoopback(ip) && topology.Nodes.Count > 1)

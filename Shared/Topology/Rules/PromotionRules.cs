@@ -3,15 +3,16 @@ namespace ClusterPortal.Shared.Topology.Rules;
 /// <summary>Promotable clones and their primary roles fit together.</summary>
 internal static class PromotionRules
 {
-    public static void Check(ClusterTopology topology, Group group, string at, Findings findings)
+    public static void Check(Group group, string at, Findings findings)
     {
+        var with = group.Constraints.Where(c => c.Kind is ConstraintKind.With).Select(c => c.Group).ToHashSet(StringComparer.Ordinal);
         foreach (var (i, resource) in group.Resources.Index())
         {
             if (resource is OcfResource { Promotable: true, OnEveryMember: false })
                 findings.Error($"{at}/resources/{i}/promotable", "promotable-not-clone",
                     $"{resource.Name} is promotable, so it must be a clone. Set clone to true.");
             if (resource is PrimaryResource primary)
-                Primary(topology, group, primary, $"{at}/resources/{i}", findings);
+                Primary(group, with, primary, $"{at}/resources/{i}", findings);
         }
 
         if (group.Resources.Any(r => r is PrimaryResource) && group.Conditions?.Any(c => c.Weight != 0) == true)
@@ -19,16 +20,15 @@ internal static class PromotionRules
                 $"Promotion scores rank the nodes for {group.Name}, so its conditions cannot have weights. Remove the weights.");
     }
 
-    private static void Primary(ClusterTopology topology, Group group, PrimaryResource primary, string at, Findings findings)
+    private static void Primary(Group group, HashSet<string> with, PrimaryResource primary, string at, Findings findings)
     {
         if (primary.OnEveryMember || !primary.Exclusive)
             findings.Error(at, "primary-not-exclusive",
                 $"Only one node can be primary: {primary.Name} must be exclusive and not a clone.");
-        var clone = topology.Groups
-            .FirstOrDefault(g => g.Resources.Any(r => r is OcfResource { Promotable: true } && r.Name == primary.Of));
+        var clone = findings.Index.Promotable[primary.Of].FirstOrDefault();
         if (clone is null)
             findings.Error(at + "/of", "unknown-promotable", $"There is no promotable ocf resource named {primary.Of}.");
-        else if (clone != group && !group.Constraints.Any(c => c.Kind is ConstraintKind.With && c.Group == clone.Name))
+        else if (clone != group && !with.Contains(clone.Name))
             findings.Error(at, "primary-without-clone",
                 $"{primary.Name} can be promoted only where {primary.Of} runs. Give {group.Name} the constraint with {clone.Name}.");
     }

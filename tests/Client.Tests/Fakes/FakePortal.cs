@@ -53,6 +53,8 @@ public sealed class FakePortal : IPortal
 
     public Task<PortalUser?> WhoAmI() => Task.FromResult(User);
 
+    public Task<bool> LacksSealingKey() => Task.FromResult(false);
+
     public Feed<IReadOnlyList<ClusterSummary>> WatchClusters() =>
         new(Clusters ?? ClusterJudge.WorstFirst(Others.Prepend(Status).Select(s => ClusterJudge.Summary(s, Now))), _clusters.Reader.ReadAllAsync());
 

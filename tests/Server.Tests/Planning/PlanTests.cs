@@ -59,6 +59,32 @@ public sealed class PlanTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task A_shell_reads_each_command_as_the_words_that_the_agent_uses()
+    {
+        const string Odd = "a b;'c' \"$(d)\" *\\";
+        await portal.CreateAsync(_topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, _topology, "lb1", "lb1");
+        await portal.UntilAsync(_topology.Name, s => s.Nodes[0].Report is not null);
+        var parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["p"] = Odd };
+        Resource[] added =
+        [
+            new FilesystemResource { Name = "disk", Device = Odd, Directory = "/" + Odd, FsType = "xfs", Options = Odd },
+            new LsbResource { Name = "script", Script = "/etc/init.d/x", Arguments = [Odd] },
+            new CommandResource { Name = "job", Start = ["/bin/x", Odd, ""], Stop = ["/bin/true"] },
+            new OcfResource { Name = "agent", Type = "a;b", Parameters = parameters },
+        ];
+        var group = _topology.Groups[0];
+        var plan = await PlanAsync(_topology with { Groups = [group with { Resources = [.. group.Resources, .. added] }] });
+        var script = string.Join('\n', plan.Nodes.SelectMany(n => n.Steps).Select(step => $"printf '%s|' {step.Command}; echo"));
+        Assert.Equal(
+            [
+                $"mount|-t|xfs|-o|{Odd}|{Odd}|/{Odd}|", $"/etc/init.d/x|{Odd}|start|", $"/bin/x|{Odd}||",
+                $"env|OCF_ROOT=/usr/lib/ocf|OCF_RESOURCE_INSTANCE=agent|OCF_RESKEY_p={Odd}|/usr/lib/ocf/resource.d/heartbeat/a;b|start|",
+            ],
+            (await Install.Child.RunAsync(0, "sh", "-c", script)).Split('\n'));
+    }
+
+    [Fact]
     public async Task A_guest_that_has_to_leave_its_node_is_migrated_if_it_may_be()
     {
         var guest = new VmResource { Name = "guest", Config = "guest" };

@@ -110,7 +110,8 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
     private async Task SettledAsync(RealCluster cluster, int revisions, string? description)
     {
         await cluster.WholeAsync();
-        var status = await cluster.UntilAsync(_ => Enumerable.Range(1, 3).All(host => !cluster.RevisionOf(host).OnTrial), "the trial is over");
+        var status =
+            await cluster.UntilAsync(_ => Enumerable.Range(1, 3).All(host => !cluster.RevisionOf(host).OnTrial), "the trial is over");
         Assert.Equal((_before + revisions, description), (status.Cluster.Revision, status.Topology.Description));
     }
 }

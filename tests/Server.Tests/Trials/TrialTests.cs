@@ -69,6 +69,7 @@ public sealed class TrialTests(PortalFixture portal)
         await second.UntilAsync(_topology.Name, s => s.Nodes.All(n => n is { Connected: true, Report: not null }));
         var ended = await second.EndedAsync(_topology.Name, await second.ActAsync(_topology.Name, OperationKind.SelfTest, new { service = "http" }));
         Assert.Equal((OperationState.Done, "self-test on lb1"), (ended.State, ended.Findings.Single()));
+        Assert.Equal(0, await portal.SqlAsync("DELETE FROM forwarded_commands WHERE command || result LIKE '%self-test%'")); // sealed
         await ((IAsyncLifetime)second).DisposeAsync();
     }
 

@@ -1,0 +1,10 @@
+namespace ClusterPortal.Shared.Topology;
+
+/// <summary>A secret in a topology.</summary>
+/// <param name="Place">The JSON pointer of the field that holds it.</param>
+/// <param name="Key">Identifies it across revisions, by names instead of positions. One command may repeat a key.</param>
+/// <param name="Alias">The same for a real server by its address instead of its name; otherwise equal to the key.</param>
+public readonly record struct FoundSecret(string Place, string Key, string Alias, string Value)
+{
+    public override string ToString() => Place;
+}

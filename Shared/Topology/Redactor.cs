@@ -1,0 +1,83 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Text;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Topology;
+
+/// <summary>Removes a topology's secrets from what agents say: a failing program may print its command line or its parameters.</summary>
+public sealed class Redactor
+{
+    /// <summary>Shorter values, such as <c>1</c> for a parameter named passive, occur everywhere by chance.</summary>
+    private const int Shortest = 4;
+
+    /// <summary>Of a longer secret only the start is looked for, which keeps the search table small.</summary>
+    private const int Searched = 32;
+
+    private static readonly ConditionalWeakTable<ClusterTopology, Redactor> Known = [];
+
+    private readonly string[] _longestFirst;
+    private readonly SearchValues<string> _starts;
+
+    private Redactor(ClusterTopology topology)
+    {
+        _longestFirst =
+        [
+            .. SecretPlaces.In(topology).Select(secret => secret.Value).Where(value => value.Length >= Shortest)
+                .Distinct(StringComparer.Ordinal).OrderByDescending(value => value.Length),
+        ];
+        _starts =
+            SearchValues.Create([.. _longestFirst.Select(value => value[..Math.Min(value.Length, Searched)])], StringComparison.Ordinal);
+    }
+
+    public static Redactor Of(ClusterTopology topology) => Known.GetValue(topology, static t => new Redactor(t));
+
+    /// <summary>The same instance if it holds no secret, so that it keeps its message key.</summary>
+    [return: NotNullIfNotNull(nameof(text))]
+    public string? Clean(string? text)
+    {
+        if (text is null || !text.AsSpan().ContainsAny(_starts))
+            return text;
+        var clean = new StringBuilder(text);
+        foreach (var secret in _longestFirst.Where(secret => text.Contains(secret, StringComparison.Ordinal)))
+            clean.Replace(secret, TopologyDiff.Blot);
+        return KeyedText.OrVerbatim(clean.ToString());
+    }
+
+    public NodeReport Clean(NodeReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return _longestFirst.Length == 0 ? report : report with
+        {
+            Groups = report.Groups.Changed((g, _) => Holds(g.Error) ? g with { Error = Clean(g.Error) } : g),
+            Resources = report.Resources.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
+            Checks = report.Checks.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
+            Conditions = report.Conditions.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
+            FenceDevices = report.FenceDevices.Changed((f, _) => Holds(f.Detail) ? f with { Detail = Clean(f.Detail) } : f),
+            Preflight = report.Preflight.Changed((p, _) => Holds(p.Detail) ? p with { Detail = Clean(p.Detail) } : p),
+            Warnings = report.Warnings.Changed((warning, _) => Clean(warning)),
+        };
+    }
+
+    /// <summary>Names stay as they are even if a password equals one, because the portal matches them.</summary>
+    public NodeEvent Clean(NodeEvent happened)
+    {
+        ArgumentNullException.ThrowIfNull(happened);
+        return !happened.Data.Values.Any(Holds) ? happened : happened with
+        {
+            Data = happened.Data.ToDictionary(
+                d => d.Key,
+                d => d.Key is "reason" or "detail" || d.Value.Contains(' ', StringComparison.Ordinal) ? Clean(d.Value) : d.Value,
+                StringComparer.Ordinal),
+        };
+    }
+
+    public CommandResult Clean(CommandResult result)
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        return result with { Error = Clean(result.Error), Findings = result.Findings?.Changed((finding, _) => Clean(finding)) };
+    }
+
+    private bool Holds(string? text) => text.AsSpan().ContainsAny(_starts);
+}
