@@ -24,7 +24,7 @@ public sealed class BodyLimits(RequestDelegate next) : IDisposable
 
     private readonly PartitionedRateLimiter<HttpContext> _turns = PartitionedRateLimiter.Create<HttpContext, string>(http =>
         RateLimitPartition.GetConcurrencyLimiter(
-            http.User.Identity?.Name ?? Callers.AddressOf(http),
+            Callers.TokenIdOf(http.User)?.ToString() ?? http.User.Identity?.Name ?? Callers.PlaceOf(Callers.AddressOf(http)),
             _ => new ConcurrencyLimiterOptions
             {
                 PermitLimit = 1,

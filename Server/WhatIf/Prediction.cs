@@ -62,6 +62,8 @@ public sealed class Prediction
             _cluster[lost]?.PowerOff();
         if (draft is not null)
         {
+            // A constraint may be repeated any number of times, and the planner would read each copy at every step.
+            draft = draft with { Groups = [.. draft.Groups.Select(g => g with { Constraints = [.. g.Constraints.Distinct()] })] };
             TellConditions(draft);
             TellPings(draft, []);
             _cluster.Follow(draft);

@@ -15,6 +15,16 @@ public sealed class LargeTopologyTests
         Assert.InRange(large, small, small * 11);
     }
 
+    [Fact]
+    public void Nested_repeats_in_a_pattern_are_not_expanded()
+    {
+        var check = new HealthCheck { Receive = Enumerable.Range(0, 12).Aggregate("a", (inner, _) => $"(?:{inner}b){{4}}") };
+        var topology = Samples.Pair with { VirtualServices = [Samples.Service with { Check = check }] };
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.DoesNotContain(TopologyRules.Check(topology), p => p.Severity == "error");
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
     private long Reads(int n)
     {
         var (before, after) = (Topology(n, weight: 1), Topology(n, weight: 2));
