@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -11,8 +12,7 @@ public static class AlertConditions
     public const string Silent = "cluster-silent";
     public const string RevisionUnknown = "revision-unknown";
 
-    /// <returns>The faults, and whether any agent is heard: if none is, nothing is known about groups and nodes.</returns>
-    public static (IReadOnlyList<ClusterAlert> Faults, bool Heard) Of(ClusterStatus status, DateTimeOffset now, int silenceSeconds)
+    public static IReadOnlyList<ClusterAlert> Of(ClusterStatus status, DateTimeOffset now, int silenceSeconds)
     {
         ArgumentNullException.ThrowIfNull(status);
         var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).Select(n => n.Report!).ToList();
@@ -22,16 +22,16 @@ public static class AlertConditions
         else if (fresh.Count == 0 && status.Nodes.Any(n => n.Enrolled))
             faults.Add(Fault(Silent, "", ("seconds", silenceSeconds.ToString(CultureInfo.InvariantCulture))));
         if (fresh.Count == 0)
-            return (faults, false);
+            return faults;
 
         // Until the cut-over, the predecessor runs the groups and the agents form no cluster.
         if (fresh.RemoveAll(r => r.CutOver is { Observing: true }) > 0 && !fresh.Exists(r => r.Membership.Quorate))
-            return (faults, true);
+            return faults;
 
         var quorate = fresh.FindAll(r => r.Membership.Quorate);
         var members = (quorate.Count > 0 ? quorate : fresh).SelectMany(r => r.Membership.Partition).ToHashSet(StringComparer.Ordinal);
         var hearsAllMembers = members.IsSubsetOf(fresh.Select(r => r.Node));
-        faults.AddRange(status.Topology.Groups.Where(g => g is { Disabled: false, Unmanaged: not true } && g.Resources.Count > 0)
+        faults.AddRange(Watched(status)
             .Select(g => OfGroup(g.Name, fresh, hearsAllMembers || quorate.Count == 0)).OfType<ClusterAlert>());
         faults.AddRange(status.Nodes.Where(n => n.Enrolled && !members.Contains(n.Name)).Select(n => Fault("node-lost", n.Name)));
         faults.AddRange(fresh
@@ -40,8 +40,15 @@ public static class AlertConditions
                 .Select(p => (p.Path, r.Node)))
             .Where(p => status.Topology.Paths.Any(declared => declared.Name == p.Path))
             .GroupBy(p => p.Path, p => p.Node, StringComparer.Ordinal).Select(p => Fault("path-down", p.Key, ("nodes", Names(p)))));
-        return (faults, true);
+        return faults;
     }
+
+    /// <summary>The groups that should run. Disabling a group's first resource disables the group.</summary>
+    internal static IEnumerable<Group> Watched(ClusterStatus status) =>
+        EnabledResources.Of(status.Topology).Groups.Where(g => g is { Disabled: false, Unmanaged: not true, Resources.Count: > 0 });
+
+    internal static bool IsUnfit(CandidateReport candidate) =>
+        candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
 
     /// <param name="seesOwners">No node that the portal cannot hear may be running the group.</param>
     private static ClusterAlert? OfGroup(string group, List<NodeReport> fresh, bool seesOwners)
@@ -63,10 +70,7 @@ public static class AlertConditions
     {
         if (plan is null || plan.Candidates.Count(c => c.Verdict != "ruled-out") != 1)
             return null;
-        var unfit = plan.Candidates.Where(c => c is
-        {
-            Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost",
-        }).Select(c => c.Node).ToList();
+        var unfit = plan.Candidates.Where(IsUnfit).Select(c => c.Node).ToList();
         return unfit.Count > 0 ? Fault("no-standby", group, ("nodes", Names(unfit))) : null;
     }
 

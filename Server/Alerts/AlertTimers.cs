@@ -16,21 +16,18 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <summary>Called once a second. Repeats a change until the snapshot shows that it is stored.</summary>
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now)
     {
-        var (faults, heard) = AlertConditions.Of(status, now, silenceSeconds);
+        var faults = AlertConditions.Of(status, now, silenceSeconds);
         var open = status.Alerts.Open;
         List<(ClusterAlert Alert, bool Open)> changes =
         [
             .. faults.ExceptBy(open.Select(Key), Key).Select(a => (a, true)),
-            .. open.ExceptBy(faults.Select(Key), Key).Where(a => IsOver(a, heard, status)).Select(a => (a, false)),
+            .. open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now)).Select(a => (a, false)),
         ];
         _looks = changes.ToDictionary(c => Key(c.Alert), c => _looks.GetValueOrDefault(Key(c.Alert)) + 1);
         return changes.FindAll(c => _looks[Key(c.Alert)] > SecondsFor(c.Alert, c.Open));
     }
 
     private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);
-
-    private static bool IsOver(ClusterAlert alert, bool heard, ClusterStatus status) =>
-        heard || alert.Kind == AlertConditions.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled);
 
     private int SecondsFor(ClusterAlert alert, bool open) =>
         !open ? Math.Min(holdSeconds, MostSecondsToResolve) : alert.Kind == AlertConditions.Silent ? silenceSeconds : holdSeconds;

@@ -75,7 +75,9 @@ public sealed class AlertConditionTests
     [Fact]
     public void What_another_node_said_in_the_previous_message_is_not_repeated_but_a_second_failure_is()
     {
-        static ClusterEvent Dead(string node, int second) => new(second, "web", node, second, Pictures.Now.AddSeconds(second),
+        // The wall clock of web1 is 40 s slow.
+        static ClusterEvent Dead(string node, int second) => new(second, "web", node, second * 1_000_000L,
+            Pictures.Now.AddSeconds(node == "web1" ? second - 40 : second),
             EventKind.NodeDead, EventSeverity.Error, new Dictionary<string, string> { ["peer"] = "lb1" });
         var lines = new AlertLines(new Kinds());
 
@@ -83,8 +85,66 @@ public sealed class AlertConditionTests
         Assert.Single(lines.Of([Dead("web1", 30), Dead("lb2", 31)], [Dead("lb2", 0)]));
     }
 
+    [Fact]
+    public void A_wait_for_quorum_does_not_hide_the_wait_for_an_operator_that_follows()
+    {
+        static ClusterEvent Waits(string node, string reason) => new(1, "web", node, 1, Pictures.Now,
+            EventKind.GroupWaiting, EventSeverity.Error, new Dictionary<string, string> { ["group"] = "vip", ["reason"] = reason });
+        Assert.Single(new AlertLines(new Kinds()).Of([Waits("lb2", "fencing")], [Waits("lb1", "quorum")]));
+    }
+
+    [Fact]
+    public void A_group_whose_first_resource_is_disabled_is_not_down()
+    {
+        var (group, stopped) = (Healthy.Topology.Groups[0], Healthy.With("lb1", r => r with { Groups = [] }));
+        var disabled = group with { Resources = [group.Resources[0] with { Disabled = true }, group.Resources[1]] };
+        Assert.Empty(Faults(stopped with { Topology = Healthy.Topology with { Groups = [disabled] } }));
+    }
+
+    [Fact]
+    public void A_group_that_now_waits_for_an_operator_or_cannot_be_seen_has_not_recovered()
+    {
+        var waits = Healthy.With("lb1", r => r with { Groups = [], Placement = [new() { Group = "vip", WaitingFor = "cleanup" }] });
+        var unseen = Healthy.WithNode("lb1", n => n with { Connected = false });
+        Assert.False(Resolves("group-down", "vip", waits));
+        Assert.False(Resolves("group-down", "vip", unseen));
+        Assert.False(Resolves("group-blocked", "vip", unseen));
+        Assert.True(Resolves("group-blocked", "vip", Healthy));
+        Assert.True(Resolves("group-down", "vip", unseen with { Topology = Healthy.Topology with { Groups = [] } }));
+    }
+
+    [Theory]
+    [InlineData("ruled-out", "not-member", false)]
+    [InlineData("ruled-out", "not-preferred", true)]
+    [InlineData("possible", "lower-score", true)]
+    public void An_unfit_standby_that_dies_has_not_recovered(string verdict, string reason, bool resolves)
+    {
+        PlacementReport plan = new() { Group = "vip", Candidates = [new("lb1", "chosen", 1, "preferred"), new("lb2", verdict, 0, reason)] };
+        Assert.Equal(resolves, Resolves("no-standby", "vip", Healthy.With("lb1", r => r with { Placement = [plan] })));
+    }
+
+    [Theory]
+    [InlineData(false, PathState.Down)]
+    [InlineData(true, PathState.Up)]
+    public void A_dead_path_whose_peer_dies_has_not_recovered(bool up, PathState state) => Assert.Equal(up, Resolves("path-down", "lan",
+        Healthy.With("lb1", r => r with { Peers = [new() { Node = "lb2", Up = up, Paths = [new() { Path = "lan", State = state }] }] })));
+
+    [Fact]
+    public void A_lost_node_is_not_back_when_the_others_lose_quorum_too()
+    {
+        var split = Healthy.Nodes.Aggregate(Healthy, (s, n) => s.With(n.Name, r => r with { Membership = new() { Partition = [n.Name] } }));
+        Assert.False(Resolves("node-lost", "lb2", split));
+        Assert.True(Resolves("node-lost", "lb2", Healthy));
+    }
+
+    private static bool Resolves(string kind, string subject, ClusterStatus status)
+    {
+        var open = new ClusterAlerts([new(kind, subject, Pictures.Now, new Dictionary<string, string> { ["nodes"] = "lb1" })], []);
+        return new AlertTimers(silenceSeconds: 0, holdSeconds: 0).Look(status with { Alerts = open }, Pictures.Now).Any(c => !c.Open);
+    }
+
     private static List<string> Faults(ClusterStatus status) =>
-        [.. AlertConditions.Of(status, Pictures.Now, 45).Faults.Select(f => $"{f.Kind} {f.Subject}")];
+        [.. AlertConditions.Of(status, Pictures.Now, 45).Select(f => $"{f.Kind} {f.Subject}")];
 
     private sealed class Kinds : IEventWording
     {
