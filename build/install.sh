@@ -74,6 +74,7 @@ install_for_test() {
   install_without_services \
     "keepalived|the original to compare with|have keepalived" \
     "pgbouncer|a connection pooler in front of the portal's database|test -x /usr/sbin/pgbouncer" \
+    "prometheus|tests the metrics, alert rules and dashboard queries|have promtool" \
     "ldirectord|the original to compare with|test -e /usr/sbin/ldirectord" \
     "haproxy|a real service for node conditions|have haproxy"
   install_packages \

@@ -137,6 +137,7 @@ stage_server() {
   chmod 0755 "$1/usr/sbin/$name"
   install -D -m 0644 -t "$1/usr/lib/systemd/system" "$packaging/server/$name.service"
   install -D -m 0644 -t "$1/etc/clusterportal" "$packaging/server/server.conf"
+  install -D -m 0644 -t "$1/usr/share/clusterportal/monitoring" "$packaging"/server/monitoring/*
   install -D -m 0644 -t "$downloads" "$packages"/clusterportal-agent*
   write_checksums "$downloads"
 }

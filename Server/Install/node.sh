@@ -161,6 +161,7 @@ draft_settings() {
 # Settings of the ClusterPortal agent. After a change: clusterportal-agent restart
 #ca-file = /etc/clusterportal/ca.pem
 #proxy = http://proxy.example:3128
+#metrics = 192.0.2.11:9469
 #watchdog = /dev/watchdog
 #watchdog-seconds = 10
 TEXT

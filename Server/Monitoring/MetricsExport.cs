@@ -1,10 +1,12 @@
 using System.Diagnostics.Metrics;
+using System.IO.Compression;
 using System.Text;
 using System.Text.RegularExpressions;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Monitoring;
 using OpenTelemetry.Metrics;
 
 namespace ClusterPortal.Server.Monitoring;
@@ -12,18 +14,11 @@ namespace ClusterPortal.Server.Monitoring;
 /// <summary>Serves the metrics of the portal, its database driver and the runtime at <c>/metrics</c>.</summary>
 public static partial class MetricsExport
 {
-    /// <summary>
-    /// Label combinations of one of our metrics since the portal started. The exporter's default of 2,000 is too few for 1,000 VIPs
-    /// that have failed over. Further combinations are merged into one series with the label <c>otel_metric_overflow</c>.
-    /// </summary>
-    private const int MaxSeries = 100_000;
-
     public static void Add(IServiceCollection services)
     {
         services.AddSingleton<PortalMetrics>();
         services.AddOpenTelemetry().WithMetrics(metrics => metrics
-            .AddInstrumentation<PortalMetrics>()
-            .AddMeter(PortalMetrics.MeterName, "Npgsql", "System.Runtime", "Microsoft.AspNetCore*")
+            .AddMeter("Npgsql", "System.Runtime", "Microsoft.AspNetCore*")
             .AddView(View)
             .AddPrometheusExporter(o =>
             {
@@ -35,13 +30,12 @@ public static partial class MetricsExport
 
     public static void Map(IEndpointRouteBuilder app) => app
         .MapPrometheusScrapingEndpoint("/metrics", meterProvider: null,
-            scrape => scrape.Use(AdmitAsync).Use(KeepSeriesAsync), optionsName: null)
+            scrape => scrape.Use(AdmitAsync).Use(AnswerAsync), optionsName: null)
         .WithMetadata(new HttpMethodMetadata([HttpMethods.Get]))
         .AllowAnonymous();
 
     private static MetricStreamConfiguration? View(Instrument instrument) => instrument.Meter.Name switch
     {
-        PortalMetrics.MeterName => new MetricStreamConfiguration { CardinalityLimit = MaxSeries },
         // It would time every component of every open page each second.
         "Microsoft.AspNetCore.Components.Lifecycle" => MetricStreamConfiguration.Drop,
         _ => null,
@@ -61,11 +55,31 @@ public static partial class MetricsExport
         return export(http);
     }
 
+    private static async Task AnswerAsync(HttpContext http, RequestDelegate export)
+    {
+        var nodes = true;
+        if (http.Request.Query["nodes"] is { Count: > 0 } asked && !bool.TryParse(asked, out nodes))
+        {
+            await Problems.Of(StatusCodes.Status400BadRequest, "bad-request", "Set nodes to true or false.").ExecuteAsync(http);
+            return;
+        }
+
+        var gzip = http.Request.GetTypedHeaders().AcceptEncoding.Any(e => e.Value == "gzip" && e.Quality is null or > 0);
+        var lines = await http.RequestServices.GetRequiredService<PortalMetrics>().LinesAsync(nodes);
+        lines = lines.Append(await FrameworkSeriesAsync(http, export));
+        (http.Response.ContentType, http.Response.ContentLength) = (MetricText.ContentType, null);
+        http.Response.Headers.ContentEncoding = gzip ? "gzip" : null;
+        await using var packed = gzip ? new GZipStream(http.Response.Body, CompressionLevel.Fastest, leaveOpen: true) : null;
+        await using var writer = new StreamWriter(packed ?? http.Response.Body, MetricText.Encoding, 16 * 1024, leaveOpen: true);
+        foreach (var line in lines)
+            await writer.WriteAsync(line.AsMemory(), http.RequestAborted);
+    }
+
     /// <summary>
     /// A label value in another spelling is another series to a scraper, and the exporter has no option for spelling. OpenMetrics would
     /// turn le="1" into le="1.0", so the classic format is always used; Boolean labels stay True and False as in the first release.
     /// </summary>
-    private static async Task KeepSeriesAsync(HttpContext http, RequestDelegate export)
+    private static async Task<string> FrameworkSeriesAsync(HttpContext http, RequestDelegate export)
     {
         (http.Request.Headers.Accept, http.Request.Headers.AcceptEncoding) = (default, default);
         using var exported = new MemoryStream();
@@ -80,8 +94,7 @@ public static partial class MetricsExport
             http.Response.Body = body;
         }
 
-        var text = BooleanInitial().Replace(Encoding.UTF8.GetString(exported.ToArray()), initial => initial.Value.ToUpperInvariant());
-        await http.Response.WriteAsync(text, http.RequestAborted);
+        return BooleanInitial().Replace(Encoding.UTF8.GetString(exported.ToArray()), initial => initial.Value.ToUpperInvariant());
     }
 
     [GeneratedRegex("""(?<=[{,]aspnetcore_\w+_is_\w+=")(t(?=rue")|f(?=alse"))""", RegexOptions.ExplicitCapture, 10_000)]

@@ -1,57 +1,67 @@
-using System.Diagnostics.Metrics;
-using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Monitoring;
+using Npgsql;
 
 namespace ClusterPortal.Server.Monitoring;
 
-/// <summary>What the portal knows of its clusters, for alerts that outlive any page. Read when scraped.</summary>
-public sealed class PortalMetrics : IDisposable
+/// <summary>Collects the portal's own series and those of its clusters and nodes when it is scraped.</summary>
+public sealed class PortalMetrics(LiveClusters live, Database database, NpgsqlDataSource source, SignInGuard signIns, TimeProvider time)
 {
-    public const string MeterName = "ClusterPortal";
+    /// <summary>Well below Prometheus's default timeout of 10 s: a database that hangs must not fail the scrape.</summary>
+    private static readonly TimeSpan LongestQuery = TimeSpan.FromSeconds(2);
 
-    private readonly Meter _meter = new(MeterName);
-    private readonly LiveClusters _live;
+    private static readonly string Version =
+        typeof(PortalMetrics).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
 
-    public PortalMetrics(LiveClusters live, Database database)
+    private readonly ConditionalWeakTable<LiveCluster, FailoverTally> _failovers = [];
+
+    public static IReadOnlyList<Metric<PortalMetrics>> Own { get; } =
+    [
+        new("clusterportal_build_info", "The portal's version", _ => [new(1, ("version", Version))]),
+        new("clusterportal_database_up", "1 when the portal reaches its database", p => [Sample.Of(p.DatabaseUp)]),
+        new("clusterportal_sign_in_failures_total", "Failed sign-ins at this replica", p => [new(p.SignInFailures)]),
+    ];
+
+    private bool DatabaseUp => !database.Away;
+
+    private long SignInFailures => signIns.Failures;
+
+    /// <param name="nodes">Include the series of each node's report.</param>
+    public async Task<IEnumerable<string>> LinesAsync(bool nodes)
     {
-        ArgumentNullException.ThrowIfNull(database);
-        _live = live;
-        _meter.CreateObservableGauge("clusterportal_database_up", () => database.Away ? 0 : 1, description: "1 when the portal reaches its database");
-        _meter.CreateObservableGauge("clusterportal_agents_connected", () => PerCluster(s => s.AgentsConnected), description: "Agents of nodes that are connected");
-        _meter.CreateObservableGauge("clusterportal_nodes", () => PerCluster(s => s.NodesTotal), description: "Nodes that are declared");
-        _meter.CreateObservableGauge("clusterportal_nodes_up", () => PerCluster(s => s.NodesUp), description: "Nodes in a partition with quorum");
-        _meter.CreateObservableGauge("clusterportal_revision", () => PerCluster(s => s.Cluster.Revision), description: "The newest revision");
-        _meter.CreateObservableGauge("clusterportal_agents_on_revision", () => PerCluster(s => s.AgentsOnRevision), description: "Agents that have applied the newest revision");
-        _meter.CreateObservableGauge("clusterportal_healthy", () => PerCluster(s => s.Verdict.Grade == "good" ? 1 : 0), description: "1 when the verdict is good");
-        _meter.CreateObservableGauge("clusterportal_vip_owner", Owners, description: "1 for the node that answers for the address");
-        _meter.CreateObservableGauge("clusterportal_agent_loop_lateness_seconds_bucket", Lateness, description: "Deadlines that a node's agent met no later than le since its start");
+        var undelivered = await ReadUndeliveredAsync();
+        var now = time.GetUtcNow();
+        var clusters = live.All.Select(cluster =>
+        {
+            var status = cluster.Snapshots.Now;
+            return new ScrapedCluster(status, now, _failovers.GetOrCreateValue(cluster).Count(status),
+                undelivered?.GetValueOrDefault(status.Cluster.Id, UndeliveredAlerts.None));
+        }).DistinctBy(c => c.Status.Cluster.Name, StringComparer.Ordinal).ToList();
+        var text = new MetricText();
+        return text.Lines(Own, [this], _ => [])
+            .Concat(text.Lines(nodes ? ClusterMetrics.All.Append(ClusterMetrics.Lateness) : ClusterMetrics.All, clusters,
+                c => [("cluster", c.Status.Cluster.Name)]))
+            .Concat(text.Lines(NodeMetrics.All, nodes ? [.. clusters.SelectMany(c => c.Reporting)] : [], n => n.Identify()))
+            .Concat(text.End());
     }
 
-    // Cumulative, as Prometheus counts a histogram's buckets.
-    private IEnumerable<Measurement<long>> Lateness()
+    private async Task<IReadOnlyDictionary<Guid, UndeliveredAlerts>?> ReadUndeliveredAsync()
     {
-        foreach (var status in _live.All.Select(c => c.Snapshots.Now))
+        if (database.Away)
+            return null;
+        using var deadline = new CancellationTokenSource(LongestQuery, time);
+        try
         {
-            foreach (var node in status.Nodes)
-            {
-                long met = 0;
-                foreach (var bucket in node.Report?.LoopLateness ?? [])
-                {
-                    var le = bucket.UpToMs is { } ms ? (ms / 1000).ToString(CultureInfo.InvariantCulture) : "+Inf";
-                    yield return new Measurement<long>(met += bucket.Count, new("cluster", status.Cluster.Name), new("node", node.Name), new KeyValuePair<string, object?>("le", le));
-                }
-            }
+            // Npgsql itself waits for the server to confirm a cancellation.
+            return await UndeliveredAlerts.ReadAsync(source, deadline.Token).WaitAsync(deadline.Token);
+        }
+        catch (Exception e) when (e is OperationCanceledException or NpgsqlException || Database.IsAway(e))
+        {
+            return null;
         }
     }
-
-    public void Dispose() => _meter.Dispose();
-
-    private IEnumerable<Measurement<long>> PerCluster(Func<ClusterSummary, long> value) =>
-        _live.Overview.Select(s => new Measurement<long>(value(s), new KeyValuePair<string, object?>("cluster", s.Cluster.Name)));
-
-    private IEnumerable<Measurement<long>> Owners() =>
-        _live.Overview.SelectMany(s => s.Addresses.Where(a => a.Node is not null).Select(a => new Measurement<long>(1,
-            new("cluster", s.Cluster.Name), new("vip", a.Address), new KeyValuePair<string, object?>("node", a.Node))));
 }

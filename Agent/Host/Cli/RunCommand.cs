@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Agent.Host.Monitoring;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Settings;
@@ -78,11 +79,12 @@ internal static partial class RunCommand
         using var kernel = new LinuxKernel();
         var simulated = IpvsSupport.SimulationRequested ? new MemoryIpvs() : null;
         PortalLink? link = null;
+        MetricsServer? metrics = null;
         await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(),
             kernel, simulated, PingAsker.Ask, loggers)
         {
             Watchdog = settings.Watchdog is { } device ? (device, TimeSpan.FromSeconds(settings.WatchdogSeconds)) : null,
-            SettingsProblems = settings.Problems,
+            SettingsProblems = () => metrics?.Problem is { } problem ? [.. settings.Problems, problem] : settings.Problems,
             Resolves = NameWatch.SystemResolves,
             SeesPredecessors = true,
             Time = time,
@@ -97,8 +99,15 @@ internal static partial class RunCommand
             request => RefuseRestart(request, settings, read) ?? daemon.Control.Answer(request, Describe(portal, link)));
         using var end = new CancellationTokenSource();
         var linked = link?.RunAsync(end.Token) ?? Task.CompletedTask;
+        await using var served = metrics = ServeMetrics(settings, daemon, link, time, log);
         SystemdNotify.Ready($"{identity.Node} of {identity.Cluster}");
         await WaitAsync(daemon.Replacement.Replaced, time, stop);
+        return await EndAsync(daemon, link, linked, end, time);
+    }
+
+    private static async Task<End> EndAsync(
+        AgentDaemon daemon, PortalLink? link, Task linked, CancellationTokenSource end, TimeProvider time)
+    {
         if (!daemon.Replacement.TryKeepPlace())
         {
             // A signal may have come while the answer to the next process was still being written.
@@ -126,6 +135,19 @@ internal static partial class RunCommand
         if (settings.Watchdog is { } device)
             Softdog.LoadIfMissing(device, log);
         return settings;
+    }
+
+    // A stand-in leaves the port to the process that it stands in for.
+    private static MetricsServer? ServeMetrics(AgentSettings settings, AgentDaemon daemon, PortalLink? link, TimeProvider time, ILogger log)
+    {
+        return settings.Metrics is { } address && !StandIn.Here ? new MetricsServer(address, Lines, time, log) : null;
+
+        IEnumerable<string> Lines()
+        {
+            var (identity, topology) = (daemon.Memory.Identity, daemon.Memory.Topology);
+            return new AgentMetrics(new(topology?.Name ?? identity.Cluster, identity.Node, daemon.Duties.Status.Report()),
+                topology, link?.Connected, daemon.Events.Pending).Lines();
+        }
     }
 
     // A restart leaves the watchdog armed for the next process. If that one did not feed it, the machine would be reset.

@@ -88,7 +88,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
         var status = new StatusReporter(parts.IncarnationText, Memory, _loop, _board, _counters,
-            new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer),
+            new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events),
             new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems),
             time);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, log);

@@ -16,7 +16,7 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     public (string Device, TimeSpan Timeout)? Watchdog { get; init; }
 
     /// <value>What is wrong in agent.conf.</value>
-    public IReadOnlyList<string> SettingsProblems { get; init; } = [];
+    public Func<IReadOnlyList<string>> SettingsProblems { get; init; } = () => [];
 
     /// <value>Whether a host name has an address; null: names are not looked at.</value>
     public Func<string, bool>? Resolves { get; init; }

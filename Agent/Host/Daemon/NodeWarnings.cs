@@ -11,7 +11,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The warnings of this node's status report.</summary>
 internal sealed class NodeWarnings(
     StateDirectory state, AgentMemory memory, EventLog events, LoopLifecycle loop, NodeCommands commands,
-    Director director, AddressGate gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, IReadOnlyList<string> settingsProblems)
+    Director director, AddressGate gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, Func<IReadOnlyList<string>> settingsProblems)
 {
     public List<string> Collect()
     {
@@ -40,7 +40,7 @@ internal sealed class NodeWarnings(
             warnings.Add(NodeWarning.DiskRefuses);
         foreach (var damage in state.Damage)
             warnings.Add(NodeWarning.Of(NodeWarning.StateDamaged, $"{damage}"));
-        foreach (var problem in settingsProblems)
+        foreach (var problem in settingsProblems())
             warnings.Add(NodeWarning.Of(NodeWarning.BadSetting, $"{problem}"));
         foreach (var (resource, reason) in leftOvers.Left)
             warnings.Add(NodeWarning.Of(NodeWarning.LeftOver, $"{resource}: {reason}"));

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
@@ -16,7 +17,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The parts outside the loop that each contribute a section to the status report.</summary>
 internal sealed record StatusSources(
     Director Director, PingWatch Pings, ProgramRunner Programs, ConditionWatch Conditions, FenceWatch FenceDevices, MachineWatch Machine,
-    Observer Observer);
+    Observer Observer, EventLog Events);
 
 /// <summary>Completes the loop's latest report to this node's status. Safe from any thread.</summary>
 internal sealed class StatusReporter(
@@ -33,6 +34,8 @@ internal sealed class StatusReporter(
         var latest = board.Latest;
         var counters = agentCounters.Snapshot();
         foreach (var (name, value) in latest?.Counters ?? new SortedDictionary<string, long>(StringComparer.Ordinal))
+            counters[name] = value;
+        foreach (var (name, value) in sources.Events.Counts)
             counters[name] = value;
         var report = latest
             ?? new NodeReport { Node = memory.Identity.Node, Incarnation = incarnation, Sequence = 0, At = default, AgentVersion = "" };

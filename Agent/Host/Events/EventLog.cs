@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Monitoring;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Events;
@@ -26,6 +28,9 @@ public sealed partial class EventLog : IEventSink, IDisposable
     private readonly Queue<NodeEvent> _queue = new();
     private readonly SemaphoreSlim _durable = new(0, 1);
     private readonly Thread _thread;
+    private readonly Dictionary<string, StrongBox<long>> _counts =
+        EventCounters.All.ToDictionary(name => name, _ => new StrongBox<long>(), StringComparer.Ordinal);
+
     private EventSpool? _spool;
     private long _acknowledged;
     private long _overflowed;
@@ -53,6 +58,9 @@ public sealed partial class EventLog : IEventSink, IDisposable
     /// <summary>Events that the portal has not stored. Never waits for the disk.</summary>
     public long Pending => Volatile.Read(ref _pending);
 
+    /// <summary>How many events each of <see cref="EventCounters"/> has seen.</summary>
+    public IEnumerable<(string Name, long Value)> Counts => _counts.Select(c => (c.Key, Volatile.Read(ref c.Value.Value)));
+
     public void Emit(string kind, EventSeverity severity, params ReadOnlySpan<(string Name, string Value)> data)
     {
         var particulars = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -63,6 +71,8 @@ public sealed partial class EventLog : IEventSink, IDisposable
 
     public void Emit(string kind, EventSeverity severity, IReadOnlyDictionary<string, string> data)
     {
+        if (EventCounters.Of(kind) is { } counter)
+            Interlocked.Increment(ref _counts[counter].Value);
         var one = new NodeEvent { Sequence = 0, Order = Clock.Next(), At = _time.GetUtcNow(), Kind = kind, Severity = severity, Data = data };
         lock (_queue)
         {

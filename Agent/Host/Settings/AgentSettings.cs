@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Storage;
@@ -27,6 +28,9 @@ public sealed class AgentSettings
     public string? Watchdog { get; private set; }
 
     public int WatchdogSeconds { get; private set; } = DefaultWatchdogSeconds;
+
+    /// <value>Where metrics are served; null: nowhere.</value>
+    public IPEndPoint? Metrics { get; private set; }
 
     /// <value>Never quotes a line: it may hold a password.</value>
     public IReadOnlyList<string> Problems => _problems;
@@ -72,7 +76,7 @@ public sealed class AgentSettings
             value = value[1..^1];
         switch (key)
         {
-            case "portal" or "ca-file" or "proxy" or "watchdog" or "watchdog-seconds" when value.Length == 0:
+            case "portal" or "ca-file" or "proxy" or "watchdog" or "watchdog-seconds" or "metrics" when value.Length == 0:
                 return null;
             case "portal" when IsPortal(value):
                 Portal = value;
@@ -90,6 +94,9 @@ public sealed class AgentSettings
                 && seconds is >= 2 and <= 3_600:
                 WatchdogSeconds = seconds;
                 return null;
+            case "metrics" when IPEndPoint.TryParse(value, out var address) && address.Port > 0:
+                Metrics = address;
+                return null;
             default:
                 return Remedy(key);
         }
@@ -103,6 +110,7 @@ public sealed class AgentSettings
             "ca-file" => "/etc/clusterportal/ca.pem",
             "proxy" => "http://proxy.example:3128",
             "watchdog" => "/dev/watchdog",
+            "metrics" => "192.0.2.11:9469",
             _ => null,
         };
         if (example is not null)
@@ -111,7 +119,7 @@ public sealed class AgentSettings
     }
 
     private static Sentence Unknown() =>
-        (Sentence)$"write key = value with one of the keys portal, ca-file, proxy, watchdog and watchdog-seconds";
+        (Sentence)$"write key = value with one of the keys portal, ca-file, proxy, metrics, watchdog and watchdog-seconds";
 
     private static bool IsPortal(string value)
     {

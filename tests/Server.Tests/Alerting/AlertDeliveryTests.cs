@@ -46,7 +46,7 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         await receiver.ToldAsync("reporting again");
 
         Assert.Collection(receiver.Lines,
-            line => Assert.Contains("The cluster is silent", line, StringComparison.Ordinal),
+            line => Assert.Contains("no agent has reported", line, StringComparison.Ordinal),
             line => Assert.Contains("Resolved", line, StringComparison.Ordinal));
         await third.UntilAsync("web", s => s.Alerts is { Open: [], Deliveries: [{ State: "delivered" }, { State: "delivered" }] });
     }

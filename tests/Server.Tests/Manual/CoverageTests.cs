@@ -1,11 +1,13 @@
-using System.Diagnostics.Metrics;
 using System.Reflection;
+using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Monitoring;
 
 namespace ClusterPortal.Server.Tests.Manual;
 
 /// <summary>The manual lists exactly the events, warnings and metrics that the product has.</summary>
-public sealed class CoverageTests(PortalFixture portal) : IClassFixture<PortalFixture>
+public sealed class CoverageTests
 {
     [Fact]
     public void Every_event_kind_is_documented() => AssertSame(Constants(typeof(EventKind)), new ManualPage("docs/events.md").Entries());
@@ -17,16 +19,12 @@ public sealed class CoverageTests(PortalFixture portal) : IClassFixture<PortalFi
     [Fact]
     public void Every_metric_is_documented()
     {
-        Assert.NotNull(portal.Services); // a running portal has published its instruments, with or without a value
-        var names = new System.Collections.Concurrent.ConcurrentBag<string>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Meter.Name is "ClusterPortal")
-                names.Add(instrument.Name);
-        };
-        listener.Start();
-        AssertSame(names, new ManualPage("docs/metrics.md").Entries("Portal metrics"));
+        var page = new ManualPage("docs/metrics.md");
+        AssertSame(PortalMetrics.Own.Select(m => m.Name).Concat(ClusterMetrics.All.Select(m => m.Name)), page.Entries("Portal metrics"));
+        AssertSame(NodeMetrics.All.Select(m => m.Name), page.Entries("Node metrics"));
+        AssertSame(AgentMetrics.Own.Select(m => m.Name), page.Entries("The agent's endpoint"));
+        AssertSame([MetricText.OmittedName], page.Entries("Limits"));
+        Assert.Contains(ClusterMetrics.Lateness.Name, page.Entries("Deprecated"));
     }
 
     private static IEnumerable<string> Constants(Type type) =>

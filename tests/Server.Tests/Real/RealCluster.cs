@@ -63,6 +63,9 @@ public sealed class RealCluster : IAsyncDisposable
 
     public Lab Lab => _lab;
 
+    /// <value>The text of every agent's agent.conf.</value>
+    public string AgentSettings { get; init; } = "";
+
     /// <value>As an admin, below /api/v1/.</value>
     public HttpClient Api => _api!;
 
@@ -181,8 +184,14 @@ public sealed class RealCluster : IAsyncDisposable
     public void KillAgent(int host) => Lab.Signal(_agents[host], "KILL");
 
     /// <summary>The agent as it starts with its machine.</summary>
-    public void StartAgent(int host) => _agents[host] = _lab.StartAgent(host, StateOf(host), Path.Combine(StateOf(host), "log"),
-        "env", "CLUSTERPORTAL_SIMULATE_IPVS=1", $"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}");
+    public void StartAgent(int host)
+    {
+        var settings = Path.Combine(StateOf(host), "agent.conf");
+        File.WriteAllText(settings, AgentSettings);
+        _agents[host] = _lab.StartAgent(host, StateOf(host), Path.Combine(StateOf(host), "log"),
+            "env", "CLUSTERPORTAL_SIMULATE_IPVS=1", $"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}",
+            "sh", "-c", "exec \"$@\" --config \"$0\"", settings);
+    }
 
     public async Task<ClusterOperation> EndedAsync(Guid operation) =>
         (await UntilAsync(s => s.Operations.Any(o => o.Id == operation && o.EndedAt is not null), "the operation ends")).Operations.Single(o => o.Id == operation);

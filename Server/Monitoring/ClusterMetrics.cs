@@ -1,0 +1,74 @@
+using System.Globalization;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Monitoring;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Server.Monitoring;
+
+/// <summary>What the portal concludes from all reports and events of a cluster.</summary>
+public static class ClusterMetrics
+{
+    public static IReadOnlyList<Metric<ScrapedCluster>> All { get; } =
+    [
+        new("clusterportal_healthy", "1 when the verdict is good", c => [Sample.Of(c.Summary.Verdict.Grade == "good")]),
+        new("clusterportal_verdict", "1 for the verdict",
+            c => [new(1, ("grade", c.Summary.Verdict.Grade), ("verdict", c.Summary.Verdict.Word))]),
+        new("clusterportal_nodes", "Nodes that are declared", c => [new(c.Summary.NodesTotal)]),
+        new("clusterportal_nodes_up", "Nodes in a partition with quorum", c => [new(c.Summary.NodesUp)]),
+        new("clusterportal_agents_connected", "Agents of nodes that are connected", c => [new(c.Summary.AgentsConnected)]),
+        new("clusterportal_revision", "The newest revision", c => [new(c.Summary.Cluster.Revision)]),
+        new("clusterportal_agents_on_revision", "Agents that have applied the newest revision", c => [new(c.Summary.AgentsOnRevision)]),
+        new("clusterportal_vip_owner", "1 for the node that answers for the address",
+            c => c.Summary.Addresses.Where(a => a.Node is not null).Select(a => new Sample(1, ("vip", a.Address), ("node", a.Node!)))),
+        new(NodeMetrics.GroupEnabled.Name, NodeMetrics.GroupEnabled.Help, c => NodeMetrics.GroupEnabled.Read(c.Status.Topology)),
+        OfNodes("clusterportal_node_up", "1 if the node is in a partition with quorum", IsUp),
+        OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => Freshness.IsFresh(n, c.Now) ? 1 : 0),
+        OfNodes("clusterportal_node_report_age_seconds", "Time since the node's last report",
+            (c, n) => n.ReportedAt is { } at ? Math.Round(Math.Max(0, (c.Now - at).TotalSeconds), 3) : null),
+        new("clusterportal_failovers_total", "Times that groups moved to another node", c => [new(c.Failovers)]),
+        OfLastFailovers("clusterportal_last_failover_timestamp_seconds", "When the group's last move began",
+            s => s.StartedAt.ToUnixTimeMilliseconds()),
+        OfLastFailovers("clusterportal_last_failover_duration_seconds", "From the fault or command until the group ran elsewhere",
+            s => FailoverTally.TakeOver(s)!.AtMs),
+        OfLastFailovers("clusterportal_last_failover_gap_seconds", "The downtime that a probe measured", s => s.ClientGapMs),
+        OfReadiness("clusterportal_failover_ready", "1 if the cluster would survive the loss of any one node or path",
+            r => r.Word == FailoverReadiness.Survives ? 1 : 0),
+        OfReadiness("clusterportal_failover_risks", "Single failures that the cluster would not survive",
+            r => r.Risks.DistinctBy(risk => (risk.Failure, risk.Name)).Count()),
+        new("clusterportal_alerts_open", "Open alerts by kind",
+            c => c.Status.Alerts.Open.CountBy(a => a.Kind, StringComparer.Ordinal).Select(k => new Sample(k.Value, ("kind", k.Key)))),
+        new("clusterportal_alerts_undelivered", "Alert messages that have not reached their recipient",
+            c => [new(c.Undelivered?.Retrying, ("state", "retrying")), new(c.Undelivered?.Failed, ("state", "failed"))]),
+    ];
+
+    /// <value>A gauge that is named and counted like a histogram's buckets. It stays because it was released.</value>
+    public static Metric<ScrapedCluster> Lateness { get; } = new("clusterportal_agent_loop_lateness_seconds_bucket",
+        "Deprecated. Deadlines that a node's agent met no later than le since its start", c => c.Status.Nodes.SelectMany(Buckets));
+
+    private static Metric<ScrapedCluster> OfNodes(string name, string help, Func<ScrapedCluster, NodeStatus, double?> read) =>
+        new(name, help, c => c.Status.Nodes.Where(n => n.Enrolled).Select(n => new Sample(read(c, n), ("node", n.Name))));
+
+    private static Metric<ScrapedCluster> OfLastFailovers(string name, string help, Func<FailoverStory, double?> milliseconds) =>
+        new(name, help, c => c.Status.Failovers.Where(s => FailoverTally.TakeOver(s) is not null)
+            .DistinctBy(s => s.Group, StringComparer.Ordinal).Select(s => new Sample(milliseconds(s) / 1000, ("group", s.Group))));
+
+    private static Metric<ScrapedCluster> OfReadiness(string name, string help, Func<FailoverReadiness, double> read) =>
+        new(name, help, c => c.Status.Readiness is { FromTopologyOnly: false, Word: not FailoverReadiness.NoGroups } readiness
+            ? [new(read(readiness))]
+            : []);
+
+    /// <summary>Unknown while the portal hears no node.</summary>
+    private static double? IsUp(ScrapedCluster cluster, NodeStatus node) => cluster.Reporting.Count == 0 ? null
+        : cluster.Reporting.Any(n => n.Report.Membership is { Quorate: true } m && m.Partition.Contains(node.Name, StringComparer.Ordinal))
+            ? 1 : 0;
+
+    private static IEnumerable<Sample> Buckets(NodeStatus node)
+    {
+        long met = 0;
+        foreach (var bucket in node.Report?.LoopLateness ?? [])
+        {
+            var le = bucket.UpToMs is { } ms ? (ms / 1000).ToString(CultureInfo.InvariantCulture) : "+Inf";
+            yield return new(met += bucket.Count, ("le", le), ("node", node.Name));
+        }
+    }
+}

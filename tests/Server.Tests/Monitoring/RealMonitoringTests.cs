@@ -1,0 +1,141 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Checks.Tests.Servers;
+using ClusterPortal.Server.Tests.Install;
+using ClusterPortal.Server.Tests.Real;
+using ClusterPortal.Shared.Contracts;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Server.Tests.Monitoring;
+
+/// <summary>Real agents with their metrics ports, a real portal and a real Prometheus.</summary>
+public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("cpm");
+    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly List<HostRelay> _relays = [];
+    private readonly IPEndPoint _prometheus = new(Loopback.Next(), 9090);
+    private RealCluster _cluster = null!;
+
+    public Task InitializeAsync()
+    {
+        _cluster = new() { AgentSettings = HostRelay.AgentSettings };
+        _relays.Add(HostRelay.ToPortal(_cluster));
+        _relays.AddRange(_cluster.Lab.Hosts.Select(host => HostRelay.ToAgent(_cluster, host)));
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        output.WriteLine(_cluster.Logs());
+        _relays.ForEach(relay => relay.Dispose());
+        await _cluster.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    [RootFact]
+    public async Task An_agent_serves_metrics_without_the_portal_past_stuck_clients_and_after_a_restart()
+    {
+        await _cluster.StartAsync();
+        await _cluster.EndPortalAsync("KILL");
+        var stuck = Enumerable.Range(0, MetricsServer.MostConnections + 1).Select(_ => new TcpClient()).ToList();
+        foreach (var client in stuck)
+            await client.ConnectAsync(IPEndPoint.Parse(_relays[1].Address));
+
+        string[] owner =
+        [
+            "clusterportal_agent_portal_connected{cluster=\"real\",node=\"a\"} 0",
+            "clusterportal_vip_held{cluster=\"real\",node=\"a\",vip=\"10.88.0.50\"} 1",
+            "clusterportal_peer_up{cluster=\"real\",node=\"a\",peer=\"b\"} 1",
+            "clusterportal_group_enabled{cluster=\"real\",group=\"vip\"} 1",
+        ];
+        var scrape = await ScrapeAsync(1, owner);
+        Assert.Empty(await Promtool.FindingsAsync(scrape));
+        Assert.Matches("clusterportal_group_starts_total{.*} [2-9]", scrape);
+
+        await Child.RunAsync(0, [.. Child.Agent, "restart", "--state-dir", _cluster.StateOf(1)]);
+        await ScrapeAsync(1, owner);
+        stuck.ForEach(client => client.Dispose());
+        _cluster.AssertUnharmed();
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    [Trait("Retry", "allowed")]
+    public async Task Every_dashboard_query_has_data_and_the_rules_see_a_dead_node_without_the_portal()
+    {
+        using var prometheus = await StartPrometheusAsync();
+        await _cluster.StartAsync();
+        await prometheus.SaysAsync("Server is ready");
+        await QueryAsync("clusterportal_failovers_total");
+        await _cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "b" });
+        await QueryAsync("clusterportal_failovers_total > 0");
+
+        var dashboard = JsonNode.Parse(await File.ReadAllTextAsync(Promtool.Shipped("grafana-dashboard.json")))!;
+        var queries = dashboard["panels"]!.AsArray().SelectMany(p => p!["targets"]?.AsArray() ?? [])
+            .Select(t => (string)t!["expr"]!).ToList();
+        Assert.NotEmpty(queries);
+        foreach (var query in queries)
+        {
+            await QueryAsync(query.Replace("$cluster", "real", StringComparison.Ordinal)
+                .Replace("$__rate_interval", "1m", StringComparison.Ordinal));
+        }
+
+        // Rules become pending at once, and fire only after a minute or more.
+        await QueryAsync("absent(ALERTS{severity=\"critical\"})");
+        await _cluster.EndPortalAsync("KILL");
+        _cluster.KillAgent(3);
+        await QueryAsync("ALERTS{alertname=\"ClusterPortalAbsent\"}");
+        await QueryAsync("ALERTS{alertname=\"ClusterPortalNodeLost\",cluster=\"real\",node=\"c\"}");
+        await QueryAsync("absent(ALERTS{severity=\"critical\",cluster=\"real\"}) and on () clusterportal_vip_held");
+        var rules = (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/rules"))!["data"]!["groups"]!.AsArray();
+        Assert.All(rules.SelectMany(g => g!["rules"]!.AsArray()), rule => Assert.Equal("ok", (string?)rule!["health"]));
+    }
+
+    private async Task<Child> StartPrometheusAsync()
+    {
+        var file = Path.Combine(_folder.FullName, "prometheus.yml");
+        await File.WriteAllTextAsync(file, $$"""
+            global: { scrape_interval: 1s, evaluation_interval: 1s }
+            rule_files: ["{{Promtool.Shipped("alerts.yml")}}"]
+            scrape_configs:
+              - job_name: clusterportal
+                authorization: { credentials_file: "{{_cluster.TokenFile}}" }
+                static_configs: [{ targets: ["{{_relays[0].Address}}"] }]
+              - job_name: clusterportal-agent
+                static_configs: [{ targets: ["{{string.Join("\", \"", _relays.Skip(1).Select(r => r.Address))}}"] }]
+            """);
+        return new("prometheus", "--config.file", file, "--storage.tsdb.path", Path.Combine(_folder.FullName, "data"),
+            "--web.listen-address", _prometheus.ToString());
+    }
+
+    private Task QueryAsync(string query) => Eventually.TrueAsync(async () =>
+    {
+        var answer = await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}");
+        return answer!["data"]!["result"]!.AsArray().Any(series => (string?)series!["value"]![1] != "NaN");
+    }, $"{query} has data");
+
+    private async Task<string> ScrapeAsync(int host, string[] lines)
+    {
+        var scrape = "";
+        await Eventually.TrueAsync(async () =>
+        {
+            try
+            {
+                scrape = await _client.GetStringAsync($"http://{_relays[host].Address}/metrics");
+                return !lines.Except(scrape.Split('\n'), StringComparer.Ordinal).Any();
+            }
+            catch (HttpRequestException)
+            {
+                return false; // not listening yet
+            }
+        }, "the agent exports " + string.Join('\n', lines));
+        return scrape;
+    }
+}
