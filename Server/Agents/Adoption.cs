@@ -41,7 +41,7 @@ public sealed class Adoption(RevisionStore revisions, ClusterLoader loader)
         var adopted = await revisions.AdoptAsync(token, held, topology, cancellationToken);
         if (adopted.Value is { } head)
         {
-            await loader.ReadAgentsAsync(cancellationToken);
+            await loader.ReadAgentsAsync(only: null, cancellationToken);
             await loader.TakeAsync(head);
         }
 

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Asks a node's agent to do something, whichever replica it is connected to.</summary>
-public sealed class AgentCommands(AgentConnections connections, ForwardedCommands forwarded, LiveClusters live)
+public sealed class AgentCommands(AgentConnections connections, RemoteAgents remote, ForwardedCommands forwarded, LiveClusters live)
 {
     /// <summary>The agent's own answer; with an error when it refuses or has found something wrong, an error alone when it cannot be reached or says nothing in time.</summary>
     public async Task<Answer<CommandResult>> AskAsync(Guid clusterId, string node, AgentCommand command, TimeSpan timeout, CancellationToken cancellationToken)
@@ -15,7 +15,7 @@ public sealed class AgentCommands(AgentConnections connections, ForwardedCommand
         CommandResult? result;
         if (connections.Of(clusterId, node) is { } connection)
             result = await connections.ExecuteAsync(connection, asked, timeout, cancellationToken);
-        else if (await forwarded.ReplicaOfAsync(clusterId, node, cancellationToken) is { } replica)
+        else if (remote.ReplicaOf(clusterId, node) is { } replica)
             result = await forwarded.AskAsync(replica, clusterId, node, asked, timeout, cancellationToken);
         else
             return Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} is not connected to the portal. On the node itself: clusterportal-agent {command.Verb}.");

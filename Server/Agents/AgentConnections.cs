@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.SignalR;
 
@@ -12,6 +13,7 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     private long _revision;
     private bool _onTrial;
     private KeyRing? _keys;
+    private (HeardReport?, long) _latest;
 
     public AgentRecord Agent => agent;
 
@@ -19,8 +21,24 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
 
     public ReportJoiner Joiner { get; } = new();
 
-    /// <value>The newest; null: none yet.</value>
-    public NodeReport? Report { get; set; }
+    /// <value>The newest report, and how often the node's state has changed on this connection.</value>
+    public (HeardReport? Heard, long Changes) Latest
+    {
+        get
+        {
+            lock (_telling)
+                return _latest;
+        }
+
+        set
+        {
+            lock (_telling)
+                _latest = value;
+        }
+    }
+
+    /// <value>What it was told last; null: it takes no pace.</value>
+    public ReportPace? Pace { get; set; }
 
     /// <summary>
     /// Nothing is pushed before this: the agent may be ahead of the portal. Returns the head that the welcome is made of.
@@ -69,13 +87,16 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
 }
 
 /// <summary>The agents connected to this replica. A second connection of an agent ends the first.</summary>
-public sealed partial class AgentConnections(IHubContext<AgentHub, IAgentClient> hub, ILogger<AgentConnections> log)
+public sealed partial class AgentConnections(AgentDirectory agents, IHubContext<AgentHub, IAgentClient> hub, ILogger<AgentConnections> log)
 {
     private static readonly TimeSpan PushTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Guid, AgentConnection> _connections = new();
 
-    public IEnumerable<AgentConnection> All => _connections.Values;
+    public IEnumerable<AgentConnection> All => _connections.Select(c => c.Value);
+
+    /// <value>Given when an agent comes, goes or changes its state.</value>
+    public Nudge Changed { get; } = new();
 
     public void Add(AgentConnection connection)
     {
@@ -99,12 +120,15 @@ public sealed partial class AgentConnections(IHubContext<AgentHub, IAgentClient>
     }
 
     public AgentConnection? Of(Guid clusterId, string node) =>
-        _connections.Values.FirstOrDefault(c => c.Agent.ClusterId == clusterId && c.Agent.Node == node && !c.Agent.IsProbe);
+        NodesOf(clusterId).FirstOrDefault(c => c.Agent.Node == node);
 
     /// <summary>Tells every agent of a cluster that is connected here what is new for it.</summary>
     /// <param name="newest">Read once for each agent, so that a push that was overtaken sends nothing old.</param>
     public Task PushAsync(Guid clusterId, Func<ClusterHead?> newest) =>
-        Task.WhenAll(All.Where(c => c.Agent.ClusterId == clusterId && !c.Agent.IsProbe).Select(c => PushAsync(c, newest)));
+        Task.WhenAll(NodesOf(clusterId).Select(c => PushAsync(c, newest)));
+
+    private IEnumerable<AgentConnection> NodesOf(Guid clusterId) =>
+        agents.Of(clusterId).Where(a => !a.IsProbe).Select(a => _connections.GetValueOrDefault(a.Id)).OfType<AgentConnection>();
 
     private async Task PushAsync(AgentConnection connection, Func<ClusterHead?> newest)
     {

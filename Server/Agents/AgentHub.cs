@@ -12,7 +12,7 @@ namespace ClusterPortal.Server.Agents;
 [Authorize(Policy = AgentAuthentication.SchemeName)]
 public sealed class AgentHub(
     AgentDirectory agents, AgentConnections connections, AgentReception reception, LiveClusters live, AgentEvents store,
-    PortalEvents portalEvents, TimeProvider time)
+    PortalEvents portalEvents, Pacing pacing, TimeProvider time)
     : Hub<IAgentClient>, IAgentHub
 {
     /// <summary>As <see cref="IAgentHub.Events"/> says.</summary>
@@ -37,6 +37,7 @@ public sealed class AgentHub(
         if (agents.Find(id) is null)
             Context.Abort();
         live.Find(agent.ClusterId)?.Connected(agent.Node, connected: true);
+        connections.Changed.Give();
         if (!IsTurnedAway(agent))
             portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
         return Task.CompletedTask;
@@ -47,6 +48,7 @@ public sealed class AgentHub(
         if (Context.Items.TryGetValue(Key, out var me) && me is AgentConnection connection && connections.Remove(connection))
         {
             live.Find(connection.Agent.ClusterId)?.Connected(connection.Agent.Node, connected: false);
+            connections.Changed.Give();
             if (!IsTurnedAway(connection.Agent))
                 portalEvents.Say(connection.Agent.ClusterId, EventKind.AgentDisconnected,
                     EventSeverity.Warning, ("node", connection.Agent.Node));
@@ -66,6 +68,7 @@ public sealed class AgentHub(
             return bare;
         if (!await reception.AdmitAsync(agent, hello, Context.ConnectionAborted))
             return bare with { WantsState = true };
+        Me.Pace ??= hello.TakesPace ? ReportPace.EverySecond : null;
         var head = Me.Welcome(hello, () => reception.HeadOf(agent));
         var revision = head.RevisionFor(agent.Node);
         var hasIt = (hello.RevisionNumber, hello.RevisionHash, hello.OnTrial) == (revision.Number, revision.Hash, revision.OnTrial);
@@ -75,19 +78,30 @@ public sealed class AgentHub(
     public Task Report(NodeReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var agent = Me.Agent;
-        if (!agent.IsProbe)
-        {
-            if (live.Find(agent.ClusterId) is not { } cluster)
-                return Task.CompletedTask;
-            Me.Report = Redactor.Of(cluster.Head.Topology).Clean(Me.Joiner.Join(report) with { Node = agent.Node });
-            cluster.Reported(Me.Report, time.GetUtcNow());
-            reception.Reported(cluster.Head, report);
-            if (Me.HasOvertaken(report))
-                Context.Abort(); // a peer handed it a revision as it connected: its next hello sorts that out
-        }
+        var me = Me;
+        if (me.Agent.IsProbe || live.Find(me.Agent.ClusterId) is not { } cluster)
+            return Task.CompletedTask;
+        var whole = Redactor.Of(cluster.Head.Topology).Clean(me.Joiner.Join(report) with { Node = me.Agent.Node });
+        var now = time.GetUtcNow();
+        var isNews = cluster.Reported(whole, now);
+        me.Latest = (new(whole, now, now), me.Latest.Changes + (isNews ? 1 : 0));
+        if (isNews)
+            connections.Changed.Give();
+        reception.Reported(cluster.Head, report);
+        if (me.HasOvertaken(report))
+            Context.Abort(); // a peer handed it a revision as it connected: its next hello sorts that out
+        return PaceAsync(me, cluster);
+    }
 
-        return Task.CompletedTask;
+    public Task Alive()
+    {
+        var me = Me;
+        if (me.Latest is not ({ } heard, var changes) || live.Find(me.Agent.ClusterId) is not { } cluster)
+            return Task.CompletedTask;
+        var now = time.GetUtcNow();
+        cluster.Confirmed(me.Agent.Node, now);
+        me.Latest = (heard with { ConfirmedAt = now }, changes);
+        return PaceAsync(me, cluster);
     }
 
     public Task Rows(ReportRows rows)
@@ -104,6 +118,11 @@ public sealed class AgentHub(
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events, Context.ConnectionAborted);
     }
+
+    private Task PaceAsync(AgentConnection me, LiveCluster cluster) =>
+        me.Pace is not null && pacing.Of(cluster) is var wanted && wanted != me.Pace
+            ? Clients.Caller.SetPace(me.Pace = wanted)
+            : Task.CompletedTask;
 
     /// <summary>It tries again every few seconds, which would flood the history.</summary>
     private bool IsTurnedAway(AgentRecord agent) => live.Find(agent.ClusterId)?.Head.Unknown.ContainsKey(agent.Id) == true;

@@ -17,12 +17,13 @@ public sealed partial class ClusterLoader(
     public async Task ReadClustersAsync(Guid? only, CancellationToken cancellationToken)
     {
         // Taken before reading: all of it was committed by then, and a cluster that is created meanwhile stays.
-        var known = live.All.Select(c => c.Head).Where(h => only is null || h.Id == only).ToDictionary(h => h.Id);
+        var clusters = only is not { } one ? live.All : live.Find(one) is { } cluster ? [cluster] : [];
+        var known = clusters.Select(c => c.Head).ToDictionary(h => h.Id);
         var heads = await revisions.HeadsAsync(only, cancellationToken);
         foreach (var head in heads)
             await TakeAsync(known.Remove(head.Id, out var held) ? await WithoutLossAsync(head, held, cancellationToken) : head);
         foreach (var gone in known.Keys)
-            await live.RemoveAsync(gone);
+            live.Remove(gone);
     }
 
     /// <summary>
@@ -43,15 +44,16 @@ public sealed partial class ClusterLoader(
             await connections.PushAsync(head.Id, () => live.Find(head.Id)?.Head);
     }
 
-    public async Task ReadAgentsAsync(CancellationToken cancellationToken)
+    /// <param name="only">Of this cluster; null: of all.</param>
+    public async Task ReadAgentsAsync(Guid? only, CancellationToken cancellationToken)
     {
         await _readingAgents.WaitAsync(cancellationToken); // an older list never replaces a newer one
         try
         {
-            foreach (var revoked in agents.Replace(await agentStore.AllAsync(cancellationToken)))
+            foreach (var revoked in agents.Replace(await agentStore.AllAsync(only, cancellationToken), only))
                 connections.Abort(revoked.Id);
-            foreach (var cluster in live.All)
-                cluster.Enrolled(EnrolledIn(cluster.Head.Id));
+            foreach (var id in only is { } one ? [one] : live.All.Select(c => c.Head.Id))
+                live.Find(id)?.Enrolled(EnrolledIn(id));
         }
         finally
         {

@@ -55,7 +55,7 @@ public sealed class Enrolment(AgentStore store, LiveClusters live, ClusterLoader
             return Refused($"This is not an adoption token. Create one: clusterportal create adoption-command.");
         if (await store.EnrolAsync(token, head!.Name, request.Node, request.PublicKey, cancellationToken) is not { } agent)
             return Refused(AgentStore.TokenGone);
-        await loader.ReadAgentsAsync(cancellationToken); // known at once, and the connection of the agent it replaces ends
+        await loader.ReadAgentsAsync(head.Id, cancellationToken); // known at once, and the connection of the agent it replaces ends
         return Answers.Ok(new EnrollResponse(agent.Id, head.Id, head.Name, agent.Node, head.PortalKey, agent.IsProbe ? AgentHub.NoKeys : head.Keys));
     }
 

@@ -12,18 +12,6 @@ public sealed class ForwardedCommands(ReplicaStore store, AgentConnections conne
 
     private readonly ConcurrentDictionary<Guid, TaskCompletionSource> _waiting = new();
 
-    public async Task<Guid?> ReplicaOfAsync(Guid clusterId, string node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await store.ReplicaOfAsync(clusterId, node, cancellationToken);
-        }
-        catch (Exception e) when (Database.IsAway(e))
-        {
-            return null;
-        }
-    }
-
     /// <summary>The agent's answer; null: none came in time.</summary>
     public async Task<CommandResult?> AskAsync(Guid replica, Guid clusterId, string node, AgentCommand command, TimeSpan timeout, CancellationToken cancellationToken)
     {

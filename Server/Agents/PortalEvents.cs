@@ -11,8 +11,13 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
     /// <summary>The name under which the portal speaks.</summary>
     public const string Portal = "portal";
 
-    private readonly Channel<(Guid ClusterId, NodeEvent Event)> _queue =
-        Channel.CreateBounded<(Guid, NodeEvent)>(new BoundedChannelOptions(1024) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
+    /// <summary>Room for 50,000 agents that leave and come back.</summary>
+    private const int QueueLength = 100_000;
+
+    private const int MostPerTransaction = 50;
+
+    private readonly Channel<(Guid ClusterId, NodeEvent Event)> _queue = Channel.CreateBounded<(Guid, NodeEvent)>(
+        new BoundedChannelOptions(QueueLength) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
 
     public void Say(Guid clusterId, string kind, EventSeverity severity, params ReadOnlySpan<(string Name, string Value)> data)
     {
@@ -25,32 +30,46 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await foreach (var (clusterId, said) in _queue.Reader.ReadAllAsync(stoppingToken))
+        while (await _queue.Reader.WaitToReadAsync(stoppingToken))
         {
-            while (!await TryStoreAsync(clusterId, said, stoppingToken))
-                await Task.Delay(TimeSpan.FromSeconds(1), time, stoppingToken);
+            List<(Guid ClusterId, NodeEvent Event)> batch = [];
+            while (batch.Count < MostPerTransaction && _queue.Reader.TryRead(out var said))
+                batch.Add(said);
+            await StoreAsync(batch, stoppingToken);
         }
     }
 
-    private async Task<bool> TryStoreAsync(Guid clusterId, NodeEvent said, CancellationToken cancellationToken)
+    private async Task StoreAsync(List<(Guid ClusterId, NodeEvent Event)> batch, CancellationToken cancellationToken)
     {
-        if (database.Away)
-            return false;
-        if (live.Find(clusterId) is not { } cluster)
-            return true;
         try
         {
-            cluster.Happened(await store.AddAsync(clusterId, cluster.Head.Name, agent: null, Portal, [said], cancellationToken));
+            while (database.Away || !await TryStoreAsync(batch, cancellationToken))
+                await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+        }
+        catch (Npgsql.PostgresException e) when (batch is [var only])
+        {
+            NotStored(log, only.Event.Kind, e);
+        }
+        catch (Npgsql.PostgresException)
+        {
+            foreach (var said in batch) // one that is refused must not take the others with it
+                await StoreAsync([said], cancellationToken);
+        }
+    }
+
+    private async Task<bool> TryStoreAsync(List<(Guid ClusterId, NodeEvent Event)> batch, CancellationToken cancellationToken)
+    {
+        var byCluster = batch.Select(b => (live.Find(b.ClusterId)?.Head, b.Event)).Where(b => b.Head is not null)
+            .ToLookup(b => (b.Head!.Id, b.Head.Name), b => b.Event);
+        try
+        {
+            foreach (var (cluster, stored) in await store.AddOwnAsync(Portal, byCluster, cancellationToken))
+                live.Find(cluster)?.Happened(stored);
             return true;
         }
         catch (Exception e) when (Database.IsAway(e))
         {
             return false;
-        }
-        catch (Npgsql.PostgresException e)
-        {
-            NotStored(log, said.Kind, e);
-            return true;
         }
     }
 

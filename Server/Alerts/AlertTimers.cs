@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
@@ -13,6 +14,8 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
     private Dictionary<(string Kind, string Subject), int> _looks = [];
 
+    private StateMark _seen;
+
     /// <summary>Called once a second. Repeats a change until the snapshot shows that it is stored.</summary>
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now)
     {
@@ -25,6 +28,15 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         ];
         _looks = changes.ToDictionary(c => Key(c.Alert), c => _looks.GetValueOrDefault(Key(c.Alert)) + 1);
         return changes.FindAll(c => _looks[Key(c.Alert)] > SecondsFor(c.Alert, c.Open));
+    }
+
+    /// <summary>The same for a live cluster. It costs next to nothing while its state stays the same and no change is pending.</summary>
+    public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(LiveCluster cluster, DateTimeOffset now)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return (cluster.ChangedSince(ref _seen, now) ?? (_looks.Count > 0 ? cluster.Snapshots.Now : null)) is { } status
+            ? Look(status, now)
+            : [];
     }
 
     private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);

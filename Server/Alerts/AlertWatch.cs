@@ -46,7 +46,7 @@ public sealed partial class AlertWatch(
         var clusters = live.All.ToList();
         _timers = clusters.ToDictionary(c => c.Head.Id, c => _timers.GetValueOrDefault(c.Head.Id) ?? new(_silence, _hold));
         List<(LiveCluster Cluster, ClusterAlert Alert, bool Open)> changes =
-            [.. clusters.SelectMany(c => _timers[c.Head.Id].Look(c.Snapshots.Now, time.GetUtcNow()).Select(a => (c, a.Alert, a.Open)))];
+            [.. clusters.SelectMany(c => _timers[c.Head.Id].Look(c, time.GetUtcNow()).Select(a => (c, a.Alert, a.Open)))];
         if (changes.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
             return;
         foreach (var (cluster, alert, open) in changes)

@@ -59,7 +59,7 @@ public static class AgentsApi
             return Problems.NoCluster(cluster);
         if (!await store.RevokeAsync(http.Actor().Name, head.Id, cluster, node, http.RequestAborted))
             return Problems.NotFound($"No agent is enrolled for \"{node}\" of cluster \"{cluster}\".");
-        await loader.ReadAgentsAsync(http.RequestAborted);
+        await loader.ReadAgentsAsync(head.Id, http.RequestAborted);
         return TypedResults.NoContent();
     }
 

@@ -44,7 +44,11 @@ public static class StatusApi
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<ClusterStatus>(cluster);
         if (at is not { } moment)
+        {
+            there.Watched();
             return Answers.Ok(there.Snapshots.Now);
+        }
+
         return await past.AtAsync(there, moment, cancellationToken) is { } picture ? Answers.Ok(picture) : Answers.Not<ClusterStatus>(Codes.NotFound, $"Nothing is kept of {cluster} at {moment:u}.");
     }
 }

@@ -8,10 +8,11 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
 {
     public static Sentence TokenGone => $"The enrolment token has just been used or has expired. Create a new one.";
 
-    public async Task<IReadOnlyList<AgentRecord>> AllAsync(CancellationToken cancellationToken)
+    /// <param name="only">Of this cluster; null: of all.</param>
+    public async Task<IReadOnlyList<AgentRecord>> AllAsync(Guid? only, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        return await db.Agents.Where(a => a.RevokedAt == null)
+        return await db.Agents.Where(a => a.RevokedAt == null && (only == null || a.ClusterId == only))
             .Select(a => new AgentRecord(a.Id, a.ClusterId, a.Node, a.Kind, a.PublicKey)).ToListAsync(cancellationToken);
     }
 

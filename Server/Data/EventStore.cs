@@ -65,6 +65,19 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         return stored;
     }
 
+    /// <summary>The portal's own events of several clusters, in one transaction.</summary>
+    public async Task<IReadOnlyList<(Guid ClusterId, IReadOnlyList<ClusterEvent> Stored)>> AddOwnAsync(
+        string speaker, ILookup<(Guid Id, string Name), NodeEvent> events, CancellationToken cancellationToken)
+    {
+        await using var connection = await source.OpenConnectionAsync(cancellationToken);
+        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
+        List<(Guid, IReadOnlyList<ClusterEvent>)> stored = [];
+        foreach (var of in events.OrderBy(e => e.Key.Id)) // all replicas lock the clusters in the same order
+            stored.Add((of.Key.Id, await AddAsync(transaction, of.Key, agent: null, speaker, [.. of], cancellationToken)));
+        await transaction.CommitAsync(cancellationToken);
+        return stored;
+    }
+
     /// <summary>The newest by <see cref="NodeEvent.Order"/>, newest first.</summary>
     public async Task<IReadOnlyList<ClusterEvent>> NewestAsync(Guid clusterId, string cluster, int limit, CancellationToken cancellationToken)
     {

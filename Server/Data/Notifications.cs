@@ -25,6 +25,9 @@ public static class Notifications
     /// <summary>An operation has moved on (cluster id, operation id, the replica that says so).</summary>
     public const string Operation = "operation";
 
+    /// <summary>A replica has written its roster of agents (its id).</summary>
+    public const string Roster = "roster";
+
     /// <summary>A command waits for an agent, or was answered (command id, the replica it is for).</summary>
     public const string Command = "command";
 

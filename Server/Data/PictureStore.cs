@@ -33,13 +33,18 @@ public sealed class PictureStore(IDbContextFactory<PortalDb> databases)
     public async Task ForgetAsync(DateTimeOffset before, long mostBytes, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        await db.Database.ExecuteSqlAsync(
-            $"""
-            DELETE FROM pictures p USING (
-              SELECT cluster_id, at, sum(length(content)) OVER (PARTITION BY cluster_id ORDER BY at DESC) AS bytes FROM pictures) AS sized
-            WHERE p.cluster_id = sized.cluster_id AND p.at = sized.at AND (p.at < {before} OR sized.bytes > {mostBytes})
-            """,
-            cancellationToken);
+
+        // One cluster at a time: a fleet's pictures are too many for one statement's time limit.
+        foreach (var cluster in await db.Clusters.Select(c => c.Id).ToListAsync(cancellationToken))
+        {
+            await db.Database.ExecuteSqlAsync(
+                $"""
+                DELETE FROM pictures p USING (
+                  SELECT at, sum(length(content)) OVER (ORDER BY at DESC) AS bytes FROM pictures WHERE cluster_id = {cluster}) AS sized
+                WHERE p.cluster_id = {cluster} AND p.at = sized.at AND (p.at < {before} OR sized.bytes > {mostBytes})
+                """,
+                cancellationToken);
+        }
     }
 
     private static byte[] Pack(ClusterStatus status)

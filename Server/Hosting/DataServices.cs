@@ -52,6 +52,7 @@ public static class DataServices
         services.AddSingleton<Database>();
         services.AddSingleton<Replica>();
         services.AddSingleton<ReplicaStore>();
+        services.AddSingleton<RosterStore>();
         services.AddSingleton<OperationStore>();
         services.AddSingleton<PictureStore>();
         services.AddSingleton<TrafficStore>();

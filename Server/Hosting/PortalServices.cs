@@ -40,7 +40,9 @@ public static class PortalServices
         services.AddHostedService(s => s.GetRequiredService<LiveSync>());
         services.AddSingleton<Past>();
         services.AddHostedService(s => s.GetRequiredService<Past>());
-        services.AddHostedService<ReportExchange>();
+        services.AddHostedService<ReportSender>();
+        services.AddSingleton<ReportReceiver>();
+        services.AddHostedService(s => s.GetRequiredService<ReportReceiver>());
         services.AddHostedService<Ticker>();
         services.AddHostedService<Retention>();
         AddAgents(services);
@@ -73,6 +75,8 @@ public static class PortalServices
     {
         services.AddSingleton<AgentDirectory>();
         services.AddSingleton<AgentConnections>();
+        services.AddSingleton<RemoteAgents>();
+        services.AddSingleton<Pacing>();
         services.AddSingleton<ForwardedCommands>();
         services.AddSingleton<AgentCommands>();
         services.AddSingleton<AgentCatalog>();
@@ -150,7 +154,11 @@ public static class PortalServices
             o.MaximumReceiveMessageSize = MaxPageMessage;
             o.KeepAliveInterval = TimeSpan.FromSeconds(5);
             o.ClientTimeoutInterval = TimeSpan.FromSeconds(15);
-        }).AddHubOptions<AgentHub>(o => o.MaximumReceiveMessageSize = MaxAgentMessage).AddJsonProtocol(o =>
+        }).AddHubOptions<AgentHub>(o =>
+        {
+            o.MaximumReceiveMessageSize = MaxAgentMessage;
+            o.KeepAliveInterval = TimeSpan.FromSeconds(12); // the answers to reports come sooner; agents wait 35 s
+        }).AddJsonProtocol(o =>
         {
             o.PayloadSerializerOptions.TypeInfoResolverChain.Insert(0, ContractJson.Default);
             o.PayloadSerializerOptions.TypeInfoResolverChain.Add(new DefaultJsonTypeInfoResolver()); // for the live hub

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Threading.RateLimiting;
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Install;
 using Microsoft.AspNetCore.RateLimiting;
@@ -38,7 +39,12 @@ public static class RequestLimits
             : RateLimitPartition.GetNoLimiter(""));
 
     private static string CallerOf(HttpContext http) =>
-        Callers.TokenIdOf(http.User)?.ToString() ?? http.User.Identity?.Name ?? Callers.PlaceOf(Callers.AddressOf(http));
+        Callers.TokenIdOf(http.User)?.ToString() ?? http.User.Identity?.Name ?? Callers.PlaceOf(Callers.AddressOf(http)) + AgentOf(http);
+
+    /// <summary>Each enrolled agent has its own allowance: after a restart, thousands may sign in from behind one address.</summary>
+    private static string AgentOf(HttpContext http) =>
+        Guid.TryParse(http.GetRouteValue("agent") as string, out var agent)
+        && http.RequestServices.GetRequiredService<AgentDirectory>().Find(agent) is not null ? $" {agent}" : "";
 
     private static async ValueTask RefuseAsync(OnRejectedContext context, CancellationToken cancellationToken)
     {

@@ -29,7 +29,7 @@ public static class InstallRoutes
         [FromForm] string? replace, Enrolment enrolment, AgentStore store, CancellationToken cancellationToken)
     {
         var found = await store.FindTokenAsync(token ?? "", cancellationToken);
-        var holder = (await store.AllAsync(cancellationToken)).FirstOrDefault(a => a.ClusterId == found?.ClusterId && a.Node == node);
+        var holder = (await store.AllAsync(found?.ClusterId ?? Guid.Empty, cancellationToken)).FirstOrDefault(a => a.Node == node);
         if (holder is not null && Guid.TryParse(agent, out var id) && id == holder.Id)
             return "enrolled";
         if (enrolment.Refusal(found, node ?? "") is { } refusal)

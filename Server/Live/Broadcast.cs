@@ -19,15 +19,19 @@ public sealed class Broadcast<T>(T first)
     }
 
     private volatile Link _newest = new(first);
+    private int _readers;
 
     public T Now => _newest.Value;
+
+    /// <value>Somebody is following a feed.</value>
+    public bool HasReaders => Volatile.Read(ref _readers) > 0;
 
     public void Publish(T value)
     {
         var next = new Link(value);
         var before = _newest;
         _newest = next;
-        before.Replaced.SetResult(true);
+        before.Replaced.TrySetResult(true);
     }
 
     /// <summary>Nothing more is published: all feeds end.</summary>
@@ -41,10 +45,18 @@ public sealed class Broadcast<T>(T first)
 
     private async IAsyncEnumerable<T> After(Link link, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        while (await link.Replaced.Task.WaitAsync(cancellationToken))
+        Interlocked.Increment(ref _readers);
+        try
         {
-            link = _newest;
-            yield return link.Value;
+            while (await link.Replaced.Task.WaitAsync(cancellationToken))
+            {
+                link = _newest;
+                yield return link.Value;
+            }
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _readers);
         }
     }
 }

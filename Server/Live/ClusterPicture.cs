@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Server.Live;
 /// <summary>What <see cref="LiveCluster"/> keeps between snapshots. Immutable: each change answers a new one, or the same when nothing changed.</summary>
 public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 {
-    /// <summary>How much history is held to tell stories from.</summary>
+    /// <summary>The most history that is held to tell stories from.</summary>
     public const int HeldEvents = 5_000;
 
     public const int ShownOperations = 20;
@@ -18,13 +19,23 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public const int ShownStories = 20;
 
     /// <value>Rises with everything that people want to see at once; not with counters.</value>
-    public long News { get; init; }
+    public long News { get; init; } = 1;
 
     public FailoverReadiness? Readiness { get; init; }
 
-    private ImmutableDictionary<string, (NodeReport Report, DateTimeOffset At)> Reports { get; init; } = ImmutableDictionary.Create<string, (NodeReport, DateTimeOffset)>(StringComparer.Ordinal);
+    public DateTimeOffset? NewestReport => Head.Topology.Nodes.Max(n => Reports.GetValueOrDefault(n.Name)?.ConfirmedAt);
+
+    /// <value>Of all replicas, this one has the first connected node's agent, or none is connected.</value>
+    public bool IsLedHere =>
+        Head.Topology.Nodes.FirstOrDefault(n => IsConnected(n.Name)) is not { } first || ConnectedNodes.Contains(first.Name);
+
+    private ImmutableDictionary<string, HeardReport> Reports { get; init; } =
+        ImmutableDictionary.Create<string, HeardReport>(StringComparer.Ordinal);
 
     private ImmutableHashSet<string> ConnectedNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
+
+    /// <value>To other replicas. An agent that changes replicas is in both sets for a while.</value>
+    private ImmutableHashSet<string> ConnectedElsewhere { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
 
     private ImmutableHashSet<string> EnrolledNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
 
@@ -48,14 +59,46 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public ClusterPicture WithReport(NodeReport report, DateTimeOffset at)
     {
         ArgumentNullException.ThrowIfNull(report);
-        if (Reports.TryGetValue(report.Node, out var known) && known.Report.Incarnation == report.Incarnation && known.Report.Sequence >= report.Sequence)
+        var known = Reports.GetValueOrDefault(report.Node);
+        if (known?.Report.Incarnation == report.Incarnation && known.Report.Sequence >= report.Sequence)
             return this; // late or sent twice
-        var isNews = known.Report is null || ReportNews.IsNews(known.Report, report);
-        var next = this with { Reports = Reports.SetItem(report.Node, (report, at)), News = isNews ? News + 1 : News };
+        var reports = Reports.SetItem(report.Node, new(report, at, at));
+        if (known is not null && ReportState.Same(known.Report, report))
+            return this with { Reports = reports };
+        var next = this with { Reports = reports, News = News + 1 };
         return Stories is [{ Candidates.Count: 0 } newest, ..] && next.Reasons(newest) is { Count: > 0 } reasons
             ? next with { Stories = [newest with { Candidates = reasons }, .. Stories.Skip(1)] }
             : next;
     }
+
+    /// <summary>Another replica may still hold what the agent said before it restarted and moved on.</summary>
+    public ClusterPicture WithReportFromElsewhere(NodeReport report, DateTimeOffset at)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return Reports.TryGetValue(report.Node, out var known) && known.Report.Incarnation != report.Incarnation && known.ArrivedAt > at
+            ? this
+            : WithReport(report, at);
+    }
+
+    public ClusterPicture WithConfirmation(string node, DateTimeOffset at) =>
+        Reports.TryGetValue(node, out var known) && at > known.ConfirmedAt
+            ? this with { Reports = Reports.SetItem(node, known with { ConfirmedAt = at }) }
+            : this;
+
+    public StateMark MarkAt(DateTimeOffset now)
+    {
+        long fresh = 0;
+        foreach (var (node, heard) in Reports)
+        {
+            if (now - heard.ConfirmedAt <= Freshness.ReportBound)
+                fresh += StringComparer.Ordinal.GetHashCode(node);
+        }
+
+        return new(News, fresh);
+    }
+
+    public ClusterPicture WithConnectionElsewhere(string node, bool connected) =>
+        this with { ConnectedElsewhere = connected ? ConnectedElsewhere.Add(node) : ConnectedElsewhere.Remove(node) };
 
     public ClusterPicture WithConnection(string node, bool connected) =>
         this with { ConnectedNodes = connected ? ConnectedNodes.Add(node) : ConnectedNodes.Remove(node) };
@@ -72,19 +115,19 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public ClusterPicture WithAlerts(ClusterAlerts alerts) => this with { Alerts = alerts };
 
     /// <summary>A database that has lost writes uses event ids again, so what was held would hide new events.</summary>
-    public ClusterPicture WithOnlyEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now) =>
-        (this with { History = EventHistory.Empty }).WithEvents(events, now);
+    public ClusterPicture WithOnlyEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now, int held) =>
+        (this with { History = EventHistory.Empty }).WithEvents(events, now, held);
 
     public ClusterPicture WithTrouble(string? trouble) => trouble == PortalTrouble ? this : this with { PortalTrouble = trouble };
 
-    public ClusterPicture WithEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now)
+    public ClusterPicture WithEvents(IReadOnlyList<ClusterEvent> events, DateTimeOffset now, int held = HeldEvents)
     {
-        var history = History.With(events, HeldEvents);
+        var history = History.With(events, held);
         return ReferenceEquals(history, History) ? this : (this with { History = history }).Told(now);
     }
 
     /// <summary>What is told of a failover under way depends on the time, too.</summary>
-    public ClusterPicture WithTick(DateTimeOffset now) => Stories.Any(s => !s.Finished) ? Told(now) : this;
+    public ClusterPicture WithTick(DateTimeOffset now) => Stories.Exists(s => !s.Finished) ? Told(now) : this;
 
     public ClusterStatus Snapshot(long version, DateTimeOffset now) => new()
     {
@@ -117,16 +160,19 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         return this with { Stories = [.. stories.Select((s, i) => s with { Candidates = Known(s) ?? (stories.FindIndex(o => o.Group == s.Group) == i ? Reasons(s) : []) })] };
     }
 
+    private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
+
     private NodeStatus StatusOf(string node)
     {
-        var reported = Reports.TryGetValue(node, out var r);
+        var heard = Reports.GetValueOrDefault(node);
         return new()
         {
             Name = node,
             Enrolled = EnrolledNodes.Contains(node),
-            Connected = ConnectedNodes.Contains(node),
-            ReportedAt = reported ? r.At : null,
-            Report = reported ? r.Report : null,
+            Connected = IsConnected(node),
+            ReportedAt = heard?.ConfirmedAt,
+            CountersAt = heard?.ArrivedAt < heard?.ConfirmedAt ? heard!.ArrivedAt : null,
+            Report = heard?.Report,
         };
     }
 

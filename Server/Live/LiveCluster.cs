@@ -1,78 +1,132 @@
-using System.Threading.Channels;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
-/// What is known of one cluster right now. Everything that happens is written into a bounded queue; one consumer folds it into
-/// immutable snapshots. News is published at once, or at most ten times a second; counters that have grown once a second, since every
-/// open page draws every snapshot.
+/// What is known of one cluster right now, as immutable snapshots. News is published at once, or at most ten times a second. Counters
+/// are published once a second while somebody follows the snapshots, and otherwise only when somebody asks for one.
 /// </summary>
-public sealed class LiveCluster : IAsyncDisposable
+public sealed class LiveCluster : IDisposable
 {
-    private const int QueueLength = 1024;
-
     private static readonly TimeSpan AtMostEvery = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Less than the second after which <see cref="Tick"/> has somebody look again.</summary>
-    private static readonly TimeSpan CountersEvery = TimeSpan.FromMilliseconds(900);
+    /// <summary>How long a cluster counts as watched after a request for its status.</summary>
+    private static readonly TimeSpan Interest = TimeSpan.FromSeconds(10);
 
-    private readonly Channel<Func<ClusterPicture, ClusterPicture>> _changes =
-        Channel.CreateBounded<Func<ClusterPicture, ClusterPicture>>(new BoundedChannelOptions(QueueLength) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait });
-
+    private readonly Lock _gate = new();
     private readonly TimeProvider _time;
+    private readonly LiveClusters _all;
     private readonly Broadcast<ClusterStatus> _snapshots;
-    private readonly Action _published;
-    private readonly CancellationTokenSource _ending = new();
-    private readonly Task _consumer;
-    private ClusterPicture _picture;
-    private volatile ClusterHead _head;
+    private readonly ITimer _later;
+    private volatile ClusterPicture _picture;
+    private ClusterPicture _shown;
+    private long _publishedAt;
+    private long _askedAt;
+    private long _askedElsewhereAt;
+    private bool _isPublishingLater;
+    private bool _ended;
+    private StateMark _judged;
+    private ClusterSummary? _summary;
 
-    /// <param name="published">Called after each new snapshot.</param>
-    public LiveCluster(ClusterPicture first, TimeProvider time, Action published)
+    internal LiveCluster(ClusterPicture first, TimeProvider time, LiveClusters all)
     {
-        ArgumentNullException.ThrowIfNull(first);
-        _picture = first;
-        _head = first.Head;
-        _time = time;
-        _published = published;
+        (_picture, _shown, _time, _all) = (first, first, time, all);
         _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow()));
-        _consumer = Task.Run(ConsumeAsync);
+        _later = time.CreateTimer(_ => PublishDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <value>The newest revision, keys and trial; known before the snapshot that shows them.</value>
-    public ClusterHead Head => _head;
+    public ClusterHead Head => _picture.Head;
 
-    public Broadcast<ClusterStatus> Snapshots => _snapshots;
+    public Broadcast<ClusterStatus> Snapshots
+    {
+        get
+        {
+            lock (_gate)
+            {
+                if (!_snapshots.HasReaders)
+                    Publish();
+                return _snapshots;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="ClusterPicture.IsLedHere"/>
+    public bool IsLedHere => _picture.IsLedHere;
+
+    public bool IsWatchedHere => _snapshots.HasReaders || IsRecent(Volatile.Read(ref _askedAt));
+
+    /// <value>Somebody wants its counters every second, on any replica.</value>
+    public bool IsWatched => IsWatchedHere || IsRecent(Volatile.Read(ref _askedElsewhereAt));
+
+    public void Watched() => Volatile.Write(ref _askedAt, _time.GetTimestamp());
+
+    public void WatchedElsewhere() => Volatile.Write(ref _askedElsewhereAt, _time.GetTimestamp());
+
+    /// <summary>The snapshot if more than counters has changed since <paramref name="seen"/>, which is updated; else null.</summary>
+    public ClusterStatus? ChangedSince(ref StateMark seen, DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            if (_picture.MarkAt(now) is var mark && mark == seen)
+                return null;
+            seen = mark;
+            Publish();
+            return _snapshots.Now;
+        }
+    }
+
+    /// <summary>The overview's row. The verdict is worked out again only after a change.</summary>
+    public ClusterSummary Summary(DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            if (ChangedSince(ref _judged, now) is { } status)
+                _summary = ClusterJudge.Summary(status, now);
+            return _summary! with { NewestReport = _picture.NewestReport };
+        }
+    }
 
     /// <summary>A newer head. An older one changes nothing.</summary>
     public bool Revised(ClusterHead head)
     {
         ArgumentNullException.ThrowIfNull(head);
-        lock (_changes)
-        {
-            if (head.Version <= _head.Version)
-                return false;
-            _head = head;
-        }
-
-        Write(p => p.WithHead(head));
-        return true;
+        return Write(p => head.Version > p.Head.Version ? p.WithHead(head) : p);
     }
 
-    /// <summary>A node's report. When the queue is full it is dropped: the next one is a second away.</summary>
-    public void Reported(NodeReport report, DateTimeOffset at) => _changes.Writer.TryWrite(p => p.WithReport(report, at));
+    /// <returns>The node's state has changed, not only its counters.</returns>
+    public bool Reported(NodeReport report, DateTimeOffset at)
+    {
+        lock (_gate)
+            return Take(_picture.WithReport(report, at));
+    }
+
+    public void ReportedElsewhere(NodeReport report, DateTimeOffset at)
+    {
+        lock (_gate)
+            Take(_picture.WithReportFromElsewhere(report, at));
+    }
+
+    /// <summary>The node's agent says that its state is still that of its last report.</summary>
+    public void Confirmed(string node, DateTimeOffset at)
+    {
+        lock (_gate)
+            Take(_picture.WithConfirmation(node, at));
+    }
+
+    public void ConnectedElsewhere(string node, bool connected) => Write(p => p.WithConnectionElsewhere(node, connected));
 
     public void Connected(string node, bool connected) => Write(p => p.WithConnection(node, connected));
 
     public void Enrolled(IReadOnlySet<string> nodes) => Write(p => p.WithEnrolled(nodes));
 
     /// <summary>New history: what is held already changes nothing.</summary>
-    public void Happened(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithEvents(events, _time.GetUtcNow()));
+    public void Happened(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithEvents(events, _time.GetUtcNow(), _all.HeldEvents));
 
     /// <summary>The history as it was read at the start, or after a time without the database.</summary>
-    public void Reloaded(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithOnlyEvents(events, _time.GetUtcNow()));
+    public void Reloaded(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithOnlyEvents(events, _time.GetUtcNow(), _all.HeldEvents));
 
     public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 
@@ -84,51 +138,66 @@ public sealed class LiveCluster : IAsyncDisposable
     public void Trouble(string? trouble) => Write(p => p.WithTrouble(trouble));
 
     /// <summary>Time has passed: what depends on it is told anew.</summary>
-    public void Tick() => _changes.Writer.TryWrite(p => p.WithTick(_time.GetUtcNow()));
-
-    public async ValueTask DisposeAsync()
+    public void Tick()
     {
-        await _ending.CancelAsync();
-        _changes.Writer.TryComplete();
-        await _consumer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _snapshots.End();
-        _ending.Dispose();
-    }
-
-    /// <summary>News, which must not be lost: it waits for room in the queue; callers are never held up.</summary>
-    private void Write(Func<ClusterPicture, ClusterPicture> tell)
-    {
-        ClusterPicture Change(ClusterPicture before) => tell(before) is var after && ReferenceEquals(after, before) ? before : after with { News = before.News + 1 };
-        if (!_changes.Writer.TryWrite(Change))
-            _ = WriteLaterAsync(Change);
-    }
-
-    private async Task WriteLaterAsync(Func<ClusterPicture, ClusterPicture> change)
-    {
-        try
+        lock (_gate)
         {
-            await _changes.Writer.WriteAsync(change, _ending.Token);
-        }
-        catch (Exception e) when (e is ChannelClosedException or OperationCanceledException)
-        {
-            // The cluster is no more.
+            Write(p => p.WithTick(_time.GetUtcNow()));
+            if (_snapshots.HasReaders)
+                Publish();
         }
     }
 
-    private async Task ConsumeAsync()
+    public void Dispose()
     {
-        long version = 1;
-        var (shown, since) = (_picture, _time.GetTimestamp());
-        while (await _changes.Reader.WaitToReadAsync(_ending.Token))
+        lock (_gate)
         {
-            while (_changes.Reader.TryRead(out var change))
-                _picture = change(_picture);
-            if (ReferenceEquals(shown, _picture) || (shown.News == _picture.News && _time.GetElapsedTime(since) < CountersEvery))
-                continue;
-            (shown, since) = (_picture, _time.GetTimestamp());
-            _snapshots.Publish(_picture.Snapshot(++version, _time.GetUtcNow()));
-            _published();
-            await Task.Delay(AtMostEvery, _time, _ending.Token);
+            _ended = true;
+            _later.Dispose();
+            _snapshots.End();
         }
+    }
+
+    private bool IsRecent(long timestamp) => timestamp != 0 && _time.GetElapsedTime(timestamp) < Interest;
+
+    /// <summary>Whatever this changes is news.</summary>
+    private bool Write(Func<ClusterPicture, ClusterPicture> change)
+    {
+        lock (_gate)
+            return change(_picture) is var after && !ReferenceEquals(after, _picture) && Take(after with { News = _picture.News + 1 });
+    }
+
+    /// <returns>It is news.</returns>
+    private bool Take(ClusterPicture picture)
+    {
+        var isNews = picture.News != _picture.News;
+        _picture = picture;
+        if (!isNews || _ended)
+            return isNews;
+        _all.Changed();
+        if (AtMostEvery - _time.GetElapsedTime(_publishedAt) is not { Ticks: > 0 } wait)
+            Publish();
+        else if (!_isPublishingLater)
+            _isPublishingLater = _later.Change(wait, Timeout.InfiniteTimeSpan);
+        return true;
+    }
+
+    private void PublishDelayed()
+    {
+        lock (_gate)
+        {
+            _isPublishingLater = false;
+            Publish();
+        }
+    }
+
+    private void Publish()
+    {
+        if (_ended || ReferenceEquals(_shown, _picture))
+            return;
+        if (_shown.News != _picture.News)
+            _publishedAt = _time.GetTimestamp();
+        _shown = _picture;
+        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow()));
     }
 }

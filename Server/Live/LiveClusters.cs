@@ -10,42 +10,68 @@ namespace ClusterPortal.Server.Live;
 public sealed record DemonstrationOptions(string? Control);
 
 /// <summary>Every cluster's live picture, and the overview over all of them.</summary>
-public sealed class LiveClusters(TimeProvider time, DemonstrationOptions demonstration) : IAsyncDisposable
+public sealed class LiveClusters : IDisposable
 {
+    /// <summary>The events that all clusters together hold in memory, at about 700 bytes each.</summary>
+    private const int AllHeldEvents = 250_000;
+
     private readonly Lock _writing = new();
+    private readonly Lock _summarizing = new();
     private readonly Broadcast<IReadOnlyList<ClusterSummary>> _overview = new([]);
+    private readonly TimeProvider _time;
+    private readonly DemonstrationOptions _demonstration;
+    private readonly ITimer _soon;
     private ImmutableDictionary<Guid, LiveCluster> _clusters = ImmutableDictionary<Guid, LiveCluster>.Empty;
     private ImmutableDictionary<string, LiveCluster> _byName = ImmutableDictionary.Create<string, LiveCluster>(StringComparer.Ordinal);
+    private int _isSummarizingSoon;
+
+    public LiveClusters(TimeProvider time, DemonstrationOptions demonstration)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        (_time, _demonstration) = (time, demonstration);
+        _soon = time.CreateTimer(_ => SummarizeDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
 
     public IEnumerable<LiveCluster> All => _clusters.Values;
+
+    /// <value>How much history each cluster holds in memory.</value>
+    public int HeldEvents =>
+        Math.Clamp(AllHeldEvents / Math.Max(1, _clusters.Count), ClusterPicture.ShownEvents, ClusterPicture.HeldEvents);
+
+    /// <value>Worst first. It is made when somebody asks for it or follows it, so a report does not pay for it.</value>
+    public IReadOnlyList<ClusterSummary> Overview => Summarize();
 
     public LiveCluster? Find(Guid id) => _clusters.GetValueOrDefault(id);
 
     public LiveCluster? Find(string name) => _byName.GetValueOrDefault(name);
 
-    public Feed<IReadOnlyList<ClusterSummary>> WatchOverview() => _overview.Watch();
-
-    public IReadOnlyList<ClusterSummary> Overview => _overview.Now;
+    public Feed<IReadOnlyList<ClusterSummary>> WatchOverview()
+    {
+        Summarize();
+        return _overview.Watch();
+    }
 
     /// <summary>A new cluster, or a newer revision of one. Answers whether anything is newer than before.</summary>
     public bool Put(ClusterHead head, IEnumerable<string> enrolled)
     {
         ArgumentNullException.ThrowIfNull(head);
+        LiveCluster? known;
         lock (_writing)
         {
-            if (_clusters.TryGetValue(head.Id, out var known))
-                return known.Revised(head);
-            var first = new ClusterPicture(head, demonstration.Control is not null).WithEnrolled(enrolled.ToHashSet(StringComparer.Ordinal));
-            var cluster = new LiveCluster(first, time, Summarize);
-            _clusters = _clusters.Add(head.Id, cluster);
-            _byName = _byName.SetItem(head.Name, cluster);
+            if (!_clusters.TryGetValue(head.Id, out known))
+            {
+                var first = new ClusterPicture(head, _demonstration.Control is not null);
+                var cluster = new LiveCluster(first.WithEnrolled(enrolled.ToHashSet(StringComparer.Ordinal)), _time, this);
+                _clusters = _clusters.Add(head.Id, cluster);
+                _byName = _byName.SetItem(head.Name, cluster);
+                Changed();
+            }
         }
 
-        Summarize();
-        return true;
+        return known?.Revised(head) ?? true;
     }
 
-    public async Task RemoveAsync(Guid id)
+    public void Remove(Guid id)
     {
         LiveCluster? gone;
         lock (_writing)
@@ -57,8 +83,8 @@ public sealed class LiveClusters(TimeProvider time, DemonstrationOptions demonst
                 _byName = _byName.Remove(gone.Head.Name);
         }
 
-        Summarize();
-        await gone.DisposeAsync();
+        Changed();
+        gone.Dispose();
     }
 
     /// <summary>Time has passed: verdicts that depend on it are given anew.</summary>
@@ -66,7 +92,8 @@ public sealed class LiveClusters(TimeProvider time, DemonstrationOptions demonst
     {
         foreach (var cluster in All)
             cluster.Tick();
-        Summarize();
+        if (_overview.HasReaders)
+            Summarize();
     }
 
     public void Trouble(string? trouble)
@@ -75,20 +102,35 @@ public sealed class LiveClusters(TimeProvider time, DemonstrationOptions demonst
             cluster.Trouble(trouble);
     }
 
-    public async ValueTask DisposeAsync()
+    public void Dispose()
     {
+        _soon.Dispose();
         foreach (var cluster in All)
-            await cluster.DisposeAsync();
+            cluster.Dispose();
     }
 
-    private void Summarize()
+    /// <summary>Changes are collected for longer the more clusters there are, which bounds the overview's share of the processor.</summary>
+    internal void Changed()
     {
-        lock (_writing)
+        if (_overview.HasReaders && Interlocked.Exchange(ref _isSummarizingSoon, 1) == 0)
+            _soon.Change(TimeSpan.FromMilliseconds(Math.Min(100 + (_clusters.Count / 2), 1_000)), Timeout.InfiniteTimeSpan);
+    }
+
+    private void SummarizeDelayed()
+    {
+        Volatile.Write(ref _isSummarizingSoon, 0);
+        Summarize();
+    }
+
+    private IReadOnlyList<ClusterSummary> Summarize()
+    {
+        lock (_summarizing)
         {
-            var now = time.GetUtcNow();
-            var summaries = Summaries.Of(_clusters.Values.Select(c => c.Snapshots.Now), now);
+            var now = _time.GetUtcNow();
+            var summaries = ClusterJudge.WorstFirst(All.Select(c => c.Summary(now)));
             if (!Summaries.Same(summaries, _overview.Now))
                 _overview.Publish(summaries);
+            return summaries;
         }
     }
 }

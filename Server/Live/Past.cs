@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
@@ -7,7 +8,7 @@ namespace ClusterPortal.Server.Live;
 
 /// <summary>
 /// Clusters as they were. A picture is taken within a second of every change that people would see, and every minute; events and
-/// failovers of its time are told anew from the history.
+/// failovers of its time are told anew from the history. Of several replicas, one takes a cluster's pictures.
 /// </summary>
 public sealed partial class Past(PictureStore pictures, EventStore events, LiveClusters live, Database database, TimeProvider time, ILogger<Past> log) : BackgroundService
 {
@@ -16,7 +17,7 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
 
     private static readonly TimeSpan AtLeastEvery = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<Guid, (string Look, DateTimeOffset At)> _taken = [];
+    private readonly ConditionalWeakTable<LiveCluster, Taken> _taken = [];
 
     /// <summary>The newest that was known at that moment; null: nothing is kept of it.</summary>
     public async Task<ClusterStatus?> AtAsync(LiveCluster cluster, DateTimeOffset at, CancellationToken cancellationToken)
@@ -38,26 +39,35 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            // What has changed comes before what is merely due.
-            var due = live.All.Where(_ => !database.Away).Select(c => (Cluster: c, Now: c.Snapshots.Now)).Select(c => (c.Cluster, c.Now, Look: LookOf(c.Now))).ToList();
-            foreach (var (cluster, now, look) in due.Where(c => HasChanged(c.Cluster, c.Look)).Concat(due.Where(c => !HasChanged(c.Cluster, c.Look) && IsDue(c.Cluster, c.Now))).ToList())
-                await TakeAsync(cluster, now, look, stoppingToken);
+            if (database.Away)
+                continue;
+
+            // What has changed comes before what is merely due, and that is spread over several ticks.
+            var now = time.GetUtcNow();
+            var all = live.All.Where(c => c.IsLedHere).Select(c => (Cluster: c, Last: _taken.GetOrCreateValue(c))).ToList();
+            var changed = all.Where(c => HasChanged(c.Cluster, c.Last, now)).ToHashSet();
+            var due = all.Where(c => now - c.Last.At >= AtLeastEvery && !changed.Contains(c))
+                .OrderBy(c => c.Last.At).Take(Math.Max(20, all.Count / 20));
+            foreach (var (cluster, last) in changed.Concat(due).ToList())
+                await TakeAsync(cluster, last, stoppingToken);
         }
     }
 
-    private bool HasChanged(LiveCluster cluster, string look) => !_taken.TryGetValue(cluster.Head.Id, out var last) || last.Look != look;
+    private static bool HasChanged(LiveCluster cluster, Taken last, DateTimeOffset now) =>
+        cluster.ChangedSince(ref last.Seen, now) is { } status && LookOf(status) != last.Look;
 
-    private bool IsDue(LiveCluster cluster, ClusterStatus now) => now.At - _taken[cluster.Head.Id].At >= AtLeastEvery;
-
-    private async Task TakeAsync(LiveCluster cluster, ClusterStatus now, string look, CancellationToken cancellationToken)
+    private async Task TakeAsync(LiveCluster cluster, Taken last, CancellationToken cancellationToken)
     {
+        var now = cluster.Snapshots.Now;
         try
         {
-            await pictures.AddAsync(cluster.Head.Id, now with { RecentEvents = [], Failovers = [] }, cancellationToken);
-            _taken[cluster.Head.Id] = (look, now.At);
+            if (now.Version != last.Version)
+                await pictures.AddAsync(cluster.Head.Id, now with { RecentEvents = [], Failovers = [] }, cancellationToken);
+            (last.Look, last.Version, last.At) = (LookOf(now), now.Version, time.GetUtcNow());
         }
         catch (Exception e) when (Database.IsAway(e))
         {
+            last.Seen = default;
             NotTaken(log, e.Message);
         }
     }
@@ -70,4 +80,16 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
 
     [LoggerMessage(LogLevel.Debug, "Could not store a status snapshot: {Reason}")]
     private static partial void NotTaken(ILogger log, string reason);
+
+    /// <summary>A cluster's latest picture.</summary>
+    private sealed class Taken
+    {
+        public StateMark Seen;
+
+        public string? Look { get; set; }
+
+        public long Version { get; set; }
+
+        public DateTimeOffset At { get; set; }
+    }
 }

@@ -1,15 +1,10 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live;
 
 /// <summary>The overview's rows.</summary>
 public static class Summaries
 {
-    /// <summary>Worst first, then by name.</summary>
-    public static IReadOnlyList<ClusterSummary> Of(IEnumerable<ClusterStatus> clusters, DateTimeOffset now) =>
-        ClusterJudge.WorstFirst(clusters.Select(c => ClusterJudge.Summary(c, now)));
-
     /// <summary>True when nobody could see a difference but the age of the newest report, by less than a second.</summary>
     public static bool Same(IReadOnlyList<ClusterSummary> a, IReadOnlyList<ClusterSummary> b)
     {

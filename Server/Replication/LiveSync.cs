@@ -13,8 +13,8 @@ namespace ClusterPortal.Server.Replication;
 /// </summary>
 public sealed partial class LiveSync(
     NotificationListener listener, ClusterLoader loader, EventStore events, Database database, AgentDirectory agents, LiveClusters live,
-    AccessCache access, OperationRunner operations, ForwardedCommands commands, AlertStore alerts, Replica self, ILogger<LiveSync> log)
-    : BackgroundService
+    AccessCache access, OperationRunner operations, ForwardedCommands commands, AlertStore alerts, Replica self, ReportReceiver reports,
+    ILogger<LiveSync> log) : BackgroundService
 {
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -25,11 +25,11 @@ public sealed partial class LiveSync(
     /// <summary>All that is in the database, before the first agent or page asks.</summary>
     public async Task ReadAllAsync(CancellationToken cancellationToken)
     {
-        await loader.ReadAgentsAsync(cancellationToken);
+        await loader.ReadAgentsAsync(only: null, cancellationToken);
         await loader.ReadClustersAsync(only: null, cancellationToken);
         foreach (var cluster in live.All)
         {
-            cluster.Reloaded(await events.NewestAsync(cluster.Head.Id, cluster.Head.Name, ClusterPicture.HeldEvents, cancellationToken));
+            cluster.Reloaded(await events.NewestAsync(cluster.Head.Id, cluster.Head.Name, live.HeldEvents, cancellationToken));
             cluster.Alerted(await alerts.ReadAsync(cluster.Head.Id, cancellationToken));
             await operations.ReadAsync(cluster, cancellationToken);
         }
@@ -52,8 +52,12 @@ public sealed partial class LiveSync(
             case [Notifications.Alerts, var id] when Guid.TryParse(id, out var cluster):
                 live.Find(cluster)?.Alerted(await alerts.ReadAsync(cluster, cancellationToken));
                 break;
-            case [Notifications.Agents, _]:
-                await loader.ReadAgentsAsync(cancellationToken);
+            case [Notifications.Roster, var replica]:
+                if (replica != self.Id.ToString())
+                    reports.Posted.Give();
+                break;
+            case [Notifications.Agents, var id]:
+                await loader.ReadAgentsAsync(Guid.TryParse(id, out var enrolling) ? enrolling : null, cancellationToken);
                 break;
             case [Notifications.Access, ..]:
                 access.Forget();

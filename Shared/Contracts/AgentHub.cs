@@ -9,6 +9,9 @@ public interface IAgentHub
     /// <summary>The node's own picture, once a second and at each change. Only the newest counts.</summary>
     Task Report(NodeReport report);
 
+    /// <summary>The state is still that of the last report. Only after <see cref="IAgentClient.SetPace"/>; it is not answered.</summary>
+    Task Alive() => Task.CompletedTask;
+
     /// <summary>Services and checks for the next <see cref="Report"/>, which then comes without any.</summary>
     Task Rows(ReportRows rows);
 
@@ -22,6 +25,9 @@ public interface IAgentClient
     Task ApplyRevision(RevisionEnvelope revision);
 
     Task ApplyKeys(KeyRing keys);
+
+    /// <summary>For the rest of this connection. Only for an agent that said <see cref="AgentHello.TakesPace"/>.</summary>
+    Task SetPace(ReportPace pace) => Task.CompletedTask;
 
     /// <summary>An operator's command; the answer says what came of it.</summary>
     Task<CommandResult> Execute(AgentCommand command);
@@ -38,6 +44,9 @@ public sealed record AgentHello(string AgentVersion, string Incarnation, long Re
 
     /// <value>A packed <see cref="HeldState"/>, when <see cref="AgentWelcome.WantsState"/> asked for it.</value>
     public string? State { get; init; }
+
+    /// <value>The agent understands <see cref="IAgentClient.SetPace"/>.</value>
+    public bool TakesPace { get; init; }
 }
 
 /// <param name="LastEventSequence">The highest sequence of this agent that the portal has stored.</param>

@@ -65,8 +65,11 @@ public sealed record NodeStatus
 
     public bool Connected { get; init; }
 
-    /// <value>The portal's clock when the report arrived; null: never.</value>
+    /// <value>The portal's clock when the report arrived, or when the agent last confirmed its state; null: never.</value>
     public DateTimeOffset? ReportedAt { get; init; }
+
+    /// <value>When the report's counters and measurements arrived; null: at <see cref="ReportedAt"/>.</value>
+    public DateTimeOffset? CountersAt { get; init; }
 
     public NodeReport? Report { get; init; }
 }

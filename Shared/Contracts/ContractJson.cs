@@ -23,6 +23,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(ChallengeResponse))]
 [JsonSerializable(typeof(NodeReport))]
 [JsonSerializable(typeof(ReportRows))]
+[JsonSerializable(typeof(ReportPace))]
 [JsonSerializable(typeof(NodeEvent))]
 [JsonSerializable(typeof(IReadOnlyList<NodeEvent>))]
 [JsonSerializable(typeof(List<NodeEvent>))]

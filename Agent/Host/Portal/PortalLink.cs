@@ -82,20 +82,22 @@ public sealed partial class PortalLink(
         connection.On<RevisionEnvelope>(nameof(IAgentClient.ApplyRevision), duties.Revisions.ApplyRevision);
         connection.On<KeyRing>(nameof(IAgentClient.ApplyKeys), duties.Revisions.ApplyKeys);
         connection.On<AgentCommand, CommandResult>(nameof(IAgentClient.Execute), duties.Commands.ExecuteAsync);
+        var pacer = new ReportPacer();
+        connection.On<ReportPace>(nameof(IAgentClient.SetPace), pacer.Follow);
         await connection.StartAsync(cancellationToken);
         var welcome = await HelloAsync(connection, lost.Token);
         LogConnected(portal.Text, welcome.Cluster, welcome.Node);
         Welcome(welcome);
         connected();
         Connected = true;
-        var first = await Task.WhenAny(ReportAsync(connection, lost.Token), SendEventsAsync(connection, lost.Token));
+        var first = await Task.WhenAny(ReportAsync(connection, pacer, lost.Token), SendEventsAsync(connection, lost.Token));
         await lost.CancelAsync();
         await first;
     }
 
     private async Task<AgentWelcome> HelloAsync(HubConnection connection, CancellationToken cancellationToken)
     {
-        var hello = duties.Status.Hello() with { KeyGeneration = duties.Held().Keys?.Generation ?? 0 };
+        var hello = duties.Status.Hello() with { KeyGeneration = duties.Held().Keys?.Generation ?? 0, TakesPace = true };
         var welcome = await SayAsync(hello);
         if (welcome.WantsState)
             welcome = await SayAsync(hello with { State = duties.Held().Pack() });
@@ -114,19 +116,29 @@ public sealed partial class PortalLink(
             duties.Revisions.ApplyRevision(revision);
     }
 
-    private async Task ReportAsync(HubConnection connection, CancellationToken cancellationToken)
+    private async Task ReportAsync(HubConnection connection, ReportPacer pacer, CancellationToken cancellationToken)
     {
-        var (splitter, reportedAt) = (new ReportSplitter(), time.GetTimestamp());
+        var (splitter, began, reportedAt) = (new ReportSplitter(), time.GetTimestamp(), time.GetTimestamp());
         while (true)
         {
-            var (rows, report) = splitter.Split(duties.Status.Report(), time.GetElapsedTime(reportedAt));
-            reportedAt = time.GetTimestamp();
-            foreach (var some in rows)
-                await connection.InvokeAsync(nameof(IAgentHub.Rows), some, cancellationToken).WaitAsync(AnswerTimeout, time, cancellationToken);
-            await connection.InvokeAsync(nameof(IAgentHub.Report), report, cancellationToken).WaitAsync(AnswerTimeout, time, cancellationToken);
+            var whole = duties.Status.Report();
+            var turn = pacer.Next(whole, time.GetElapsedTime(began));
+            if (turn is ReportTurn.Alive)
+                await Answered(connection.SendAsync(nameof(IAgentHub.Alive), cancellationToken));
+            if (turn is ReportTurn.Report)
+            {
+                var (rows, report) = splitter.Split(whole, time.GetElapsedTime(reportedAt));
+                reportedAt = time.GetTimestamp();
+                foreach (var some in rows)
+                    await Answered(connection.InvokeAsync(nameof(IAgentHub.Rows), some, cancellationToken));
+                await Answered(connection.InvokeAsync(nameof(IAgentHub.Report), report, cancellationToken));
+            }
+
             await Task.Delay(ShortestReportInterval, time, cancellationToken);
             await duties.Status.WaitForChangeAsync(ReportInterval - ShortestReportInterval, cancellationToken);
         }
+
+        Task Answered(Task call) => call.WaitAsync(AnswerTimeout, time, cancellationToken);
     }
 
     private async Task SendEventsAsync(HubConnection connection, CancellationToken cancellationToken)

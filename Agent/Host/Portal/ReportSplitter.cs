@@ -21,7 +21,7 @@ public sealed class ReportSplitter
         ArgumentNullException.ThrowIfNull(report);
         if (report.Warnings.Count > MostLines || report.Table.Drift.Count > MostLines)
             report = report with { Warnings = [.. report.Warnings.Take(MostLines), NodeWarning.ReportTrimmed], Table = report.Table with { Drift = [.. report.Table.Drift.Take(MostLines)] } };
-        if (report.Checks.Count + report.Table.Services.Sum(Lines) <= SentRows<CheckReport>.LinesPerMessage)
+        if (!IsLarge(report))
             return ([], report);
         return (
             [
@@ -30,6 +30,9 @@ public sealed class ReportSplitter
             ],
             report with { Checks = [], Table = report.Table with { Services = [] } });
     }
+
+    internal static bool IsLarge(NodeReport report) =>
+        report.Checks.Count + report.Table.Services.Sum(Lines) > SentRows<CheckReport>.LinesPerMessage;
 
     private static int Lines(ServiceReport service) => 1 + service.Destinations.Count;
 

@@ -77,7 +77,8 @@ public static class ServiceRows
     }
 
     /// <summary>By the portal's clock, whatever the node's shows.</summary>
-    private static DateTimeOffset? ReadAt(NodeStatus node, ServiceReport? service) => node.ReportedAt - (node.Report!.At - service?.ReadAt ?? TimeSpan.Zero);
+    private static DateTimeOffset? ReadAt(NodeStatus node, ServiceReport? service) =>
+        (node.CountersAt ?? node.ReportedAt) - (node.Report!.At - service?.ReadAt ?? TimeSpan.Zero);
 
     private static ServiceRow Foreign(NodeStatus node, ServiceReport service) => new(
         service.Local,

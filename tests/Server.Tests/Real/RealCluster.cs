@@ -116,6 +116,7 @@ public sealed class RealCluster : IAsyncDisposable
         start.Environment["SealingKey"] = Path.Combine(_folder.FullName, "sealing.key");
         start.Environment["UnixSocket"] = Address.Text["unix:".Length..];
         start.Environment["Bootstrap__TokenFile"] = token;
+        start.Environment["Agents__FullReportsUpTo"] = "0"; // as in a large fleet
         _portal = Process.Start(start)!;
         _portal.OutputDataReceived += Write;
         _portal.ErrorDataReceived += Write;

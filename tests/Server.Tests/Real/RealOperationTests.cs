@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Json;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -19,6 +20,21 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
         await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
         await cluster.DoAsync(OperationKind.Restart, new { group = "vip" });
     });
+
+    /// <summary>Asking for the status makes the cluster watched for 10 s; asking for the overview does not.</summary>
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public Task Agents_that_nobody_watches_only_confirm_their_state() => shared.TellAsync(output, cluster => Eventually.TrueAsync(
+        async () =>
+        {
+            var unwatched = DateTimeOffset.UtcNow.AddSeconds(13);
+            await Eventually.TrueAsync(
+                async () => (await cluster.Api.GetFromJsonAsync<List<ClusterSummary>>("clusters"))![0].NewestReport > unwatched,
+                "the agents go on speaking");
+            var status = await cluster.UntilAsync(_ => true, "there is a status");
+            return status.Nodes.Any(n => n.CountersAt < n.ReportedAt);
+        },
+        "an agent has left out a report"));
 
     [RootFact]
     public Task What_has_failed_is_left_alone_under_maintenance_and_forgotten_by_cleanup() => shared.TellAsync(output, async cluster =>
