@@ -2,7 +2,7 @@
 # "bench": figures from a demonstration of its own, beside whatever runs already.
 
 bench() {
-  local runs=10 keepalives=1,0.1,0.01 usage="usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...] [--fault NAME], or: ./portal bench addresses [RUNS] [COUNT], or: ./portal bench real-server [RUNS], or: ./portal bench agent [NODES...], or: ./portal bench ipvs [uml], or: ./portal bench connections, or: ./portal bench checks [lab], or: ./portal bench import, or: ./portal bench dashboard [DASHBOARDS...]"
+  local runs=10 keepalives=1,0.1,0.01 usage="usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...] [--fault NAME], or: ./portal bench addresses [RUNS] [COUNT], or: ./portal bench real-server [RUNS], or: ./portal bench agent [NODES...], or: ./portal bench ipvs [uml], or: ./portal bench connections, or: ./portal bench checks [lab], or: ./portal bench import, or: ./portal bench dashboard [DASHBOARDS...], or: ./portal bench portal [ROW...] [OPTION...]"
   [ "${1:-}" != agent ] || { shift; bench_agent "$@"; return; }
   [ "${1:-}" != addresses ] || { bench_addresses "${2:-3}" "${3:-1000}"; return; }
   [ "${1:-}" != real-server ] || { bench_real_server "${2:-3}"; return; }
@@ -10,6 +10,7 @@ bench() {
   [ "${1:-}" != web ] || { bench_web "${2:-3}"; return; }
   [ "${1:-}" != connections ] || { bench_connections; return; }
   [ "${1:-}" != dashboard ] || { shift; bench_dashboard "$@"; return; }
+  [ "${1:-}" != portal ] || { shift; bench_portal "$@"; return; }
   [ "${1:-}" != checks ] || { bench_checks "${2:-}"; return; }
   [ "${1:-}" != import ] || { bench_import; return; }
   [ "${1:-}" = failover ] || fail "$usage"
@@ -60,6 +61,31 @@ bench_dashboard() { # [DASHBOARDS...]
   trap 'exit 130' INT TERM HUP
   wait_for 120 curl -fs -o /dev/null "$url/healthz" || fail "The portal did not come up: $(tail -n 5 "$folder/portal.log")"
   dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" dashboard "$url" "$folder/token" "$portal_pid" "$@"
+}
+
+# Portals with thousands of simulated agents. With --peer, the portal of that checkout is measured afterwards.
+bench_portal() { # [ROW...] [OPTION...]
+  local options=() peer='' server
+  while [ $# -gt 0 ]; do
+    if [ "$1" = --peer ]; then
+      peer=${2:-}
+      [ -f "$peer/Server/Server.csproj" ] || fail "--peer takes a checkout of ClusterPortal; \"$peer\" has no Server/Server.csproj."
+      shift 2
+    else
+      options+=("$1")
+      shift
+    fi
+  done
+  check_sdk
+  install_packages "postgresql|the portal's own database|has_postgresql"
+  step "Building the portal and the probes"
+  publish Server/Server.csproj server
+  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  [ -z "$peer" ] || dotnet publish "$peer/Server" -c Release -v quiet -nologo -p:RunAnalyzers=false \
+    --artifacts-path "$programs/peer-build" -o "$programs/peer"
+  for server in "$server_program" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
+    dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" portal "$server" "${options[@]}"
+  done
 }
 
 # Files of 5,000 services read and written, without a portal.

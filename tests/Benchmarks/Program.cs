@@ -3,6 +3,7 @@ using ClusterPortal.Benchmarks.Agents;
 using ClusterPortal.Benchmarks.Checks;
 using ClusterPortal.Benchmarks.Dashboard;
 using ClusterPortal.Benchmarks.Failover;
+using ClusterPortal.Benchmarks.Fleet;
 using ClusterPortal.Benchmarks.Formats;
 using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Probes;
@@ -25,6 +26,8 @@ switch (args)
         await using (var dashboard = new DashboardBenchmark(new Uri(url), (await File.ReadAllTextAsync(tokenFile)).Trim(), int.Parse(process, CultureInfo.InvariantCulture), [.. dashboards.Select(n => int.Parse(n, CultureInfo.InvariantCulture))]))
             await dashboard.RunAsync(limit.Token);
         return 0;
+    case ["portal", var program, .. var options]:
+        return await FleetBenchmark.RunAsync(program, options);
     case ["checks"]:
         await ChecksBenchmark.RunAsync();
         return 0;
@@ -60,6 +63,6 @@ switch (args)
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| agent NODES... | ipvs BARE-LOOP | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
+            + "| portal SERVER-DLL OPTION... | agent NODES... | ipvs BARE-LOOP | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }
