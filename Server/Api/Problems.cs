@@ -60,7 +60,7 @@ public static class Problems
         problem.Type = Root + word;
         problem.Title = Title(word);
         if (problem.Status == StatusCodes.Status400BadRequest)
-            problem.Detail ??= "Its path, query or body is not as /swagger describes it.";
+            problem.Detail ??= "The path, query or body does not match the description at /swagger.";
         if (problem.Status == StatusCodes.Status413PayloadTooLarge)
             problem.Detail ??= $"A body has at most {BodyLimits.SmallBytes} bytes; a topology or an import {Requests.MaxBodyBytes}.";
         if (context.Exception is not BadHttpRequestException bad)

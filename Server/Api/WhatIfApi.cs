@@ -17,7 +17,7 @@ public static class WhatIfApi
         cluster.MapGet("/readiness", Readiness).WithSummary("Whether the cluster would survive any single failure")
             .WithDescription("Simulates the loss of each node and heartbeat path, and gives a remedy for each risk. Changes nothing.")
             .RequireAuthorization(Roles.Viewer);
-        cluster.MapGet("/drills", Presets).WithSummary("Drills that fit the cluster as it is").RequireAuthorization(Roles.Viewer);
+        cluster.MapGet("/drills", Presets).WithSummary("List the ready-made drills for a cluster").RequireAuthorization(Roles.Viewer);
         cluster.MapPost("/actions/drill", Drill).WithSummary("Start a drill: drop real heartbeats for a limited time").RequireAuthorization(Roles.Operator)
             .WithDescription("Reports the prediction and the result of each step. Agents end the drill by themselves, even if the portal is down.")
             .WithMetadata(new BodyExample("""{ "name": "isolate lb1", "steps": [{ "name": "alone", "cuts": [{ "from": "lb1", "to": "lb2" }, { "from": "lb1", "to": "web1" }], "seconds": 15 }] }"""));

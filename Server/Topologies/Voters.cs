@@ -26,7 +26,7 @@ public static class Voters
     {
         ArgumentNullException.ThrowIfNull(head);
         return VoterSet.Differs(head.Topology, after) && Behind(head, status) is { Count: > 0 } behind
-            ? PortalError.Of(Codes.Conflict, $"Revision {head.VotersSince} changed who votes, and {string.Join(", ", behind)} may not have it yet. With a second change of voters two halves could both run. "
+            ? PortalError.Of(Codes.Conflict, $"Revision {head.VotersSince} changed the voters, and {string.Join(", ", behind)} may not have it yet. A second change of voters could cause split-brain. "
                 + $"Wait until every agent has reported that revision; revoke the agent of a node that is gone for good.")
             : null;
     }
