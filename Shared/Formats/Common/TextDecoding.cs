@@ -1,11 +1,16 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
 /// <summary>Turns the bytes of a file into lines, whatever its encoding and line ends.</summary>
-internal static class TextDecoding
+internal static partial class TextDecoding
 {
+    /// <summary>A recorded terminal session has them: crm colours its output.</summary>
+    [GeneratedRegex(@"\e\[[0-9;]{0,32}m|\e\(B", RegexOptions.None, 60_000)]
+    private static partial Regex Colours { get; }
+
     /// <summary>The file as UTF-8 if it is UTF-16 or UTF-32, without a byte order mark and without padding at its end.</summary>
     public static ReadOnlyMemory<byte> Narrow(byte[] content)
     {
@@ -43,7 +48,7 @@ internal static class TextDecoding
 
     /// <summary>Text that was copied from a web page, or joined from several files, has characters without width.</summary>
     private static string Visible(string line) =>
-        line.AsSpan().ContainsAny('\uFEFF', '\u200B') ? string.Concat(line.Split(['\uFEFF', '\u200B'])) : line;
+        Colours.Replace(line.AsSpan().ContainsAny('\uFEFF', '\u200B') ? string.Concat(line.Split(['\uFEFF', '\u200B'])) : line, "");
 
     private static Encoding? Wide(ReadOnlySpan<byte> bytes)
     {

@@ -16,6 +16,7 @@ public sealed class KeepalivedSyntaxTests
     [InlineData("~SEQx(N, 0x90, 0x10, 0xa0) 2001:db8::${N}", "2001:db8::90 2001:db8::a0")]
     [InlineData("~LST({A, B}, {1,2},{3,4}) ~LST(C, 5, 6) 10.${A}.${B}.${C}", "10.1.2.5 10.1.2.6 10.3.4.5 10.3.4.6")]
     [InlineData("10.0.0.1#one;10.0.0.2! two };\"10.0.0.3\"", "10.0.0.1 10.0.0.2 10.0.0.3")]
+    [InlineData("\e[32m10.0.0.1\e(B\e[m", "10.0.0.1")]
     public void Parameters_loops_and_comments_give_these_addresses(string lines, string expected)
     {
         var report = Read(Instance(vip: lines));
