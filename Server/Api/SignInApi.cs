@@ -59,7 +59,7 @@ public static class SignInApi
 
     /// <param name="Name">The user to sign in. Default: <c>admin</c>.</param>
     /// <param name="Role">The role, if the user has to be created. Default: admin.</param>
-    /// <param name="Clusters">Limits that role to these clusters.</param>
+    /// <param name="Clusters">Limits that role to these clusters. The link then fails for an existing user with other rights.</param>
     public sealed record NewSignInLink(string? Name = null, string? Role = null, IReadOnlyList<string>? Clusters = null);
 
     public sealed record SignInLink(string Url);

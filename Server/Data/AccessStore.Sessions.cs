@@ -81,6 +81,8 @@ public sealed partial class AccessStore
         var normalized = Normalize(link.Name);
         var account = await db.Users.SingleOrDefaultAsync(u => u.NormalizedUserName == normalized, cancellationToken)
             ?? AddAccount(db, link.Name, StoredRights.Read(link.Role, link.Grants));
+        if (link.Grants is not null && (account.Grants, account.Role) != (link.Grants, link.Role))
+            return null; // its maker meant it to be limited, and this user has other rights
         (link.UsedAt, account.LastSignIn) = (now, now);
         await audit.AppendAsync(db, link.Name, AuditAction.SignIn, null, $"with a one-time link", "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken);

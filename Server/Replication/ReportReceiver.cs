@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Replication;
 
@@ -133,7 +134,10 @@ public sealed partial class ReportReceiver(
             remote.Remove(cluster, node, replica);
         _ofOlder = now;
         foreach (var shared in reports.Where(r => r.Report is not null))
-            live.Find(shared.ClusterId)?.ReportedElsewhere(shared.Report!, time.GetUtcNow());
+        {
+            if (live.Find(shared.ClusterId) is { } found)
+                found.ReportedElsewhere(Redactor.Of(found.Head.Topology).Clean(shared.Report!), time.GetUtcNow());
+        }
     }
 
     [LoggerMessage(LogLevel.Error, "The reports of the other portals could not be read; trying again")]

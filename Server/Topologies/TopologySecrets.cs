@@ -17,6 +17,7 @@ public static class TopologySecrets
         var (byKey, byAlias) = (ValuesBy(stored, s => s.Key), ValuesBy(stored, s => s.Alias));
         var sent = ValuesBy(SecretPlaces.In(edited), s => s.Key);
         var seen = new Dictionary<string, int>(StringComparer.Ordinal);
+        FoundSecret? firstKept = null;
         var restored = SecretPlaces.Rewrite(edited, secret =>
         {
             var place = (seen[secret.Key] = seen.GetValueOrDefault(secret.Key) + 1) - 1;
@@ -24,22 +25,33 @@ public static class TopologySecrets
 
             // Secrets with one key can be told apart only by their order, so none of them may have been added or removed.
             var kept = values?.Count == sent[secret.Key].Count ? values[place] : null;
-            if (secret.Value != TopologyDiff.Blot)
-                return kept is not null && IsPartlyHidden(secret.Value, kept) ? kept : secret.Value;
-            if (kept is null)
+            if (secret.Value == kept || !secret.Value.Contains(TopologyDiff.Blot, StringComparison.Ordinal))
+                return secret.Value;
+            if (kept is not null && (secret.Value == TopologyDiff.Blot || IsPartlyHidden(secret.Value, kept)))
+            {
+                firstKept ??= secret;
+                return kept;
+            }
+
+            // Text that was added next to a mask would replace the secret with asterisks.
+            if (kept is not null || secret.Value == TopologyDiff.Blot)
                 Missing(secret, problems);
-            return kept ?? secret.Value;
+            return secret.Value;
         });
 
         // A parameter that has lost its mark is neither revealed nor overwritten with asterisks.
         foreach (var secret in SecretPlaces.In(edited, current).Where(s => s.Value == TopologyDiff.Blot && !sent.ContainsKey(s.Key)))
             Missing(secret, problems);
+        // In other surroundings a secret may no longer be recognised as one, and a plan would show it.
+        if (problems.Count == 0 && firstKept is { } first && Shown(restored) != Shown(edited))
+            Missing(first, problems);
         return (problems.Count == 0 ? restored : edited, problems);
+
+        string Shown(ClusterTopology topology) => CanonicalJson.Write(Secrets.Hide(topology, current));
     }
 
     /// <summary>A parameter that is marked as secret now was read with only its password hidden.</summary>
-    private static bool IsPartlyHidden(string sent, string stored) =>
-        sent.Contains(TopologyDiff.Blot, StringComparison.Ordinal) && InlineSecrets.AreHiddenIn(stored, sent);
+    private static bool IsPartlyHidden(string sent, string stored) => InlineSecrets.AreHiddenIn(stored, sent);
 
     private static Dictionary<string, List<string>> ValuesBy(IEnumerable<FoundSecret> secrets, Func<FoundSecret, string> key) =>
         secrets.GroupBy(key, s => s.Value, StringComparer.Ordinal).ToDictionary(g => g.Key, g => g.ToList(), StringComparer.Ordinal);

@@ -52,7 +52,9 @@ public sealed class Redactor
         {
             Groups = report.Groups.Changed((g, _) => Holds(g.Error) ? g with { Error = Clean(g.Error) } : g),
             Resources = report.Resources.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
-            Checks = report.Checks.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
+            ResourceFailures = report.ResourceFailures?.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
+            Checks = report.Checks.Changed((c, _) =>
+                Holds(c.Detail) || Holds(c.Said) ? c with { Detail = Clean(c.Detail), Said = Clean(c.Said) } : c),
             Conditions = report.Conditions.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
             FenceDevices = report.FenceDevices.Changed((f, _) => Holds(f.Detail) ? f with { Detail = Clean(f.Detail) } : f),
             Preflight = report.Preflight.Changed((p, _) => Holds(p.Detail) ? p with { Detail = Clean(p.Detail) } : p),

@@ -32,6 +32,21 @@ public sealed class TopologySecretsTests
         Assert.Equal(3, TopologySecrets.Restore(Secrets.Hide(Current), current: null).Problems.Count);
     }
 
+    [Theory]
+    [InlineData("Host=db;Password=abc", "Host=db;Password=***;Timeout=5")]
+    [InlineData("Authorization: Bearer abc", "Authorization://u:***@h")]
+    public void An_edit_around_a_mask_neither_destroys_nor_reveals_the_secret(string stored, string sent)
+    {
+        var (restored, problems) = TopologySecrets.Restore(With(sent), With(stored));
+        Assert.Equal("secret-missing", Assert.Single(problems).Code);
+        Assert.DoesNotContain("abc", CanonicalJson.Write(restored), StringComparison.Ordinal);
+
+        static ClusterTopology With(string argument) => Current with
+        {
+            Groups = [new Group { Name = "g", Resources = [new LsbResource { Name = "r", Script = "job", Arguments = [argument] }] }],
+        };
+    }
+
     private static FenceDevice Device(string name, string password) =>
         new() { Name = name, Agent = "fence_ipmilan", Nodes = ["lb1"], Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["ip"] = "192.0.2.99", ["password"] = password } };
 }

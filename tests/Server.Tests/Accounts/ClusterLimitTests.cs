@@ -135,6 +135,9 @@ public sealed class ClusterLimitTests(PortalFixture portal) : IAsyncLifetime
         using var user = new Browser(portal.Address);
         await user.UseLinkAsync(await admin.LinkAsync(_own, Roles.Operator, [_own]));
         Assert.Equal([_own], (await user.Http.GetFromJsonAsync<PortalUser>("api/v1/me"))!.Clusters);
+        using var other = new Browser(portal.Address);
+        var narrower = await admin.LinkAsync(_own, Roles.Viewer, [_own]);
+        Assert.Contains("error=once", await other.UseLinkAsync(narrower), StringComparison.Ordinal);
         await portal.SaveUserAsync(_own, Roles.Viewer);
         Assert.Equal([_own], (await admin.GetFromJsonAsync<UserInfo>($"/api/v1/users/{_own}"))!.Clusters);
         foreach (var clusters in (string?[][])[[], [""], ["*", _own], ["a b"]])

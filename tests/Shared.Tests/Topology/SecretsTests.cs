@@ -92,6 +92,24 @@ public sealed class SecretsTests
     }
 
     [Fact]
+    public void The_output_of_a_failed_action_is_cleaned_in_a_report()
+    {
+        var at = DateTimeOffset.UnixEpoch;
+        var failure = new ResourceReport
+        {
+            Resource = "r",
+            Group = "g",
+            State = GroupState.Stopped,
+            Detail = "wrong hunter2",
+            Since = at,
+            At = at,
+        };
+        var report = new NodeReport { Node = "a", Incarnation = "1", Sequence = 1, At = at, AgentVersion = "" };
+        report = report with { ResourceFailures = [failure] };
+        Assert.Equal("wrong ***", Redactor.Of(With(Ocf("password", "hunter2"))).Clean(report).ResourceFailures![0].Detail);
+    }
+
+    [Fact]
     public void The_report_of_an_import_hides_a_password_in_mount_options()
     {
         var line = "a Filesystem:://nas/a::/srv::cifs::user=u,password=hunter2\n";
