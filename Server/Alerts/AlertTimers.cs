@@ -34,9 +34,9 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(LiveCluster cluster, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return (cluster.ChangedSince(ref _seen, now) ?? (_looks.Count > 0 ? cluster.Snapshots.Now : null)) is { } status
-            ? Look(status, now)
-            : [];
+        if (_looks.Count > 0)
+            _seen = default;
+        return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now) : [];
     }
 
     private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);

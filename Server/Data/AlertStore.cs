@@ -15,7 +15,11 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return !await db.Set<ReplicaRow>()
-            .FromSql($"SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'")
+            .FromSql($"""
+                SELECT * FROM replicas WHERE id < {replica.Id} AND seen_at > now() - interval '5 seconds'
+                AND id IN (SELECT replica FROM rosters) -- a portal of 0.1.0 has no roster, and decides no alerts
+
+                """)
             .AnyAsync(cancellationToken);
     }
 

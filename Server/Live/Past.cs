@@ -44,6 +44,8 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
 
             // What has changed comes before what is merely due, and that is spread over several ticks.
             var now = time.GetUtcNow();
+            foreach (var ledElsewhere in live.All.Where(c => !c.IsLedHere))
+                _taken.Remove(ledElsewhere); // the other portal's pictures may differ from the last one taken here
             var all = live.All.Where(c => c.IsLedHere).Select(c => (Cluster: c, Last: _taken.GetOrCreateValue(c))).ToList();
             var changed = all.Where(c => HasChanged(c.Cluster, c.Last, now)).ToHashSet();
             var due = all.Where(c => now - c.Last.At >= AtLeastEvery && !changed.Contains(c))

@@ -117,7 +117,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         {
             Why = drain ? (Sentence)$"{service.Name}/{server} is drained" : $"{service.Name}/{server} accepts new connections again",
             Change = topology => topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s.Name == service.Name ? s with { RealServers = [.. s.RealServers.Select(r => IpvsCompiler.ServerName(s, r) == server ? r with { Drain = drain } : r)] } : s)] },
-            WaitsFor = now => drain && Connections(now, service.Name, server) is > 0 and var open ? open == 1 ? (Sentence)$"one connection is still open" : $"{open} connections are still open" : null,
+            WaitsFor = now => drain ? Undrained(now, service.Name, server) : null,
             ThroughWithin = ConnectionsEnd,
         }));
 
@@ -197,6 +197,16 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     /// <summary>A failed stop blocks the group without raising its fail count.</summary>
     private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
         GroupOn(now, node, group) is { FailCount: > 0 } or { State: GroupState.Blocked };
+
+    /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
+    private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch
+    {
+        1 => (Sentence)$"one connection is still open",
+        > 1 and var open => (Sentence)$"{open} connections are still open",
+        _ => now.Nodes.Where(n => n is { Connected: true, CountersAt: not null })
+            .FirstOrDefault(n => n.Report?.RevisionNumber < now.Cluster.Revision)
+            is { } behind ? (Sentence)$"waits for {behind.Name}" : null,
+    };
 
     private static long Connections(ClusterStatus now, string service, string server) =>
         now.Nodes.SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service).SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
