@@ -9,11 +9,11 @@ internal static class Loopback
 {
     private static int _last;
 
-    /// <summary>127.x.y.n, with x and y from the process id.</summary>
+    /// <summary>127.x.y.z, with x from the process id. A run has hundreds of servers, so y and z count them.</summary>
     public static IPAddress Next()
     {
-        var process = 256 + Environment.ProcessId % 64_000;
-        return new IPAddress([127, (byte)(process >> 8), (byte)process, (byte)Interlocked.Increment(ref _last)]);
+        var (number, process) = (Interlocked.Increment(ref _last), 1 + Environment.ProcessId % 250);
+        return new IPAddress([127, (byte)process, (byte)(number / 250), (byte)(1 + number % 250)]);
     }
 
     public static bool Answers(IPEndPoint server)
