@@ -16,7 +16,8 @@ internal static class DrbdCommand
     {
         var group = new Argument<string>("group") { Description = "The group of the DRBD clone." };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("drbd-fence-peer", "DRBD's fence-peer handler: wait until no other node runs a copy.") { group, directory };
+        const string description = "DRBD's fence-peer handler: wait until no other node runs a copy.";
+        var command = new Command("drbd-fence-peer", description) { group, directory };
         command.SetAction((parsed, cancellation) =>
             WaitAsync(parsed.GetRequiredValue(directory), parsed.GetRequiredValue(group), time, cancellation));
         return command;

@@ -123,8 +123,8 @@ public sealed class PortalLinkTests : IDisposable
 
         var signIn = new PortalSignIn(address, _agentId, key);
         await using var hub = PortalConnection.Create(address, signIn.TokenAsync, NullLoggerFactory.Instance);
-        var refused = await Assert.ThrowsAsync<WebSocketException>(() => hub.StartAsync());
-        Assert.Contains("401", refused.Message, StringComparison.Ordinal);
+        var refused = await Assert.ThrowsAsync<HttpRequestException>(() => hub.StartAsync());
+        Assert.Contains("401", Assert.IsType<WebSocketException>(refused.InnerException).Message, StringComparison.Ordinal);
 
         var time = TimeProvider.System;
         using var events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, NullLogger.Instance);

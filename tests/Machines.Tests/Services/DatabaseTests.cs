@@ -72,8 +72,7 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         using var writer = new Client(_cluster.Lab, Write, pauseMs: 200);
         foreach (var fault in Enum.GetValues<Fault>())
         {
-            _cluster.Lab.Until(
-                () => writer.Steady is not null && _cluster.Try("db1", "drbdadm dstate data") == "UpToDate/UpToDate", "DRBD is not in sync");
+            _cluster.Lab.Until(() => writer.Steady is not null && IsInSync(), "DRBD is not in sync");
             var (from, to) = writer.Steady == "db1" ? ("db1", "db2") : ("db2", "db1");
             writer.Restart();
             mounts.Restart();
@@ -91,7 +90,7 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         }
 
         // DRBD has seen no split-brain. And a primary that loses its secondary goes on alone.
-        _cluster.Lab.Until(() => _cluster.Try("db1", "drbdadm dstate data") == "UpToDate/UpToDate", "DRBD is not in sync");
+        _cluster.Lab.Until(IsInSync, "DRBD is not in sync");
         var (primary, secondary) = writer.Answers[^1] == "db1" ? ("db1", "db2") : ("db2", "db1");
         _cluster.Cause(Fault.PowerCut, secondary);
         writer.Restart();
@@ -104,6 +103,8 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         _connection?.Dispose();
         _cluster.Dispose();
     }
+
+    private bool IsInSync() => _cluster.Try("db1", "drbdadm dstate data") == "UpToDate/UpToDate";
 
     private string? Write()
     {

@@ -134,7 +134,8 @@ internal sealed class ExampleCluster : IDisposable
             Name = device.Name,
             Agent = "fence_machines",
             Nodes = device.Nodes,
-            Plugs = topology.Nodes.Index().Where(n => device.Nodes.Contains(n.Item.Name)).ToDictionary(n => n.Item.Name, n => $"{n.Index + 1}"),
+            Plugs = topology.Nodes.Index().Where(n => device.Nodes.Contains(n.Item.Name))
+                .ToDictionary(n => n.Item.Name, n => $"{n.Index + 1}"),
         })],
     };
 

@@ -95,17 +95,20 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     private static ClusterTopology WithOcfAgents()
     {
         var example = ExampleCluster.Example("web-nfs");
-        var resources = Agents.Select(a => new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters, MonitorIntervalMs = 0 });
+        var resources = Agents.Select(a =>
+            new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters, MonitorIntervalMs = 0 });
         return example with { Groups = [example.Groups[0] with { Resources = [.. resources] }] };
     }
+
+    private static string HaResources =>
+        string.Join(' ', Agents.Select(a => $"{a.Type}::{string.Join(a.Type == "IPaddr2" ? "/" : "::", a.Parameters.Values)}"));
 
     private static string Heartbeat => $"""
         cd /etc/ha.d
         printf 'keepalive 1\ndeadtime 10\ninitdead 60\nbcast eth0\nauto_failback on\nlogfacility daemon\nnode web1 web2\n' >ha.cf
         printf 'auth 1\n1 sha1 lab\n' >authkeys
         chmod 600 authkeys
-        echo web1 {string.Join(' ', Agents.Select(a => $"{a.Type}::{string.Join(a.Type == "IPaddr2" ? "/" : "::", a.Parameters.Values)}"))} \
-          >haresources
+        echo web1 {HaResources} >haresources
         systemctl enable --now heartbeat
         """;
 

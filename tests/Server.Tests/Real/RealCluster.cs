@@ -198,8 +198,9 @@ public sealed class RealCluster : IAsyncDisposable
         (await UntilAsync(s => s.Operations.Any(o => o.Id == operation && o.EndedAt is not null), "the operation ends")).Operations.Single(o => o.Id == operation);
 
     /// <summary>Everybody is there, up to date, and hears the others. One term: a restarted agent's old report does not count.</summary>
-    public Task WholeAsync() => UntilAsync(s => InOneView(s) &&
-        s.Nodes.All(n => n is { Connected: true, Report.Membership.ViewMembers.Count: 3 } && n.Report.RevisionNumber == s.Cluster.Revision && n.Report.Peers.Count(p => p.Up) == 2), "the cluster is whole");
+    public Task WholeAsync() => UntilAsync(s => InOneView(s) && s.Nodes.All(n =>
+        n is { Connected: true, Report.Membership.ViewMembers.Count: 3 }
+        && n.Report.RevisionNumber == s.Cluster.Revision && n.Report.Peers.Count(p => p.Up) == 2), "the cluster is whole");
 
     public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> isSo, string what)
     {
