@@ -95,7 +95,7 @@ internal sealed class Predecessors(string lab)
         """;
 
     // The image has lost the SysV links that the packages made, and the agent's systemctl needs them. update-rc.d is slow in a guest.
-    private static string Enable(string units) => $"""
+    public static string Enable(string units) => $"""
         for unit in {units}; do for level in 2 3 4 5; do ln -sf ../init.d/$unit /etc/rc$level.d/S01$unit; done; done
         SYSTEMCTL_SKIP_SYSV=1 systemctl enable --now {units}
         """;

@@ -89,7 +89,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     private void Stop(string units)
     {
         foreach (var node in Pair.AsEnumerable().Reverse())
-            _cluster.Run(node, $"systemctl disable --now {units}; sync");
+            _cluster.Run(node, $"SYSTEMCTL_SKIP_SYSV=1 systemctl mask --now {units}; sync");
     }
 
     private static ClusterTopology WithOcfAgents()
@@ -109,7 +109,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         printf 'auth 1\n1 sha1 lab\n' >authkeys
         chmod 600 authkeys
         echo web1 {HaResources} >haresources
-        systemctl enable --now heartbeat
+        {Predecessors.Enable("heartbeat")}
         """;
 
     /// <summary>Corosync misses a node after the token timeout plus the consensus timeout.</summary>
@@ -131,7 +131,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         {{string.Concat(Enumerable.Range(1, 2).Select(i => $"node {{\nname: web{i}\nnodeid: {i}\nring0_addr: 192.0.2.1{i}\n}}\n"))}}
         }
         END
-        systemctl enable --now corosync pacemaker
+        {{Predecessors.Enable("corosync pacemaker")}}
         """;
 
     private static string PacemakerResources()

@@ -102,7 +102,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
     {
         var file = Path.Combine(_folder.FullName, "prometheus.yml");
         await File.WriteAllTextAsync(file, $$"""
-            global: { scrape_interval: 1s, evaluation_interval: 1s }
+            global: { scrape_interval: 3s, evaluation_interval: 1s }
             rule_files: ["{{Promtool.Shipped("alerts.yml")}}"]
             scrape_configs:
               - job_name: clusterportal
