@@ -124,8 +124,11 @@ public sealed class LiveMigrationTests : IDisposable
                 + $"mount -t tmpfs own /run/clusterportal-domains; unshare -mu {daemon} {name} >{Hosts.Here}/libvirtd.log 2>&1 &");
         }
 
+        // libvirt's first probe of a QEMU program can hang for good. It probes again when that one, in the host's own PID namespace, ends.
+        var ask = $"timeout 30 virsh -c '{Hypervisor}' version >/dev/null 2>&1 && echo up "
+            + "|| { [ $? != 124 ] || kill -KILL $(pgrep qemu-system) 2>/dev/null || true; }";
         foreach (var host in new[] { 1, 2 })
-            Hosts.Until(() => Hosts.Run(host, $"virsh -c '{Hypervisor}' version >/dev/null 2>&1 && echo up || true") != "", "no libvirtd");
+            Hosts.Until(() => Hosts.Run(host, ask) != "", "no libvirtd");
         Hosts.StartAgents(Topology(migrateTimeoutMs));
     }
 

@@ -7,7 +7,7 @@ using static ClusterPortal.Machines.Tests.GuestCluster;
 namespace ClusterPortal.Machines.Tests.Services;
 
 /// <summary>
-/// <c>./portal bench web</c>: the web pair under heartbeat, Pacemaker and ClusterPortal, one after the other on the same guests.
+/// <c>./portal bench web</c>: the web pair under ClusterPortal, Pacemaker and heartbeat, one after the other on the same guests.
 /// All run the OCF agents IPaddr2, Filesystem and apache, and declare a node dead after 10 s. It prints figures and judges none.
 /// </summary>
 public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
@@ -30,9 +30,9 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
         using var client = WebServers.Client(_cluster.Lab, pauseMs: 50);
 
-        OnPair(Heartbeat);
-        Measure(client, "heartbeat", "/usr/share/heartbeat/hb_standby", "/usr/share/heartbeat/hb_takeover");
-        Stop("heartbeat");
+        _cluster.Start();
+        Measure(client, "ClusterPortal", $"{Unit} standby", $"{Unit} online");
+        Stop(Unit);
 
         OnPair(Corosync);
         _cluster.Lab.Until(() => _cluster.Try("web1", "crm_mon -1 | grep 'Online: . web1 web2'") is not null, "Pacemaker has not started");
@@ -40,8 +40,9 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         Measure(client, "Pacemaker", "crm_standby --update on", "crm_standby --update off");
         Stop("pacemaker corosync");
 
-        _cluster.Start();
-        Measure(client, "ClusterPortal", $"{Unit} standby", $"{Unit} online");
+        // Last, because its unit does not stop in time.
+        OnPair(Heartbeat);
+        Measure(client, "heartbeat", "/usr/share/heartbeat/hb_standby", "/usr/share/heartbeat/hb_takeover");
     }
 
     public void Dispose() => _cluster.Dispose();
@@ -89,7 +90,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     private void Stop(string units)
     {
         foreach (var node in Pair.AsEnumerable().Reverse())
-            _cluster.Run(node, $"SYSTEMCTL_SKIP_SYSV=1 systemctl mask --now {units}; sync");
+            _cluster.Run(node, $"rm -f /etc/rc?.d/S*; SYSTEMCTL_SKIP_SYSV=1 systemctl disable --now {units}; sync");
     }
 
     private static ClusterTopology WithOcfAgents()
