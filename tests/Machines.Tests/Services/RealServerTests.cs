@@ -9,13 +9,19 @@ public sealed class RealServerTests(ITestOutputHelper output) : IDisposable
     private readonly ExampleCluster _cluster = new(ExampleCluster.Example("lvs-dr-nfs"), output, others: [("nfs", "192.0.2.30")]);
 
     [RootFact]
-    public void Every_fault_of_a_real_server_leaves_the_other_serving()
+    [Trait("Suite", "extended")]
+    public void A_real_server_in_standby_leaves_the_other_serving() => Suffer(Fault.Standby);
+
+    [RootFact]
+    public void Every_fault_of_a_real_server_leaves_the_other_serving() => Suffer(Enum.GetValues<Fault>());
+
+    private void Suffer(params Fault[] faults)
     {
         _cluster.Prepare(node => node switch { "nfs" => WebServers.Nfs, "lb1" => "", _ => WebServers.DirectRouting });
         _cluster.Start();
         using var client = new Client(_cluster.Lab, () => Client.Get(WebServers.Vip, "/node") ?? "failed");
         _cluster.Lab.Until(BothServe, "the real servers do not share the requests");
-        foreach (var fault in Enum.GetValues<Fault>())
+        foreach (var fault in faults)
         {
             client.Restart();
             _cluster.Cause(fault, "web1");
