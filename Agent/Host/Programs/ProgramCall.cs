@@ -33,6 +33,9 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, str
     /// <value>The id of a process that SIGKILL has not ended, because it hangs in the kernel.</value>
     public int? Survivor { get; init; }
 
+    /// <value>All processes of a killed program that were still there, its children too, as <see cref="ProcessGroup"/> names them.</value>
+    public IReadOnlyList<string> Survivors { get; init; } = [];
+
     public bool Ok => ExitCode == 0;
 
     /// <value>The end of what it said, errors before output, on one line.</value>

@@ -45,6 +45,7 @@ public static class ProgramRun
             var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble)
             {
                 Survivor = process.HasExited ? null : process.Id,
+                Survivors = ended ? [] : ProcessGroup.Members(process.Id),
             };
             if (ended)
             {

@@ -12,12 +12,14 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private readonly ResourceHistory _history = history ?? new ResourceHistory();
+    private readonly HungStart _hungStart = new(resource);
     private readonly TimeSpan _stopTimeout = TimeSpan.FromMilliseconds(resource.StopTimeoutMs);
 
     /// <summary>Null when it runs, or why not.</summary>
     public string? Start()
     {
         var refusal = kind.Start(TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
+        _hungStart.Remember(kind.StartSurvivors);
         if (kind.StartDidNothing)
             _history.CannotRun(resource.Name);
         else
@@ -64,7 +66,13 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
 
     public ResourceWord? Ask(CancellationToken cancellation) => Ask(TimeSpan.FromMilliseconds(resource.MonitorIntervalMs), cancellation);
 
-    private ResourceWord? Ask(TimeSpan interval, CancellationToken cancellation) => kind.Ask(TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), interval, cancellation);
+    private ResourceWord? Ask(TimeSpan interval, CancellationToken cancellation)
+    {
+        // First, or the start could complete and end between the two questions.
+        var hung = _hungStart.Word();
+        var word = kind.Ask(TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), interval, cancellation);
+        return word is { Condition: ResourceCondition.Running } ? word : hung ?? word;
+    }
 
     private bool Proves(ResourceWord? word, string? refusal) => word switch
     {

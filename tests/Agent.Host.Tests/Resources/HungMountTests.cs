@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
+using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Programs;
+using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
@@ -63,6 +65,39 @@ public sealed class HungMountTests : IDisposable
         {
             Lab.Signal(server, "CONT");
         }
+    }
+
+    [RootFact]
+    public void A_start_that_outlives_SIGKILL_is_no_stop_until_it_has_ended()
+    {
+        var (_, server) = Mount("export", "lower");
+        Mount("lower", "share");
+        var exclusive = new CommandResource
+        {
+            Name = "disk",
+            Start = ["sh", "-c", $"stat -f {_folder["share"]}; true"], // the shell dies, and its child stays
+            Stop = ["true"],
+            StartTimeoutMs = 3_000,
+            StopTimeoutMs = 300,
+        };
+        var shared = exclusive with { Name = "share", Exclusive = false };
+        using var kernel = new MemoryKernel(TimeProvider.System);
+        Lab.Signal(server, "STOP");
+        try
+        {
+            Assert.NotNull(Control(exclusive).Start());
+            Assert.Contains("hangs in the kernel", Control(exclusive).Stop(default), StringComparison.Ordinal);
+            Assert.NotNull(Control(shared).Start());
+            Scripts.Until(() => Control(shared).Stop(default) is null);
+        }
+        finally
+        {
+            Lab.Signal(server, "CONT");
+        }
+
+        Scripts.Until(() => Control(exclusive).Stop(default) is null);
+
+        ResourceControl Control(Resource resource) => new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, "a", 3))!);
     }
 
     public void Dispose()

@@ -9,6 +9,9 @@ internal interface IResourceKind
     /// <value>The last <see cref="Start"/> failed before it could do anything, because this node cannot run the resource.</value>
     bool StartDidNothing => false;
 
+    /// <value>What was left of the last <see cref="Start"/> after it was killed.</value>
+    IReadOnlyList<string> StartSurvivors => [];
+
     /// <summary>Null, or why it did not start.</summary>
     string? Start(TimeSpan longest);
 

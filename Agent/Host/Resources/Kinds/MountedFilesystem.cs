@@ -16,6 +16,8 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
     private readonly string[] _options = resource.Options?.Split(',') ?? [];
     private readonly MountRecord _record = new(resource);
 
+    public IReadOnlyList<string> StartSurvivors { get; private set; } = [];
+
     public string? Start(TimeSpan longest)
     {
         var mounts = MountTable.Here();
@@ -33,6 +35,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         var end = Run(["mkdir", "-p", directory], longest, default);
         if (end.Ok)
             end = Run(["mount", "-t", resource.FsType, .. options, _source, directory], longest, default);
+        StartSurvivors = end.Survivors;
         // A mount that was ended may still complete in the kernel, so then the directory stays expected.
         if (_record.FindIn(MountTable.Here()) is { } made)
             _record.Keep(made);

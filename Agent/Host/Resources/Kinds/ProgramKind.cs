@@ -26,6 +26,8 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
 
     public bool StartDidNothing { get; private set; }
 
+    public IReadOnlyList<string> StartSurvivors { get; private set; } = [];
+
     public string? Start(TimeSpan longest)
     {
         var before = ProbeBeforeStart is { } probe ? Ask(probe, TimeSpan.Zero, CancellationToken.None) : null;
@@ -33,6 +35,7 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
             return null;
         var couldNotRun = before is { CannotRun: true };
         var refusal = Run("start", longest, out var end);
+        StartSurvivors = end.Survivors;
         // In both LSB and OCF: invalid arguments, not implemented, no permission, not installed, not configured.
         StartDidNothing = end.Missing || (couldNotRun && end.ExitCode is >= 2 and <= 6);
         return refusal;
