@@ -63,6 +63,18 @@ public sealed class VirtualMachineTests : IDisposable
         Assert.Equal(ResourceCondition.Running, Ask(file));
     }
 
+    [FoundFact(Virsh)]
+    public void A_migration_resumes_a_machine_that_last_ran_here_under_another_name()
+    {
+        var file = Config("");
+        File.WriteAllText(file, Xml("").Replace("<name>guest", "<name>former", StringComparison.Ordinal));
+        new Domain(Declared(file), Long).RememberName();
+        Config("");
+        Hypervisor(Paused);
+        Assert.Null(new DomainMigration(Declared(file)).Resume());
+        Assert.Equal(ResourceCondition.Running, Ask(file));
+    }
+
     public void Dispose()
     {
         new Domain(Declared(_folder["other-name.xml"]), Long).ForgetName();

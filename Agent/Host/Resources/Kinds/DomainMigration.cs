@@ -34,6 +34,8 @@ internal sealed class DomainMigration(VmResource resource)
     {
         var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
         var refusal = Domain.Refusal(domain.Do("resume"));
+        if (refusal is not null && Renamed(domain, default) is { } renamed)
+            (domain, refusal) = (renamed, Domain.Refusal(renamed.Do("resume")));
         if (refusal is null)
             domain.Unmark();
         return refusal;
@@ -43,7 +45,18 @@ internal sealed class DomainMigration(VmResource resource)
     public string? Discard(CancellationToken cancellation)
     {
         var domain = new Domain(resource, Brief, cancellation);
+        domain = Renamed(domain, cancellation) ?? domain;
         return domain.State().Defunct ? Domain.Refusal(domain.Do("destroy")) : null;
+    }
+
+    /// <summary>The copy arrives under today's name. This node may remember another, from when the machine last ran here.</summary>
+    private Domain? Renamed(Domain remembered, CancellationToken cancellation)
+    {
+        if (remembered.State().Word.Condition is not ResourceCondition.Stopped)
+            return null;
+        remembered.ForgetName();
+        var current = new Domain(resource, Brief, cancellation);
+        return current.Name == remembered.Name ? null : current;
     }
 
     /// <summary>A virsh that was ended leaves the job running, or the machine paused after its last page.</summary>
