@@ -9,12 +9,14 @@ public static class GroupTakeover
         "nfs", "nfs4", "cifs", "smb3", "smbfs", "glusterfs", "ceph", "lustre", "tmpfs", "none",
     };
 
-    /// <summary>OCF agents and heartbeat scripts that activate a block device or run a virtual machine.</summary>
+    /// <summary>OCF agents, scripts and units that activate a block device or run a virtual machine.</summary>
     private static readonly HashSet<string> DataAgents = new(StringComparer.OrdinalIgnoreCase)
     {
         "drbd", "drbddisk", "drbdupper", "Filesystem", "LVM", "LVM-activate", "Raid1", "mdraid", "ManageRAID", "ServeRAID", "ICP",
         "ZFS", "crypt", "sfex", "iscsi", "iSCSILogicalUnit", "nvmet-namespace", "AoEtarget", "sg_persist", "mpathpersist",
-        "VirtualDomain", "Xen", "xendomains", "vmware", "lxc", "ManageVE",
+        "VirtualDomain", "Xen", "xendomains", "vmware", "lxc", "ManageVE", "gcp-pd-move", "vdo-vol", "scsi2reservation", "EvmsSCC",
+        "LinuxSCSI", "oraasm", "openstack-cinder-volume", "libvirt-guests", "drbd-promote", "drbd-services", "open-iscsi",
+        "systemd-cryptsetup", "cryptdisks", "zfs-import", "zfs-import-cache", "zfs-import-scan",
     };
 
     /// <summary>
@@ -52,6 +54,9 @@ public static class GroupTakeover
         OcfResource { Type: "Filesystem" } ocf => !WithoutBlockDevice.Contains(ocf.Parameters.GetValueOrDefault("fstype", "")),
         OcfResource ocf => DataAgents.Contains(ocf.Type),
         LsbResource lsb => DataAgents.Contains(lsb.Script[(lsb.Script.LastIndexOf('/') + 1)..]),
+        // What a mount unit mounts is written only on the nodes.
+        SystemdResource { Unit: var unit } => unit.EndsWith(".mount", StringComparison.Ordinal)
+            || unit.EndsWith(".automount", StringComparison.Ordinal) || DataAgents.Contains(unit.Split('@', '.')[0]),
         _ => false,
     };
 }

@@ -95,7 +95,9 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
             var promotable = clone && UnitBuilder.IsPromotable(primitive) && !primitive.Agent.IsOcf("IPaddr2", "Filesystem");
             if (AgentSupport.OfOcf(ocf.Provider, ocf.Type, ocf.Parameters, promotable) is { } unsupported)
                 primitive.Element.Warn(unsupported);
-            else if (promotable && !primitive.Agent.IsOcf("drbd", "conntrackd", "Stateful", "Dummy"))
+            else if (promotable && primitive.Agent.IsOcf("drbd"))
+                primitive.Element.Warn($"In DRBD's configuration, replace crm-fence-peer.sh with clusterportal-agent drbd-fence-peer.");
+            else if (promotable && !primitive.Agent.IsOcf("conntrackd", "Stateful", "Dummy"))
                 primitive.Element.Warn($"{ocf.Type} can set its promotion score, but no other attribute of Pacemaker. Test its failover.");
             if (promotable)
             {

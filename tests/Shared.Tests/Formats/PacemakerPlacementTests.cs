@@ -105,6 +105,7 @@ public class PacemakerPlacementTests
             location m disks -inf: n3
             """);
         var (disk, role) = (import.Resource<OcfResource>("disk"), import.Resource<PrimaryResource>("disk-primary"));
+        Assert.Contains("drbd-fence-peer", import.Warnings, StringComparison.Ordinal);
         Assert.Equal((true, true, 31_000), (disk.Promotable, disk.OnEveryMember, disk.MonitorIntervalMs));
         Assert.Equal(("disk", 90_000, 29_000), (role.Of, role.StartTimeoutMs, role.MonitorIntervalMs));
         Assert.Equal(("n3=-1000000", "n2=50 n3=-1000000"), (import.Scores("disk"), import.Scores("disk-primary")));

@@ -31,6 +31,10 @@ public class PlacementFieldTests
         { new OcfResource { Name = "f", Type = "Filesystem", Parameters = Parameter("fstype", "xfs") }, true },
         { new OcfResource { Name = "l", Type = "LVM-activate" }, true },
         { new LsbResource { Name = "d", Script = "/etc/ha.d/resource.d/drbddisk" }, true },
+        { new LsbResource { Name = "g", Script = "libvirt-guests" }, true },
+        { new SystemdResource { Name = "m", Unit = "srv-data.mount" }, true },
+        { new SystemdResource { Name = "d", Unit = "drbd-promote@data.service" }, true },
+        { new SystemdResource { Name = "d", Unit = "drbd" }, true },
         { new VmResource { Name = "v", Config = "/v.xml" }, true },
         { Primary, true },
     };
