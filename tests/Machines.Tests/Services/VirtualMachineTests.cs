@@ -39,7 +39,10 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
                 "the storage or the virtual machine does not run");
             var from = machine.Answers[^1];
             machine.Restart();
-            cluster.Cause(fault, from);
+            if (fault is Fault.PowerCut)
+                CutPowerWhileFencingFails(cluster, from, [.. nodes.Where(n => n != from)]);
+            else
+                cluster.Cause(fault, from);
             cluster.Lab.Until(() => machine.Steady is { } host && host != from, $"the virtual machine has not moved ({fault})");
             var (to, planned) = (machine.Answers[^1], fault is Fault.Standby or Fault.CleanPowerOff);
             Assert.Equal(planned ? [from, to] : [from, Booted, to], machine.Turns);
@@ -51,5 +54,17 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
             cluster.WaitUntilWhole();
             Assert.DoesNotContain(Booted, machine.Answers);
         }
+    }
+
+    /// <summary>A host without power looks the same whether or not it was fenced, so only a fencing that fails shows the order.</summary>
+    private static void CutPowerWhileFencingFails(ExampleCluster cluster, string host, List<string> others)
+    {
+        const string Agent = "/usr/sbin/fence_machines";
+        others.ForEach(n => cluster.Run(n, $"mv {Agent} /root; printf '#!/bin/sh\\ncat >>/root/asked; exit 1' >{Agent}; chmod +x {Agent}"));
+        cluster.Cause(Fault.PowerCut, host);
+        cluster.Lab.Until(() => others.Exists(n => cluster.Try(n, "test $(grep -c action=off /root/asked) -ge 3") is not null),
+            "fencing is not tried again");
+        Assert.DoesNotContain(others.SelectMany(n => cluster.Report(n)!.Groups), g => g is { Group: "vm1", State: not GroupState.Stopped });
+        others.ForEach(n => cluster.Run(n, $"mv /root/fence_machines {Agent}; sync"));
     }
 }
