@@ -154,11 +154,18 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ClusterPicture Told(DateTimeOffset now)
     {
-        var stories = FailoverStories.Tell(History.Events, Head.Topology, Microseconds.Since1970(now)).Take(ShownStories).ToList();
+        var stories = FailoverStories.Tell(History.Events, Head.Topology, Microseconds.Since1970(now))
+            .Where(s => !HasStayed(s)).Take(ShownStories).ToList();
         if (stories.Count == 0 && Stories.Count == 0)
             return this;
         return this with { Stories = [.. stories.Select((s, i) => s with { Candidates = Known(s) ?? (stories.FindIndex(o => o.Group == s.Group) == i ? Reasons(s) : []) })] };
     }
+
+    /// <summary>Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.</summary>
+    private bool HasStayed(FailoverStory story) =>
+        story is { Finished: false, To: null, From: { } owner } && Reports.TryGetValue(owner, out var heard)
+        && heard.ConfirmedAt - story.StartedAt > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
+        && heard.Report.Groups.Any(g => g.Group == story.Group && g.State == GroupState.Started);
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 

@@ -2,6 +2,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests;
 
@@ -33,6 +34,57 @@ public sealed class FailoverStoriesTests
         Say("lb1", 5_000, EventKind.OrderGiven, ("group", "vip"), ("reason", "adopt"), ("target", "lb1"));
         Runs("lb1", at: 5_000);
         Assert.Equal("start", Assert.Single(Tell(20_000)).Cause);
+    }
+
+    /// <summary>The members stop sending to a removed node before it learns of its removal, so it declares them dead.</summary>
+    [Fact]
+    public void What_a_removed_node_reports_about_the_owner_is_not_a_failover()
+    {
+        Runs("lb1", at: 0);
+        Say("removed", 5_000, EventKind.HeartbeatMissed, ("peer", "lb1"), ("count", "2"));
+        Say("removed", 6_000, EventKind.NodeDead, ("peer", "lb1"));
+        Assert.Equal("start", Assert.Single(Tell(6_100)).Cause);
+        PowerLoss();
+        Assert.Equal(At(9_250), Tell(20_000)[0].StartedAt);
+    }
+
+    [Fact]
+    public void A_failover_to_a_node_that_was_removed_later_keeps_its_cause()
+    {
+        Runs("lb1", at: 0);
+        Say("removed", 6_000, EventKind.NodeDead, ("peer", "lb1"));
+        Runs("removed", at: 6_100);
+        Assert.Equal(("node-dead", "removed", true), Tell(20_000).Select(s => (s.Cause, s.To, s.Finished)).First());
+    }
+
+    [Fact]
+    public void A_group_that_its_owner_still_reports_as_started_is_not_moving()
+    {
+        Runs("lb1", at: 0);
+        Say("web1", 6_000, EventKind.NodeDead, ("peer", "lb1"));
+        var owner = Pictures.Report(Samples.Topology("c"), "lb1", "lb1");
+        var picture = Picture().WithReport(owner, At(5_000)).WithEvents(_events, At(6_100));
+        Assert.False(picture.WithTick(At(60_000)).Snapshot(1, At(60_000)).Failovers[0].Finished); // it may be dead
+        var alive = picture.WithConfirmation("lb1", At(60_000)).WithTick(At(60_000));
+        Assert.Equal("start", Assert.Single(alive.Snapshot(1, At(60_000)).Failovers).Cause);
+    }
+
+    [Fact]
+    public void A_start_that_another_node_took_over_is_no_longer_in_progress()
+    {
+        Say("lb1", 1_000, EventKind.GroupStarting, ("group", "vip"));
+        Runs("lb2", at: 5_000);
+        Assert.Equal([true, true], Tell(20_000).Select(s => s.Finished));
+    }
+
+    [Fact]
+    public void The_copies_of_a_clone_do_not_move()
+    {
+        Runs("lb1", at: 0);
+        Runs("lb2", at: 100);
+        Say("lb2", 5_000, EventKind.GroupStopping, ("group", "vip"), ("reason", "revision"));
+        var clone = new Group { Name = "vip", Resources = [new SystemdResource { Name = "web", Unit = "nginx", OnEveryMember = true }] };
+        Assert.Empty(FailoverStories.Tell(_events, Samples.Topology("c") with { Groups = [clone] }, 60_000 * Ms));
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public static class FailoverStories
         ArgumentNullException.ThrowIfNull(topology);
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
         var stories = new List<(long Order, FailoverStory Story)>();
-        foreach (var group in topology.Groups)
+        foreach (var group in topology.Groups.Where(g => !g.OnEveryMember))
         {
             var moves = Move.Of(group.Name, history);
             for (var i = 0; i < moves.Count; i++)
@@ -59,9 +59,11 @@ public static class FailoverStories
 
     private static bool IsFinished(Scene scene, IReadOnlyList<FailoverPhase> phases, long now)
     {
+        if (scene.End < scene.History.Count)
+            return true; // the next move has begun
         if (scene.Move.Started is not { } started)
             return false;
-        if (now - scene.History[started].Order > PatienceMicroseconds || scene.End < scene.History.Count)
+        if (now - scene.History[started].Order > PatienceMicroseconds)
             return true;
         var announced = scene.Addresses.Count == 0 || phases.Any(p => p.Phase == "announce");
         return announced && (scene.GapStarted is null || scene.GapEnded is not null);

@@ -17,13 +17,15 @@ internal sealed record Trouble(string Cause, int At)
     {
         var from = move.From;
         var before = Before(move, history);
-        return Dead(from, before, history)
+        // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
+        bool Counts(ClusterEvent e) => e.Node == move.To || topology.Nodes.Any(n => n.Name == e.Node);
+        return Dead(from, before, history, Counts)
             ?? First("standby", before, history, e => (e.Kind == EventKind.StandbySet && e.Node == from) || (e.Is(EventKind.OperatorAction, "verb", "standby") && e.Said("target") == from))
             ?? First("move", before, history, e => e.Is(EventKind.OperatorAction, "verb", "move") && e.Said("group") is null or "" || e.Is(EventKind.OperatorAction, "group", group))
             ?? First("group-failed", before, history, e => e.Is(EventKind.GroupFailed, "group", group))
             ?? First("lease-lost", before, history, e => e.Kind == EventKind.LeaseLost && e.Node == from && e.List("groups").Contains(group, StringComparer.Ordinal))
             ?? Planned(group, move, before, history, topology)
-            ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, topology, now));
+            ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, Counts, topology, now));
     }
 
     /// <summary>A group that starts where it runs, without having stopped, has only gained a resource.</summary>
@@ -44,24 +46,25 @@ internal sealed record Trouble(string Cause, int At)
     }
 
     /// <summary>Nodes said that it is dead, and it was not heard again: from the first heartbeat missed in that silence.</summary>
-    private static Trouble? Dead(string? node, Range range, IReadOnlyList<ClusterEvent> history)
+    private static Trouble? Dead(string? node, Range range, IReadOnlyList<ClusterEvent> history, Func<ClusterEvent, bool> counts)
     {
         var since = SinceLastUp(node, range, history);
-        return First("node-dead", since, history, e => e.Is(EventKind.NodeDead, "peer", node)) is { } dead
-            ? dead with { At = FirstMissed(node, since.Start.Value, dead.At, history) }
+        return First("node-dead", since, history, e => e.Is(EventKind.NodeDead, "peer", node) && counts(e)) is { } dead
+            ? dead with { At = FirstMissed(node, since.Start.Value, dead.At, history, counts) }
             : null;
     }
 
     /// <summary>Not yet dead, but silent just now.</summary>
-    private static Trouble? Silent(string? node, Range range, IReadOnlyList<ClusterEvent> history, ClusterTopology topology, long now)
+    private static Trouble? Silent(
+        string? node, Range range, IReadOnlyList<ClusterEvent> history, Func<ClusterEvent, bool> counts, ClusterTopology topology, long now)
     {
         var since = SinceLastUp(node, range, history);
         for (var i = since.End.Value - 1; i >= since.Start.Value; i--)
         {
-            if (!history[i].Is(EventKind.HeartbeatMissed, "peer", node) || history[i].Number("count") < MissedInARow)
+            if (!history[i].Is(EventKind.HeartbeatMissed, "peer", node) || history[i].Number("count") < MissedInARow || !counts(history[i]))
                 continue;
             var old = now - history[i].Order > (topology.Timing.DeadtimeMs + 1_000) * 1_000L;
-            return old ? null : new("node-dead", FirstMissed(node, since.Start.Value, i, history));
+            return old ? null : new("node-dead", FirstMissed(node, since.Start.Value, i, history, counts));
         }
 
         return null;
@@ -79,13 +82,13 @@ internal sealed record Trouble(string Cause, int At)
     }
 
     /// <summary>Each observer counts from 1: the earliest "1" of the last run of each.</summary>
-    private static int FirstMissed(string? node, int floor, int from, IReadOnlyList<ClusterEvent> history)
+    private static int FirstMissed(string? node, int floor, int from, IReadOnlyList<ClusterEvent> history, Func<ClusterEvent, bool> counts)
     {
         var first = from;
         var done = new HashSet<string>(StringComparer.Ordinal);
         for (var i = from; i >= floor; i--)
         {
-            if (!history[i].Is(EventKind.HeartbeatMissed, "peer", node) || done.Contains(history[i].Node))
+            if (!history[i].Is(EventKind.HeartbeatMissed, "peer", node) || done.Contains(history[i].Node) || !counts(history[i]))
                 continue;
             first = i;
             if (history[i].Number("count") <= 1)
