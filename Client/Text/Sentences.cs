@@ -29,8 +29,14 @@ public static class Sentences
 
     public static string Title(this IStringLocalizer localizer, Verdict verdict) => localizer.Say($"Verdict_{verdict.Word}_Title", verdict.Data);
 
-    public static string Sentence(this IStringLocalizer localizer, Verdict verdict) =>
-        localizer.Say(verdict.Data.TryGetValue("reason", out var reason) ? $"Verdict_{verdict.Word}_{reason}" : "Verdict_" + verdict.Word, verdict.Data);
+    public static string Sentence(this IStringLocalizer localizer, Verdict verdict)
+    {
+        var key = verdict.Data.TryGetValue("reason", out var reason) ? $"Verdict_{verdict.Word}_{reason}" : "Verdict_" + verdict.Word;
+        var sentence = localizer.Say(key, verdict.Data);
+        return verdict.Data.TryGetValue("previousRule", out var rule)
+            ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
+            : sentence;
+    }
 
     /// <summary>What moved, from where to where.</summary>
     public static string Move(this IStringLocalizer localizer, FailoverStory story, DateTimeOffset now)

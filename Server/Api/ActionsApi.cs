@@ -28,8 +28,8 @@ public static class ActionsApi
         (OperationKind.SelfTest, "Test a service end to end from the directors", """{ "service": "http" }"""),
         (OperationKind.RotateKeys, "Rotate the heartbeat key", """{ "why": "a laptop was lost" }"""),
         (OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing", """{ "why": "before the migration" }"""),
-        (OperationKind.TakeOver, "Retire keepalived, heartbeat or Pacemaker, and adopt what it runs", """{ "why": "migration" }"""),
-        (OperationKind.HandBack, "Return the cluster to the software that a take-over retired", """{ "why": "migration postponed" }"""),
+        (OperationKind.TakeOver, "Disable keepalived, heartbeat or Pacemaker, and adopt what it runs", """{ "why": "migration" }"""),
+        (OperationKind.HandBack, "Return the cluster to the software that a take-over disabled", """{ "why": "migration postponed" }"""),
     ];
 
     public static void Map(RouteGroupBuilder api)

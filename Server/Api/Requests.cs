@@ -54,7 +54,7 @@ public static class Requests
         while ((read = await http.Request.Body.ReadAsync(buffer, http.RequestAborted)) > 0)
         {
             if (body.Length + read > MaxBodyBytes)
-                return Answers.Not<string>(Codes.Invalid, $"The body is longer than {MaxBodyBytes} bytes.", [ValidationProblem.Of("", "too-long", $"At most {MaxBodyBytes} bytes are read.")]);
+                return Answers.Not<string>(Codes.Invalid, $"The body is longer than {MaxBodyBytes} bytes.", [ValidationProblem.Of("", "too-long", $"At most {MaxBodyBytes} bytes are accepted.")]);
             body.Write(buffer, 0, read);
         }
 

@@ -49,7 +49,7 @@ public static class StatusApi
             return Answers.Ok(there.Snapshots.Now);
         }
 
-        return await past.AtAsync(there, moment, cancellationToken) is { } picture ? Answers.Ok(picture) : Answers.Not<ClusterStatus>(Codes.NotFound, $"Nothing is kept of {cluster} at {moment:u}.");
+        return await past.AtAsync(there, moment, cancellationToken) is { } picture ? Answers.Ok(picture) : Answers.Not<ClusterStatus>(Codes.NotFound, $"No status is stored for {cluster} at {moment:u}.");
     }
 }
 

@@ -13,7 +13,7 @@ public static class ClusterMetrics
         new("clusterportal_healthy", "1 when the verdict is good", c => [Sample.Of(c.Summary.Verdict.Grade == "good")]),
         new("clusterportal_verdict", "1 for the verdict",
             c => [new(1, ("grade", c.Summary.Verdict.Grade), ("verdict", c.Summary.Verdict.Word))]),
-        new("clusterportal_nodes", "Nodes that are declared", c => [new(c.Summary.NodesTotal)]),
+        new("clusterportal_nodes", "Nodes in the topology", c => [new(c.Summary.NodesTotal)]),
         new("clusterportal_nodes_up", "Nodes in a partition with quorum", c => [new(c.Summary.NodesUp)]),
         new("clusterportal_agents_connected", "Agents of nodes that are connected", c => [new(c.Summary.AgentsConnected)]),
         new("clusterportal_revision", "The newest revision", c => [new(c.Summary.Cluster.Revision)]),

@@ -60,6 +60,6 @@ public static class TopologySecrets
     {
         if (problems.Count < ProblemLimits.Most)
             problems.Add(ValidationProblem.Of(secret.Place, "secret-missing",
-                $"{TopologyDiff.Blot} keeps a stored secret, but none matches this place. Enter the value itself."));
+                $"{TopologyDiff.Blot} refers to a stored secret, but none is stored for this field. Enter the value itself."));
     }
 }

@@ -62,8 +62,23 @@ public static class TrialJudge
     {
         var running = now.Nodes.Where(n => n.Connected && n.Report is not null).SelectMany(n => n.Report!.Groups).Where(g => g.State == GroupState.Started).Select(g => g.Group).ToHashSet(StringComparer.Ordinal);
         if (before.Running.FirstOrDefault(g => !running.Contains(g)) is { } stopped)
-            return $"{stopped} is not running on any node";
+            return NotRunning(stopped, there);
         var checks = there.SelectMany(n => n.Report!.Checks).ToLookup(c => c.Service, c => c.State, StringComparer.Ordinal);
         return before.Served.FirstOrDefault(s => checks.Contains(s) && !checks[s].Contains(CheckState.Up)) is { } dark ? (Sentence)$"no real server of {dark} answers" : null;
+    }
+
+    /// <summary>Names the newest failure, because the rollback may remove the resource, and its error with it.</summary>
+    private static Sentence NotRunning(string name, List<NodeStatus> nodes)
+    {
+        var failures = from node in nodes
+                       from state in node.Report!.Groups
+                       where state.Group == name && state.FailedResource is not null
+                       let last = node.Report!.ResourceFailures?.FirstOrDefault(f => f.Resource == state.FailedResource)
+                       where (state.Error ?? last?.Detail) is not null
+                       orderby last?.Since descending
+                       select (Node: node.Name, Resource: state.FailedResource, Error: KeyedText.OrLegacy(state.Error ?? last?.Detail));
+        if (failures.ToList() is not [var newest, ..])
+            return $"{name} is not running on any node";
+        return $"{name} is not running on any node; its resource {newest.Resource} failed on {newest.Node}: {newest.Error}";
     }
 }

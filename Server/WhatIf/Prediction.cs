@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -29,6 +30,12 @@ public sealed class Prediction
     {
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
+        if (QuorumChange.Pending(status, topology) is { } change)
+        {
+            topology = change.InForce(topology);
+            _notes.Add($"The previous quorum rule applies until these nodes have joined: {string.Join(", ", change.WaitingFor)}.");
+        }
+
         (_status, _topology) = (status, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
         _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))]);

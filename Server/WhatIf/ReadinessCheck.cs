@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -87,7 +88,9 @@ public sealed class ReadinessCheck
             return true;
         if (Simulate(node: null, cuts, cancellationToken) is not { } outcome)
             return false;
-        Judge(outcome, ReadinessRisk.Path, path.Name, _ => ReadinessRemedies.ForPath(_topology, path));
+        Judge(outcome, ReadinessRisk.Path, path.Name, _ => QuorumChange.Pending(_status, _topology) is { RisksSplitBrain: true } change
+            ? ReadinessRemedies.ForPreviousRule(change)
+            : ReadinessRemedies.ForPath(_topology, path));
         return true;
     }
 

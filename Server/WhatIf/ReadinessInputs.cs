@@ -26,6 +26,7 @@ public static class ReadinessInputs
     private static void Add(ref HashCode hash, NodeReport report)
     {
         hash.Add((report.Node, report.Membership.Standby, report.WatchdogMs));
+        hash.Add((report.RevisionNumber, report.Membership.VotesNeeded, report.Membership.VotesTotal));
         foreach (var group in report.Groups)
             hash.Add((group.Group, group.State, group.FailCount));
         foreach (var peer in report.Peers)

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -18,6 +19,9 @@ internal static class ReadinessRemedies
             return ("same-interface", $"All heartbeat paths use {path.Interface}. Add a path on another interface and switch.");
         return ("single-path", $"It is the only heartbeat path. Add a second path on another interface and switch.");
     }
+
+    public static (string Reason, Sentence Remedy) ForPreviousRule(QuorumChange change) => ("quorum-pending",
+        $"Majority quorum takes effect when every node has joined. Install or start the agent on {string.Join(", ", change.WaitingFor)}.");
 
     public static (string Reason, Sentence Remedy) ForNode(
         ClusterStatus status, ClusterTopology topology, FailureOutcome outcome, string lost, string group)

@@ -83,7 +83,7 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
         foreach (var (node, answer) in found)
         {
             if (answer.Revision != revision)
-                yield return $"{node} does not hold revision {revision} yet. Try again when it does.";
+                yield return $"{node} has not applied revision {revision} yet. Try again when it does.";
             foreach (var obstacle in answer.Report!.Obstacles)
                 yield return $"{node}: {obstacle}";
         }

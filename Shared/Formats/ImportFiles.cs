@@ -133,6 +133,6 @@ internal sealed class ImportFiles
         foreach (var file in managed.Where(f => !onHeartbeat && FormatKinds.Manager(f.Kind) != FormatKinds.Manager(managed[0].Kind)))
             file.Refuse(ImportOutcome.Error,
                 $"This is a file of {FormatKinds.Manager(file.Kind)}, and {managed[0].Name} is one of "
-                + $"{FormatKinds.Manager(managed[0].Kind)}: a cluster comes from one of them. Leave the other's files out.");
+                + $"{FormatKinds.Manager(managed[0].Kind)}: import the files of only one product at a time.");
     }
 }

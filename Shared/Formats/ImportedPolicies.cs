@@ -40,8 +40,8 @@ internal static class ImportedPolicies
         if (data is null && GroupTakeover.ForImport(wouldWait, group) is null)
             return null;
         var answer = context.Ask("takeover." + group.Name, ImportQuestionKind.Choice, data is null
-            ? (Sentence)$"When may {group.Name} leave a silent node: after fencing, or after a timeout, at the risk of running twice?"
-            : $"When may {group.Name} leave a silent node: after fencing, or after a timeout, at the risk of corrupting {data.Name}?",
+            ? (Sentence)$"When may {group.Name} leave a lost node: after fencing, or after a timeout, at the risk of running twice?"
+            : $"When may {group.Name} leave a lost node: after fencing, or after a timeout, at the risk of corrupting {data.Name}?",
             required: false, suggested: "fencing", choices: ["fencing", "timeout"]);
         if (answer == "timeout")
             return TakeoverPolicy.Timeout;

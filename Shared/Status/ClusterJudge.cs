@@ -77,9 +77,23 @@ public static class ClusterJudge
             ?? FailingCondition(status, fresh)
             ?? Membership(status, fresh)
             ?? Shortcomings(status, fresh, now)
+            ?? MissingAgents(status)
             ?? Healthy(status, fresh);
+        if (fresh.Count > 0 && QuorumChange.Pending(status, status.Topology) is { } change)
+            verdict = WithPreviousRule(verdict, change);
         return fresh.Exists(Balancing.IsSimulated) ? NotBalanced(verdict) : verdict;
     }
+
+    private static Verdict WithPreviousRule(Verdict verdict, QuorumChange change) => verdict with
+    {
+        Data = new Dictionary<string, string>(verdict.Data, StringComparer.Ordinal)
+        {
+            ["previousRule"] = change.RisksSplitBrain ? "any-vote" : "majority",
+            ["waitingFor"] = string.Join(", ", change.WaitingFor),
+            ["needed"] = Number(change.Needed),
+            ["total"] = Number(change.Total),
+        },
+    };
 
     /// <summary>With a simulated table no verdict may say that all is well or that clients are served.</summary>
     private static Verdict NotBalanced(Verdict verdict)
@@ -196,12 +210,13 @@ public static class ClusterJudge
     private static Verdict? Membership(ClusterStatus status, List<NodeReport> fresh)
     {
         var members = QuorateMembers(fresh);
-        var lost = status.Nodes.Where(n => !members.Contains(n.Name)).Select(n => n.Name).ToList();
+        var lost = status.Nodes.Where(n => !members.Contains(n.Name) && !HasNoAgent(n)).Select(n => n.Name).ToList();
         var quorum = fresh.First(r => r.Membership.Quorate).Membership;
         foreach (var (address, group) in Addresses(status.Topology))
         {
             var owner = Owners(fresh, address).First();
-            if (Preferred(status.Topology, group) is { } preferred && preferred != owner)
+            if (Preferred(status.Topology, group) is { } preferred && preferred != owner
+                && !status.Nodes.Any(n => n.Name == preferred && HasNoAgent(n)))
                 return Of("warn", "on-standby", [("address", address), ("node", owner), ("preferred", preferred), .. Votes(quorum)]);
         }
 
@@ -210,7 +225,7 @@ public static class ClusterJudge
 
     private static Verdict? Shortcomings(ClusterStatus status, List<NodeReport> fresh, DateTimeOffset now)
     {
-        var away = status.Nodes.Where(n => !Freshness.IsFresh(n, now)).Select(n => n.Name).ToList();
+        var away = status.Nodes.Where(n => !Freshness.IsFresh(n, now) && !HasNoAgent(n)).Select(n => n.Name).ToList();
         if (away.Count > 0)
             return Of("warn", "degraded", ("reason", "agent-away"), ("nodes", string.Join(", ", away)));
 
@@ -229,6 +244,13 @@ public static class ClusterJudge
             ? Of("warn", "degraded", ("reason", "behind"), ("nodes", string.Join(", ", behind)), ("what", Number(status.Cluster.Revision)))
             : null;
     }
+
+    private static Verdict? MissingAgents(ClusterStatus status) =>
+        status.Nodes.Where(HasNoAgent).Select(n => n.Name).ToList() is [_, ..] nodes
+            ? Of("warn", "no-agent", ("nodes", string.Join(", ", nodes)))
+            : null;
+
+    private static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
 
     private static Verdict Healthy(ClusterStatus status, List<NodeReport> fresh)
     {

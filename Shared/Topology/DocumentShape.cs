@@ -166,7 +166,7 @@ internal sealed class DocumentShape
 
     private static JsonTypeInfo Info(JsonTypeInfo parent, Type type) => parent.Options.GetTypeInfo(type);
 
-    private static Sentence Known(JsonTypeInfo model) => $"Known are {string.Join(", ", model.Properties.Select(p => p.Name))}.";
+    private static Sentence Known(JsonTypeInfo model) => $"Valid values: {string.Join(", ", model.Properties.Select(p => p.Name))}.";
 
     private static Sentence Shown(JsonElement element) => element.ValueKind switch
     {

@@ -12,15 +12,15 @@ public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postg
     {
         var probe = Probe with { Service = "mysql", Database = "shop" };
         await mariaDb.PassesAsync(new() { Service = "mysql" }, "answered");
-        await mariaDb.PassesAsync(probe, "a row");
+        await mariaDb.PassesAsync(probe, "row returned");
         await mariaDb.PassesAsync(probe with { Request = null }, "signed in");
-        await mariaDb.PassesAsync(probe with { VerifyCertificate = true, VirtualHost = Authority.Name }, "a row");
+        await mariaDb.PassesAsync(probe with { VerifyCertificate = true, VirtualHost = Authority.Name }, "row returned");
         await mariaDb.FailsAsync(probe with { VerifyCertificate = true, VirtualHost = "another.net" }, "for another name");
         await mariaDb.FailsAsync(probe with { Password = "falsch" }, "Access denied");
         await mariaDb.FailsAsync(probe with { Database = "nowhere" }, "nowhere");
-        await mariaDb.FailsAsync(probe with { Request = "SELECT 1 FROM dual WHERE 1 = 0" }, "no row");
+        await mariaDb.FailsAsync(probe with { Request = "SELECT 1 FROM dual WHERE 1 = 0" }, "no row returned");
         await mariaDb.FailsAsync(probe with { Request = "SELECT 1 FROM nothing" }, "nothing");
-        await mariaDb.FailsAsync(probe with { Request = "CREATE TABLE IF NOT EXISTS t (i INT)" }, "no row");
+        await mariaDb.FailsAsync(probe with { Request = "CREATE TABLE IF NOT EXISTS t (i INT)" }, "no row returned");
     }
 
     [ServerFact(MySql.Installed)]
@@ -28,8 +28,8 @@ public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postg
     {
         var probe = Probe with { Service = "mysql", Database = "shop" };
         await mySql.PassesAsync(new() { Service = "mysql" }, "answered");
-        await mySql.PassesAsync(probe, "a row"); // the server asks for the password itself
-        await mySql.PassesAsync(probe, "a row"); // it knows the proof from before
+        await mySql.PassesAsync(probe, "row returned"); // the server asks for the password itself
+        await mySql.PassesAsync(probe, "row returned"); // it knows the proof from before
         await mySql.FailsAsync(probe with { Password = "falsch" }, "Access denied");
     }
 
@@ -38,15 +38,15 @@ public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postg
     {
         var probe = Probe with { Service = "pgsql", Database = "postgres" };
         await postgreSql.PassesAsync(new() { Service = "pgsql" }, "answered");
-        await postgreSql.PassesAsync(probe, "a row");
+        await postgreSql.PassesAsync(probe, "row returned");
         await postgreSql.PassesAsync(probe with { Request = null }, "signed in");
-        await postgreSql.PassesAsync(probe with { Login = "old" }, "a row"); // md5
-        await postgreSql.PassesAsync(probe with { Login = "clear" }, "a row");
-        await postgreSql.PassesAsync(probe with { VerifyCertificate = true, VirtualHost = Authority.Name }, "a row");
+        await postgreSql.PassesAsync(probe with { Login = "old" }, "row returned"); // md5
+        await postgreSql.PassesAsync(probe with { Login = "clear" }, "row returned");
+        await postgreSql.PassesAsync(probe with { VerifyCertificate = true, VirtualHost = Authority.Name }, "row returned");
         await postgreSql.FailsAsync(probe with { VerifyCertificate = true, VirtualHost = "another.net" }, "for another name");
         await postgreSql.FailsAsync(probe with { Password = "falsch" }, "password authentication failed");
         await postgreSql.FailsAsync(probe with { Database = "nowhere" }, "nowhere");
-        await postgreSql.FailsAsync(probe with { Request = "SELECT 1 WHERE false" }, "no row");
+        await postgreSql.FailsAsync(probe with { Request = "SELECT 1 WHERE false" }, "no row returned");
         await postgreSql.FailsAsync(probe with { Request = "SELECT 1 FROM nothing" }, "nothing");
     }
 }

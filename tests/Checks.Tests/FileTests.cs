@@ -20,7 +20,7 @@ public sealed class FileTests(Vsftpd vsftpd, Leafnode leafnode, Inn inn) : IClas
     public async Task Nntp_greets_and_finds_the_group()
     {
         var check = new HealthCheck { Service = "nntp" };
-        await leafnode.PassesAsync(check with { Receive = "Leafnode" }, "greeted");
+        await leafnode.PassesAsync(check with { Receive = "Leafnode" }, "greeting received");
         await leafnode.PassesAsync(check with { Request = "local.test" }, "group found");
         await leafnode.FailsAsync(check with { Request = "local.missing" }, "411");
     }
@@ -30,6 +30,6 @@ public sealed class FileTests(Vsftpd vsftpd, Leafnode leafnode, Inn inn) : IClas
         var check = new HealthCheck { Service = "nntp" };
         await inn.FailsAsync(check with { Request = "local.test" }, "480");
         await inn.FailsAsync(check with { Login = "probe", Password = "falsch" }, "481");
-        await inn.PassesAsync(check with { Login = "probe", Password = "geheim" }, "greeted");
+        await inn.PassesAsync(check with { Login = "probe", Password = "geheim" }, "greeting received");
     }
 }

@@ -12,8 +12,8 @@ public sealed class MailTests(Exim exim, Dovecot dovecot) : IClassFixture<Exim>,
     {
         var check = new HealthCheck { Service = service };
         var probe = check with { Login = "probe", Password = "geheim", VirtualHost = Authority.Name, VerifyCertificate = true };
-        await exim.PassesAsync(check, "greeted");
-        await exim.PassesAsync(check with { Receive = "^220 mail[.]test" }, "greeted");
+        await exim.PassesAsync(check, "greeting received");
+        await exim.PassesAsync(check with { Receive = "^220 mail[.]test" }, "greeting received");
         await exim.PassesAsync(probe, "signed in");
         await exim.FailsAsync(check with { Receive = "Postfix" }, "does not match");
         await exim.FailsAsync(probe with { Password = "falsch" }, "535");
@@ -29,7 +29,7 @@ public sealed class MailTests(Exim exim, Dovecot dovecot) : IClassFixture<Exim>,
     {
         var check = new HealthCheck { Service = service, Receive = "Dovecot" };
         int? other = port == 0 ? null : port;
-        await dovecot.PassesAsync(check, "greeted", other);
+        await dovecot.PassesAsync(check, "greeting received", other);
         await dovecot.PassesAsync(check with { Login = "probe", Password = "geheim" }, "signed in", other);
         await dovecot.FailsAsync(check with { Login = "probe", Password = "fal\"sch" }, "Authentication failed", other);
         await dovecot.FailsAsync(check with { Receive = "Cyrus" }, "does not match", other);

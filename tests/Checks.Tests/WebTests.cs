@@ -43,7 +43,7 @@ public sealed class WebTests(Nginx nginx, Tinyproxy tinyproxy) : IClassFixture<N
     {
         var check = new HealthCheck { Service = "simpletcp", Request = $"GET /lvs_testpage.html HTTP/1.0\\r\\nHost: {Authority.Name}\\r\\n\\r\\n" };
         await nginx.PassesAsync(check with { Receive = "test Page" }, "answered");
-        await nginx.FailsAsync(check with { Receive = "another" }, "no answer that matches");
+        await nginx.FailsAsync(check with { Receive = "another" }, "no matching answer");
     }
 
     [ServerFact("tinyproxy")]

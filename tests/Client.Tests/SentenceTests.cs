@@ -67,7 +67,7 @@ public sealed partial class SentenceTests : Circuit
 
     [Theory]
     [InlineData("en", "192.168.2.254 moved from lvs-master to lvs-backup 41 s ago.")]
-    [InlineData("zh-Hans", "41 秒前，192.168.2.254 从 lvs-master 移至 lvs-backup。")]
+    [InlineData("zh-Hans", "41 秒前，192.168.2.254 从 lvs-master 切换到 lvs-backup。")]
     public void A_move_is_one_sentence(string culture, string told)
     {
         Use(culture);

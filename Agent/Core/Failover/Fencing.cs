@@ -86,7 +86,7 @@ internal sealed class Fencing(NodeContext node, LocalGroups local)
         {
             if (other == node.Self || node.Up.Contains(other))
             {
-                node.Emit(EventKind.FencingFailed, EventSeverity.Error, ("target", node.Name(other)), ("reason", Sentence.Text($"it is heard")), ("againMs", "0"));
+                node.Emit(EventKind.FencingFailed, EventSeverity.Error, ("target", node.Name(other)), ("reason", Sentence.Text($"its heartbeats still arrive")), ("againMs", "0"));
                 return;
             }
 

@@ -36,6 +36,6 @@ public static class CheckNow
             : $"{target.Name} is down after {outcome.Took.TotalMilliseconds:0.0} ms: {outcome.Detail}";
         if (outcome.CertificateEnds is { } ends)
             result = $"{result}; its certificate expires on {ends:yyyy-MM-dd}";
-        return outcome.Said.Length > 0 ? (Sentence)$"{result}; it said: {outcome.Said}" : result;
+        return outcome.Said.Length > 0 ? (Sentence)$"{result}; response: {outcome.Said}" : result;
     }
 }

@@ -62,7 +62,7 @@ internal static class ControlCommands
             Arity = ArgumentArity.ZeroOrOne,
         };
         var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("cleanup", "Clear a group's failures, and retry a stop that failed.") { group, node, directory };
+        var command = new Command("cleanup", "Clear a group's fail count, and retry a stop that failed.") { group, node, directory };
         command.SetAction(parsed =>
             Print(parsed.GetRequiredValue(directory),
                 new ControlRequest("cleanup", parsed.GetRequiredValue(group), parsed.GetValue(node))));

@@ -23,7 +23,7 @@ internal static class PredecessorKill
         foreach (var process in frozen.OrderByDescending(p => frozen.Exists(parent => parent.Id == p.Parent)))
             ProcessSignal.Send(process.Id, Signal.Kill);
         Tool.Wait(() => !Living().Exists(p => frozen.Exists(f => f.Id == p.Id)), TimeSpan.FromMilliseconds(5),
-            $"A process of the previous software does not end. Look for state D in the output of ps.");
+            $"A process of the previous software does not exit. Look for state D in the output of ps.");
         RemovePidFiles(frozen);
     }
 

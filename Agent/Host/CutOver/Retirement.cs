@@ -23,7 +23,7 @@ internal sealed class Retirement(CutOverFile file)
             else if (process.InContainer)
                 yield return $"{process.Program} runs in a container, which the agent cannot stop or restore. Plan a stop of the service.";
             else if (process.Program != Corosync && process.FeedsWatchdog)
-                yield return $"{process.Program} feeds a watchdog, so its end would reset this node. "
+                yield return $"{process.Program} feeds a watchdog, so stopping it would reset this node. "
                     + $"Restart it without the watchdog first.";
         }
     }
@@ -95,7 +95,7 @@ internal sealed class Retirement(CutOverFile file)
         foreach (var process in All().Where(p => p.Program == predecessor.Program))
             ProcessSignal.Send(process.Id, Signal.Terminate);
         Tool.Wait(() => !All().Exists(p => p.Program == predecessor.Program), TimeSpan.FromMilliseconds(100),
-            $"A process of the previous software does not end. Look for state D in the output of ps.");
+            $"A process of the previous software does not exit. Look for state D in the output of ps.");
     }
 
     private static void Start(Predecessor predecessor)

@@ -85,7 +85,7 @@ internal sealed class SelfTest(IKernel kernel, IIpvs ipvs, DeclaredService decla
     {
         var address = declared.Servers.Select(s => s.Address).Distinct().FirstOrDefault(a => kernel.Announcer.WhoHas(on, a, ArpTime).Contains(hardware));
         var text = string.Join(':', hardware.GetAddressBytes().Select(b => b.ToString("x2", CultureInfo.InvariantCulture)));
-        return address is null ? (Sentence)$"The neighbour {text}" : $"The real server {nodes.GetValueOrDefault(address) ?? address.ToString()} ({text})";
+        return address is null ? (Sentence)$"The neighbouring host {text}" : $"The real server {nodes.GetValueOrDefault(address) ?? address.ToString()} ({text})";
     }
 
     private void AskServers(InterfaceAddress holder)

@@ -197,8 +197,8 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         {
             true => null,
             null => access.Trouble, // a device that does not answer has not cut anything off
-            false when access.MayOpen => Sentence.Text($"{name} has cut this node off. It is unfenced once its groups have stopped."),
-            false => Sentence.Text($"{name} has cut this node off. Restart its agent, or reboot it."),
+            false when access.MayOpen => Sentence.Text($"{name} has fenced this node. It is unfenced once its groups have stopped."),
+            false => Sentence.Text($"{name} has fenced this node. Restart its agent, or reboot it."),
         };
     }
 

@@ -29,8 +29,8 @@ public static class Preflight
         }
 
         findings.Add(machine.Rivals.Count == 0
-            ? Good(PreflightCheck.Daemons, $"none runs")
-            : new(PreflightCheck.Daemons, "bad", Sentence.Text($"Running beside the agent and changing the same addresses or tables: {string.Join(", ", machine.Rivals)}. Stop and disable them (systemctl disable --now).")));
+            ? Good(PreflightCheck.Daemons, $"none is running")
+            : new(PreflightCheck.Daemons, "bad", Sentence.Text($"Running alongside the agent and changing the same addresses or tables: {string.Join(", ", machine.Rivals)}. Stop and disable them (systemctl disable --now).")));
         return findings;
     }
 

@@ -87,7 +87,7 @@ internal static class AccessCommands
     {
         var cluster = new Argument<string>("name") { Description = "The running cluster's name." };
         var node = new Argument<string>("node") { Description = "The node that may use it, within an hour." };
-        const string Description = "Create the shell command by which a node brings its running cluster to this portal.";
+        const string Description = "Create the shell command that moves a node's running cluster to this portal.";
         return Session.Run(new Command("adoption-command", Description) { cluster, node, SecretFile }, session =>
             CreateAsync(session, "enrollment-tokens", "command", new JsonObject
             {

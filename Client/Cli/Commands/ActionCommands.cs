@@ -17,11 +17,11 @@ internal static class ActionCommands
     [
         Action(OperationKind.Standby, "Move everything off a node. It stays a member and keeps its vote.", Node),
         Action(OperationKind.Online, "End a node's standby.", Node),
-        Action(OperationKind.Maintenance, "Leave a node alone: nothing on it is started, stopped or moved.", Node),
+        Action(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
         Action(OperationKind.EndMaintenance, "End a node's maintenance.", Node),
         Action(OperationKind.Move, "Move a group to a node.", Group, Target.Optional("The target node. Default: undo an earlier move.")),
         Action(OperationKind.Restart, "Stop and start a group where it runs.", Group),
-        Action(OperationKind.Cleanup, "Clear a group's failures, and retry a stop that failed.",
+        Action(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
         Action(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed.", Service, Server),
         Action(OperationKind.Undrain, "Return a drained real server to service.", Service, Server),
@@ -33,8 +33,8 @@ internal static class ActionCommands
         Action(OperationKind.SelfTest, "Let the active director test a service from end to end.", Service),
         Action(OperationKind.RotateKeys, "Replace the heartbeat key, node by node."),
         Action(OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing."),
-        Action(OperationKind.TakeOver, "Retire keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
-        Action(OperationKind.HandBack, "Return the cluster to the software that a take-over retired."),
+        Action(OperationKind.TakeOver, "Disable keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
+        Action(OperationKind.HandBack, "Return the cluster to the software that a take-over disabled."),
         Demonstration(),
     ];
 

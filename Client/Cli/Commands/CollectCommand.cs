@@ -16,7 +16,7 @@ internal static class CollectCommand
         var risk =
             new Option<bool>("--accept-split-risk") { Description = "Accept the split-brain risk of two nodes without a third vote." };
         var voters =
-            new Option<string[]>("--voter") { Description = "A further node that votes. Can be repeated.", HelpName = "name=address" };
+            new Option<string[]>("--voter") { Description = "An additional voting node. Can be repeated.", HelpName = "name=address" };
         var answers =
             new Option<string[]>("--answer") { Description = "A value that the files lack. Can be repeated.", HelpName = "key=value" };
         var command = new Command("collect", "Import the files that the observing agents find on their nodes, as a new revision.")

@@ -21,7 +21,7 @@ internal static class ImportCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var name = new Option<string>("--name") { Description = "The new cluster's name. Default: as with --cluster." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what becomes of every line, and create nothing." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show how each line is imported, and create nothing." };
         var timing = new Option<string>("--timing")
         {
             Description = "Keep the heartbeat timing of the files, or use ClusterPortal's faster default.",

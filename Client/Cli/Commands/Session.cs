@@ -31,7 +31,7 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
 
     public static readonly Option<string> ReasonOption = new("--reason", "-m")
     {
-        Description = "Why you do this, for the history and the audit log.",
+        Description = "The reason, stored in the history and the audit log.",
         HelpName = "text",
     };
 

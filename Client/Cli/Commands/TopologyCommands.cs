@@ -28,7 +28,7 @@ internal static class TopologyCommands
 
     public static Command Apply()
     {
-        var trial = new Option<bool>("--trial") { Description = "Roll the change out node by node, and roll it back if it does harm." };
+        var trial = new Option<bool>("--trial") { Description = "Roll the change out node by node, and roll it back if it causes a failure." };
         var command = new Command("apply", "Create or change a cluster from a topology file. An unchanged file changes nothing.")
         {
             FileOption, trial, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,

@@ -13,7 +13,7 @@ internal static class UserCommands
 {
     private const int MaxPasswordBytes = 4096;
 
-    public static readonly Option<string> Role = new Option<string>("--role") { Description = "What it may do. Default: viewer." }
+    public static readonly Option<string> Role = new Option<string>("--role") { Description = "The role. Default: viewer." }
         .AcceptOnlyFromAmong(Roles.Viewer, Roles.Operator, Roles.Admin);
 
     public static readonly Option<string> Clusters = new("--clusters")

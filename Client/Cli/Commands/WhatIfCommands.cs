@@ -19,7 +19,7 @@ internal static class WhatIfCommands
     {
         var preset = new Argument<string?>("preset") { Description = "A drill from \"get drills\".", Arity = ArgumentArity.ZeroOrOne };
         var seconds = Session.Number("--seconds", "seconds", 300, "How long each step lasts. Default: the preset's time, or 15.");
-        var command = new Command(OperationKind.Drill, "Really drop heartbeats for a time, and compare the outcome with the prediction.")
+        var command = new Command(OperationKind.Drill, "Drop real heartbeats for a limited time, and compare the outcome with the prediction.")
         {
             preset, CutOption, seconds, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,
         };

@@ -140,7 +140,7 @@ internal sealed class StatusView
         var checks = _fresh.SelectMany(r => r.Checks).Where(c => c.State == CheckState.Down).DistinctBy(c => (c.Service, c.RealServer))
             .Select(c => $"Real server {c.RealServer} of {c.Service} is down: {c.Detail}");
         var paths = _fresh.SelectMany(r => r.Peers.Where(p => p.Up).SelectMany(p => p.Paths.Where(path => path.State == PathState.Down)
-            .Select(path => $"{r.Node} does not hear {p.Node} on path {path.Path}")));
+            .Select(path => $"{r.Node} receives no heartbeats from {p.Node} on path {path.Path}")));
         return
         [
             .. _status.PortalTrouble is { } trouble ? ["The portal reports " + trouble] : Array.Empty<string>(),

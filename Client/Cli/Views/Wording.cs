@@ -18,7 +18,8 @@ internal static class Wording
     public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
 
     public static string Sentence(Verdict verdict) =>
-        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data);
+        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data)
+        + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     public static string Reason(string word) => Find("Reason_" + word) ?? word;
 

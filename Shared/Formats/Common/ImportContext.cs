@@ -81,7 +81,7 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
             ValidationProblem.Of("/answers/" + q.Key, "answer-needed", $"{q.Said} The files do not say. Give the answer {q.Key}.")),
         .. Request.Answers.Keys.Where(k => !_questions.ContainsKey(k) && !k.StartsWith("address.", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal).Select(k => ValidationProblem.Of(
-                "/answers/" + k, "answer-unused", $"These files raise no question {k}, so the answer has no effect.", "warning")),
+                "/answers/" + k, "answer-unused", $"These files need no answer to {k}, so the answer has no effect.", "warning")),
     ];
 
     private string? Given(string key) => Request.Answers.GetValueOrDefault(key)?.Trim() is { Length: > 0 } answer ? answer : null;

@@ -36,9 +36,9 @@ internal sealed class Includes(IReadOnlyList<SourceFile> files)
         if (found.Count > 0)
             line.Applied($"Includes {string.Join(", ", found.Select(f => f.Name))}.");
         else if (required)
-            line.Error(column, $"No imported file matches {pattern}, so its settings are missing. Import the whole folder.");
+            line.Error(column, $"No imported file matches {pattern}, so its settings are missing. Import the whole directory.");
         else
-            line.Warning(column, $"No imported file matches {pattern}, so its settings are missing. Import the whole folder.");
+            line.Warning(column, $"No imported file matches {pattern}, so its settings are missing. Import the whole directory.");
         return found;
     }
 

@@ -17,7 +17,7 @@ internal static class Remarks
                 continue;
             line.CommentAt = i + 1;
             if (text[i] != '#')
-                line.Warning(i + 1, $"The rest of the line was skipped as a remark. In this file only # begins a comment.");
+                line.Warning(i + 1, $"The rest of the line was skipped as a comment. In this file only # begins a comment.");
             return text[..i];
         }
         return text;

@@ -48,7 +48,7 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
         var source = new SourceFile(file.Name, [new SourceLine(file.Name, 1, "")], file.Mode);
         if (file.Content.Length > MaxBytes)
             return source.Refuse(outcome,
-                $"The file has {file.Content.Length} bytes; at most {MaxBytes} are read, and nothing of it was. "
+                $"The file has {file.Content.Length} bytes; the limit is {MaxBytes}, so it was not read. "
                 + $"Import the configuration itself, not an archive or a log.");
         var bytes = TextDecoding.Narrow(file.Content);
         if (bytes.Span.IndexOf((byte)0) is >= 0 and var at)
@@ -61,7 +61,7 @@ internal sealed class SourceFile(string name, IReadOnlyList<SourceLine> lines, s
         if (ranges.Count > MaxLines)
         {
             var count = TextDecoding.Lines(bytes).Count();
-            return source.Refuse(outcome, $"The file has {count} lines; at most {MaxLines} are read, and nothing of it was.",
+            return source.Refuse(outcome, $"The file has {count} lines; the limit is {MaxLines}, so it was not read.",
                 MaxLines + 1);
         }
         source.Lines = [.. TextDecoding.Decode(bytes, ranges).Select((text, i) => new SourceLine(file.Name, i + 1, text))];

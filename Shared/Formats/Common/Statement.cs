@@ -70,7 +70,7 @@ internal static class Statements
                 else if (open.TryPop(out var opened))
                     Close(line, opened.Line);
                 else
-                    line.Error(word.Column, $"This }} closes nothing: a {{ is missing above, or this one is too many.");
+                    line.Error(word.Column, $"This }} closes nothing: a {{ is missing above, or this one is extra.");
             }
 
             Finish(words, line, open, top);
@@ -94,6 +94,6 @@ internal static class Statements
     private static void Close(SourceLine line, SourceLine opened)
     {
         if (line != opened)
-            line.Applied($"Ends what line {opened.Number} begins.");
+            line.Applied($"Closes the block from line {opened.Number}.");
     }
 }

@@ -268,7 +268,7 @@ internal sealed class HaCfReader(ImportContext context)
         {
             case "ipfail" or "pingd":
                 _ipfail = true;
-                line.Translated($"ipfail is built in: the ping groups do its work.");
+                line.Translated($"ipfail is built in: ping groups replace it.");
                 break;
             case "dopd":
                 line.Warning(1,
@@ -276,11 +276,11 @@ internal sealed class HaCfReader(ImportContext context)
                     + $"Remove the fence-peer handler from DRBD and add a fence device.");
                 break;
             case "ccm" or "cib" or "crmd" or "attrd" or "lrmd" or "pengine" or "stonithd" or "mgmtd" or "hbagent" or "cibmon":
-                line.Ignored($"{program} is part of heartbeat or Pacemaker and has no place here.");
+                line.Ignored($"{program} is part of heartbeat or Pacemaker and is not needed here.");
                 break;
             default:
                 line.Warning(1,
-                    $"The agent starts no programs of its own beside the cluster. "
+                    $"The agent starts no programs outside resource groups. "
                     + $"To keep {program} running, make it a systemd unit, or a resource of a group.");
                 break;
         }

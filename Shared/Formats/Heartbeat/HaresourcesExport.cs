@@ -18,7 +18,7 @@ internal static class HaresourcesExport
             // heartbeat has no quoting, and hands the words to a shell. Without that resource the rest of the group must not start.
             if (group.Resources.FirstOrDefault(r => !Parts(r).All(IsPlain)) is { } special)
                 file.Unsaid(
-                    $"The group {group.Name} is left out: {special.Name} has a blank or a special character that haresources "
+                    $"The group {group.Name} is left out: {special.Name} has a space or a special character that haresources "
                     + $"cannot hold.");
             else if (words.Count > 0 && Owner(group, nodes) is { } owner && !group.Disabled)
                 file.Line($"{owner} {string.Join(' ', words)}");
@@ -26,8 +26,9 @@ internal static class HaresourcesExport
                 file.Unsaid(
                     $"The group {group.Name} is left out: "
                     + $"{(group.Disabled ? (Sentence)$"it is disabled" : $"haresources cannot express any of its resources")}.");
-            file.UnsaidWhen(group.Constraints.Count > 0, $"Constraints of {group.Name}: heartbeat knows no dependency between groups.");
-            file.UnsaidWhen(group.Failback is not null, $"Failback of {group.Name} alone: auto_failback holds for all.");
+            file.UnsaidWhen(group.Constraints.Count > 0,
+                $"Constraints of {group.Name}: heartbeat does not support dependencies between groups.");
+            file.UnsaidWhen(group.Failback is not null, $"Failback of {group.Name} alone: auto_failback applies to all groups.");
         }
 
         file.Unsaid($"heartbeat does not monitor what runs: monitors, thresholds and what happens on a failure are left out.");

@@ -67,13 +67,13 @@ internal static class HeartbeatCluster
                 {
                     own.TryAdd(node.Name, new(StringComparer.Ordinal));
                     own[node.Name][known[i].Interface!] = medium.Interface!;
-                    medium.Line.Translated($"On {node.Name}, {medium.Interface} takes the place of {known[i].Interface}.");
+                    medium.Line.Translated($"On {node.Name}, {medium.Interface} replaces {known[i].Interface}.");
                     continue;
                 }
                 if (isRenamed)
                     medium.Line.Warning(medium.Column,
-                        $"The nodes use different interfaces, and the file's name does not tell whose it is. "
-                        + $"Put each file into a folder named after its node.");
+                        $"The nodes use different interfaces, and the file's name does not identify its node. "
+                        + $"Put each file into a directory named after its node.");
                 members.Media.Add(medium);
             }
         }

@@ -65,7 +65,7 @@ internal static class HeartbeatExport
                 // heartbeat passes over its own address, so that one file serves all nodes.
                 foreach (var address in nodes.SelectMany(n => n.Addresses).Where(a => a.Path == path.Name))
                     file.Line($"ucast{Six(address.Address)} {path.Interface ?? Free(topology)} {address.Address}");
-                file.UnsaidWhen(path.Interface is null, $"The path {path.Name} names no interface, and ucast needs one: put each node's own in place of {Free(topology)}.");
+                file.UnsaidWhen(path.Interface is null, $"The path {path.Name} names no interface, and ucast needs one: use each node's own instead of {Free(topology)}.");
                 return;
         }
     }
@@ -79,7 +79,7 @@ internal static class HeartbeatExport
     private static void Unsaid(FileWriter file, ClusterTopology topology, List<Node> nodes)
     {
         var others = topology.Nodes.Except(nodes).Select(n => n.Name).ToList();
-        file.UnsaidWhen(others.Count > 0, $"Nodes that run no groups have no place in heartbeat: {string.Join(", ", others)}.");
+        file.UnsaidWhen(others.Count > 0, $"heartbeat does not support nodes that run no groups: {string.Join(", ", others)}.");
         file.UnsaidWhen(nodes.Count > 2, $"haresources is for two nodes: with more, heartbeat needs Pacemaker.");
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,
             $"heartbeat has no quorum: if the nodes lose contact, both run (split-brain).");
@@ -94,7 +94,7 @@ internal static class HeartbeatExport
         var file = new FileWriter();
         file.Line("auth 1");
         file.Line("1 sha1 " + FileWriter.Secret);
-        file.Unsaid($"Heartbeat keys are never exported: put a long random secret in, the same on all nodes, and chmod 600 the file.");
+        file.Unsaid($"Heartbeat keys are never exported: enter the same long random secret on all nodes, and chmod 600 the file.");
         return file.File("authkeys");
     }
 

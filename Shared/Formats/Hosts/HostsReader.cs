@@ -44,9 +44,9 @@ internal sealed class HostsReader
             if (node is null)
                 line.Ignored($"{names[0].Text} is not a node of this cluster.");
             else if (Loopback(address) && AddressOf(node) is not null)
-                line.Ignored($"{address} is a loopback address: other nodes cannot reach {node} there. It is not taken.");
+                line.Ignored($"{address} is a loopback address: other nodes cannot reach {node} there. It is ignored.");
             else if (Loopback(address))
-                line.Warning(1, $"{address} is a loopback address: other nodes cannot reach {node} there. It is not taken.");
+                line.Warning(1, $"{address} is a loopback address: other nodes cannot reach {node} there. It is ignored.");
             else if (AddressOf(node) != address)
                 line.Warning(1, $"{node} already has the address {AddressOf(node)} from an earlier line, which applies.");
             else

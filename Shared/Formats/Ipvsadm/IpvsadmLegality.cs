@@ -35,7 +35,7 @@ internal static class IpvsadmLegality
     {
         var allowed = Allowed.GetValueOrDefault(verb.Name, []);
         foreach (var option in options.Where(o => o != verb && !allowed.Contains(o.Name, StringComparer.Ordinal)))
-            complaints.Error(option.Column, option.Name.Length == 0 ? (Sentence)$"{option.Value} belongs to no option." : $"--{option.Name} does not go with --{verb.Name}.");
+            complaints.Error(option.Column, option.Name.Length == 0 ? (Sentence)$"{option.Value} belongs to no option." : $"--{option.Name} cannot be combined with --{verb.Name}.");
         foreach (var twice in options.Where(o => o.Name.Length > 0).GroupBy(o => o.Name, StringComparer.Ordinal).Where(g => g.Count() > 1))
             complaints.Error(twice.Last().Column, $"--{twice.Key} is given twice.");
         OneOf(options, Forwarding, complaints);
@@ -47,7 +47,7 @@ internal static class IpvsadmLegality
         }
 
         if (options.FirstOrDefault(o => o.Name == "ipv6") is { } ipv6 && !options.TakeWhile(o => o != ipv6).Any(o => o.Name == "fwmark-service"))
-            complaints.Error(ipv6.Column, $"-6 comes after -f and its mark: other services tell their family by their address.");
+            complaints.Error(ipv6.Column, $"-6 comes after -f and its mark: other services get their family from their address.");
     }
 
     private static void OneOf(IReadOnlyList<IpvsadmOption> options, string[] names, IComplaints complaints)

@@ -87,7 +87,7 @@ internal sealed class IpvsadmReader
 
     private static Sentence NotTaken(string option) => option switch
     {
-        "clear" => $"The table is never cleared: it is changed step by step into what is declared, so that connections survive.",
+        "clear" => $"The table is never cleared: only the differences are applied, so that connections survive.",
         "stop-daemon" => $"The synchronisation daemon stops with the group that declares it.",
         _ => $"--{option} shows or saves a table and declares nothing.",
     };
@@ -128,7 +128,8 @@ internal sealed class IpvsadmReader
     {
         if (!_services.TryGetValue(command.Key, out var service))
         {
-            line.Error(1, $"Service not defined: {ImportedService.Name(command.Key)} is added by no earlier line. Add it with -A first.");
+            line.Error(1,
+                $"Service not defined: {ImportedService.Name(command.Key)} was not added by an earlier line. Add it with -A first.");
             return;
         }
         var destination = command.Destination!;

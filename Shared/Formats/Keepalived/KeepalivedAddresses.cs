@@ -69,7 +69,7 @@ internal static class KeepalivedAddresses
         if (KeepalivedValues.Integer(text) is > 0 and var length && length <= (address.IsIpv6() ? 128 : 32))
             return (int)length;
         entry.Line.Warning(entry.Words[0].Column,
-            $"{text} is not a prefix length. As in keepalived, the address stands alone, like a /32.");
+            $"{text} is not a prefix length. As in keepalived, the address gets a host prefix, such as /32.");
         return null;
     }
 }

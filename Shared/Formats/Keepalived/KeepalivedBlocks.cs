@@ -56,7 +56,7 @@ internal static class KeepalivedBlocks
         if (!open.TryPop(out var opened))
             brace.Source.Warning(brace.Column, $"This brace has no partner. Like keepalived, the import skips it.");
         else if (opened.Brace.Source != brace.Source)
-            brace.Source.Applied($"Ends what line {opened.Brace.Source.Number} begins.");
+            brace.Source.Applied($"Closes the block from line {opened.Brace.Source.Number}.");
     }
 
     /// <summary>A brace that is missing at the end loses nothing. One that is missing earlier swallows the blocks after it.</summary>

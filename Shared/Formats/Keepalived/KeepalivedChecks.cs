@@ -68,7 +68,7 @@ internal static class KeepalivedChecks
     {
         var blocks = checker.Block.FindAll(s => s.Name == name);
         foreach (var second in blocks.Skip(1))
-            second.Lose($"Only the first {name} of a check is asked. A command can ask several.");
+            second.Lose($"Only the first {name} of a check is requested. A command check can request several.");
         blocks.FirstOrDefault()?.Line.Applied($"The check's request.");
         return blocks.FirstOrDefault()?.Block ?? [];
     }

@@ -46,7 +46,7 @@ internal static class KeepalivedDirectives
             + "garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh_repeat garp_interval gna_interval garp_group"),
         ($"Foreign and old entries of the table are left alone and shown; it is never flushed.",
             "lvs_flush lvs_flush_on_stop lvs_flush_onstop nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark"),
-        ($"The agent schedules and sends its health checks in its own way, with the same result.",
+        ($"The agent has its own implementation of health checks, with the same result.",
             "warmup ha_suspend fast_recovery http_protocol enable_sni tls_compliant"));
 
     private static readonly FrozenDictionary<string, Sentence> Lost = Table(
@@ -74,15 +74,15 @@ internal static class KeepalivedDirectives
         ($"The agent does not watch the source address. Its loss shows as lost heartbeats.", "track_src_ip"),
         ($"The agent starts without this delay. At its first start it waits for the other nodes for up to initdeadMs.",
             "vrrp_startup_delay"),
-        ($"Not carried out: the fallback takes over only when no real server is left. minimumServers raises an alert earlier.",
+        ($"Not supported: the fallback takes over only when no real server is left. minimumServers raises an alert earlier.",
             "quorum hysteresis"),
         ($"This script is not run. Use alerts for changes of real servers, or fallbackCommand for an empty pool.",
             "quorum_up quorum_down notify_up notify_down"),
-        ($"Not carried out: checks use the source address and route that the kernel chooses. The real servers must accept that.",
+        ($"Not supported: checks use the source address and route that the kernel chooses. The real servers must accept that.",
             "bindto bind_if bind_port fwmark"),
-        ($"Not carried out: the fallback is removed from the table when a real server returns, and its connections end.",
+        ($"Not supported: the fallback is removed from the table when a real server returns, and its connections end.",
             "sorry_server_inhibit"),
-        ($"Not carried out: a new service starts with all its real servers, until their first checks have failed.", "alpha"),
+        ($"Not supported: a new service starts with all its real servers, until their first checks have failed.", "alpha"),
         ($"HTTPS checks present no client certificate and do not use this CA.", "SSL"));
 
     /// <summary>Accounts for a statement that its block's reader did not take.</summary>

@@ -64,8 +64,8 @@ internal static class KeepalivedExport
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,
             $"VRRP has no quorum: every part of a split network keeps the addresses.");
         file.UnsaidWhen(topology.Paths.Count > 1,
-            $"VRRP speaks on one interface for each instance: further heartbeat paths are left out.");
-        file.UnsaidWhen(topology.PingGroups.Count > 0, $"Ping groups: a vrrp_script with ping does their work.");
+            $"VRRP uses one interface for each instance: further heartbeat paths are left out.");
+        file.UnsaidWhen(topology.PingGroups.Count > 0, $"Ping groups: use a vrrp_script with ping instead.");
         file.UnsaidWhen(topology.Groups.Any(g => g.Constraints.Count > 0),
             $"Constraints between groups: vrrp_sync_group keeps instances together, nothing keeps them apart.");
         file.UnsaidWhen(topology.FenceDevices.Count > 0, $"Fence devices.");

@@ -127,6 +127,7 @@ internal sealed class KeepalivedMembers(ImportContext context, List<KeepalivedFi
         _members.WarntimeMs = fastest.AdvertMs * 3 / 2;
         _members.InitdeadMs = Math.Max(10_000, 2 * _members.DeadtimeMs.Value);
         foreach (var other in instances.Where(instance => instance.AdvertMs * instance.DownAdverts != _members.DeadtimeMs))
-            other.Line.Warning(1, $"A cluster has one timing: a silent node counts as dead after {_members.DeadtimeMs} ms here too.");
+            other.Line.Warning(1,
+                $"A cluster has one timing: a node without heartbeats is declared dead after {_members.DeadtimeMs} ms here too.");
     }
 }

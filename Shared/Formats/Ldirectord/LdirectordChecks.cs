@@ -133,7 +133,7 @@ internal static class LdirectordChecks
         }
         if (name is not null && CheckServices.Names.Contains(name, StringComparer.Ordinal))
         {
-            given.Line?.Applied($"The check speaks {name}.");
+            given.Line?.Applied($"The check uses the protocol {name}.");
             return name;
         }
         type = name is null or "none" && connects == 0 ? CheckType.On : CheckType.Connect;

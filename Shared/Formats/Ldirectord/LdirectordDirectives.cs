@@ -27,18 +27,18 @@ internal static class LdirectordDirectives
     {
         ["autoreload"] = $"Changes reach the agents as revisions, the moment they are saved: nothing is reloaded.",
         ["callback"] = $"There is no file to copy to the peer: every agent gets the same revision from the portal.",
-        ["cleanstop"] = $"The table outlives the agent, whose stop changes nothing; services leave a node with the group that holds them.",
+        ["cleanstop"] = $"Stopping the agent does not clear the table. Services move with their group.",
         ["comment"] = $"A comment for alert emails; the topology has names and a description.",
         ["emailalertfrom"] = Mail,
         ["emailalertfreq"] = $"A failure is reported once and not repeated; the dashboard shows what is down.",
         ["emailalertstatus"] = $"An email reports each server that fails or recovers. Agent starts and stops are events, not emails.",
         ["smtp"] = Mail,
         ["execute"] = $"All virtual services are in one topology; import that instance's file too.",
-        ["fork"] = $"Checks always run side by side.",
+        ["fork"] = $"Checks always run in parallel.",
         ["load"] = $"Not used by ldirectord either.",
         ["logfile"] = $"Logging: the agent writes to the journal, and every event is in the portal's history.",
         ["monitorfile"] = $"Check results are in the portal's history, with their times.",
-        ["readdquiescent"] = $"The table is kept as declared, so a quiescent server that somebody deleted is always added again.",
+        ["readdquiescent"] = $"The agent always restores a quiescent server that was deleted from the table.",
         ["supervised"] = $"systemd runs the agent.",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 

@@ -23,7 +23,7 @@ internal static class LdirectordExport
         {
             if (service.Protocol is IpvsProtocol.Sctp)
             {
-                file.Unsaid($"{service.Name} is left out: ldirectord knows tcp, udp and firewall marks.");
+                file.Unsaid($"{service.Name} is left out: ldirectord supports only tcp, udp and firewall marks.");
                 continue;
             }
 

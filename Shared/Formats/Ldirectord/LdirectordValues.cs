@@ -21,7 +21,7 @@ internal static class LdirectordValues
         var end = value.Text.LastIndexOf('"');
         if (end > 0)
             return value.Text[1..end];
-        line.Warning(value.Column, $"A quote is opened and not closed; the rest of the line was taken.");
+        line.Warning(value.Column, $"A quote is opened and not closed; the rest of the line is used.");
         return value.Text[1..];
     }
 

@@ -153,9 +153,9 @@ internal sealed class CorosyncFile
             _token = statement;
         }
         else if (_token.Value == statement.Value)
-            statement.Line.Ignored($"{_token.Line} says the same.");
+            statement.Line.Ignored($"{_token.Line} has the same value.");
         else
-            statement.Line.Warning(statement.Column, $"{_token.Line} says otherwise, and is used for all nodes.");
+            statement.Line.Warning(statement.Column, $"{_token.Line} has a different value, which is used for all nodes.");
     }
 
     private void Interface(Statement block)
@@ -224,7 +224,7 @@ internal sealed class CorosyncFile
             node.Place.Applied($"Section {block.Name}.");
         }
         else if (same.Rings.SequenceEqual(node.Rings) && same.Votes == node.Votes)
-            block.Line.Ignored($"{same.Place.Line} says the same.");
+            block.Line.Ignored($"{same.Place.Line} has the same value.");
         else
             node.Place.Error($"{shown} is declared differently in {same.Place.Line}. Keep one of the two.");
     }

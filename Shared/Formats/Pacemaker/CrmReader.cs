@@ -144,7 +144,7 @@ internal sealed class CrmReader(CibElement root)
         if (earlier.Tag == set.Tag && set.Tag is "cluster_property_set" or "meta_attributes" or "node")
             Update(earlier, set, statement);
         else if (Text(earlier) == Text(element))
-            statement.Lines.ForEach(l => l.Ignored($"{earlier.Place.Line} says the same."));
+            statement.Lines.ForEach(l => l.Ignored($"{earlier.Place.Line} has the same value."));
         else
             statement.Fail($"{key} is declared differently in {earlier.Place.Line}. Keep one of the two.", element.Place);
     }
@@ -249,5 +249,5 @@ internal sealed class CrmReader(CibElement root)
         statement.Lines.Where(l => !l.Said).ToList().ForEach(l => l.Ignored($"This command does not change the configuration."));
 
     private static void Skipped(CrmStatement statement) => statement.Lines.ForEach(l => l.Warning(1,
-        $"This command is not carried out. If it affects the cluster, import the output of \"crm configure show\" instead."));
+        $"This command is not run. If it affects the cluster, import the output of \"crm configure show\" instead."));
 }

@@ -147,7 +147,7 @@ internal sealed class FenceImport(ImportContext context, ClusterOptions options,
         }
 
         if (FenceParameters.IsFabric(device.Agent) && !unfence)
-            primitive.Element.Translated($"A fenced node stays cut off until an operator runs the fence agent's on action.");
+            primitive.Element.Translated($"A fenced node stays fenced until an operator runs the fence agent's on action.");
         return device with
         {
             Action = staysOff ? FenceAction.Off : FenceAction.Reboot,

@@ -117,7 +117,7 @@ internal sealed class Operations(Cib cib, ClusterOptions options, Primitive prim
             _ => null,
         };
         if (action is null)
-            pair!.Warn($"on-fail={pair.Value} cannot be carried out. The resource is restarted instead.");
+            pair!.Warn($"on-fail={pair.Value} is not supported. The resource is restarted instead.");
         return action ?? FailureAction.Restart;
     }
 

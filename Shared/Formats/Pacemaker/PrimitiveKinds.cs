@@ -102,7 +102,7 @@ internal sealed class PrimitiveKinds(ImportContext context)
         values.Ignore(
             "arp_interval arp_count_refresh arp_bg arp_sender send_arp_opts arp_mac flush_routes run_arping nodad ARP_INTERVAL_MS "
             + "ARP_REPEAT ARP_BACKGROUND ARP_NETMASK lvs_support clusterip_hash",
-                $"The agent adds and announces addresses in its own way.");
+                $"The agent adds and announces addresses itself and does not need this setting.");
         values.Accept("unique_clone_address", "false");
         values.Accept("noprefixroute", "false");
         values.Accept("preferred_lft", "forever");
@@ -131,7 +131,7 @@ internal sealed class PrimitiveKinds(ImportContext context)
             || (clone && type is "ext2" or "ext3" or "ext4" or "xfs" or "btrfs") || device is "none" or "tmpfs")
             return null;
         values.Ignore("fast_stop statusfile_prefix force_clones term_signals kill_signals signal_delay",
-            $"The agent mounts and unmounts in its own way.");
+            $"The agent mounts and unmounts file systems itself and does not need this setting.");
         return new FilesystemResource
         {
             Name = name,

@@ -183,7 +183,7 @@ internal sealed class Relations(Cib cib, ResourceTree tree, UnitBuilder units, C
             return;
         }
 
-        constraint.Translated($"{id} is no resource here, so nothing has to wait for it.");
+        constraint.Translated($"{id} is not a resource here, so nothing has to wait for it.");
         foreach (var node in nodes.Names.Where(n => follower is not null && members.Exists(m => locations.Score(m, n) is null or < 0)))
             follower!.Scores[node] = -CibValues.Infinity;
     }

@@ -101,7 +101,7 @@ internal static class ServiceRules
         if (service.Group is { } name)
             findings.Known(at + "/group", name, addresses.Keys, $"group");
         if (!directed.Contains(service.Name))
-            findings.Warning(at, "not-directed", $"No director resource holds {service.Name}: it will be in no table. Add a director to its group.");
+            findings.Warning(at, "not-directed", $"No director resource holds {service.Name}: it will not be in any IPVS table. Add a director to its group.");
         if (service.Group is { } group && address is not null && addresses.TryGetValue(group, out var held) && !held.Contains(address))
             findings.Warning(at + "/address", "address-not-in-group",
                 $"{service.Address} is not a VIP of the group {group}, so its traffic does not follow the group.");

@@ -34,7 +34,7 @@ public sealed class UnfencingTests : IDisposable
         Assert.Equal(("db", ConditionState.Pending), (Condition!.Group, Condition.State));
         Hear(GroupState.Blocked);
         Scripts.Until(() => Condition is { RulesOut: true });
-        Assert.Equal("switch has cut this node off. It is unfenced once its groups have stopped.", Condition!.Detail);
+        Assert.Equal("switch has fenced this node. It is unfenced once its groups have stopped.", Condition!.Detail);
         Assert.Empty(_switch.Switched);
 
         Hear(GroupState.Stopped);

@@ -96,7 +96,7 @@ public static class Samples
                 Table = director ? Table() : new TableReport(),
                 Checks = director ? Checks() : [],
                 Pings = [new PingReport("group1", Reachable: true, 0.4)],
-                Preflight = [new(PreflightCheck.Name, "good", name), new(PreflightCheck.Time, "warn", "The clock is not synchronised, so events of several nodes may stand in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."), new(PreflightCheck.Kernel, "good", "6.1.0-27-amd64"), new(PreflightCheck.Daemons, "good", "none runs")],
+                Preflight = [new(PreflightCheck.Name, "good", name), new(PreflightCheck.Time, "warn", "The clock is not synchronised, so events of several nodes may stand in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."), new(PreflightCheck.Kernel, "good", "6.1.0-27-amd64"), new(PreflightCheck.Daemons, "good", "none is running")],
                 Counters = new SortedDictionary<string, long>(StringComparer.Ordinal) { ["heard"] = 36_000, ["heartbeats-sent"] = 12_000, ["refused-bad-tag"] = 3, ["replayed"] = 2 },
                 Warnings = director ? ["no-ip-vs"] : [],
             },

@@ -32,6 +32,22 @@ public sealed class TrialJudgeTests
         _ => Before with { RecentEvents = [new(1, "c", "lb2", 1, Pictures.Now, EventKind.RevisionRefused, EventSeverity.Error, new Dictionary<string, string> { ["revision"] = "2", ["reason"] = "bad hash" })] },
     }));
 
+    [Theory]
+    [InlineData(GroupState.Failed, "exit code 7")]
+    [InlineData(GroupState.Starting, null)] // a retry has cleared the group's error
+    public void The_result_keeps_the_newest_failed_resource_and_its_error(GroupState state, string? error)
+    {
+        var now = Before.With("lb1", r => Failed(r, "address", GroupState.Stopped, "long ago", Pictures.Now.AddHours(-1)))
+            .With("lb2", r => Failed(r, "app", state, error, Pictures.Now));
+        Assert.Equal("vip is not running on any node; its resource app failed on lb2: exit code 7", Harm(now));
+
+        static NodeReport Failed(NodeReport report, string resource, GroupState state, string? error, DateTimeOffset at) => report with
+        {
+            Groups = [new() { Group = "vip", State = state, FailCount = 1, FailedResource = resource, Error = error }],
+            ResourceFailures = [new() { Group = "vip", Resource = resource, Detail = error ?? "exit code 7", Since = at }],
+        };
+    }
+
     [Fact]
     public void Nodes_that_do_not_have_it_yet_are_not_judged() =>
         Assert.Null(TrialJudge.Harm(Baseline, Before.WithNode("web2", n => n with { Connected = false }), new HashSet<string> { "lb2" }, Pictures.Now));

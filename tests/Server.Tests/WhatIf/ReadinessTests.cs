@@ -43,6 +43,18 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    public void A_classic_pair_keeps_its_rule_until_the_third_node_has_joined()
+    {
+        var grown = Three with { Paths = [Lan] };
+        var pair = All(Healthy(Pair with { Paths = [Lan] }), r => r with { Membership = r.Membership with { VotesNeeded = 1 } });
+        var status = pair with { Topology = grown, Nodes = [.. pair.Nodes, new NodeStatus { Name = "c" }] };
+        Assert.Equal(["path lan: split-brain of vip, quorum-pending"], Risks(status));
+        var answer = new Prediction(status, grown).Answer(new WhatIfQuestion { NodesLost = ["a"] }, draft: null);
+        Assert.Equal("b", Assert.Single(answer.Groups).After);
+        Assert.Contains("The previous quorum rule applies until these nodes have joined: c.", answer.Notes);
+    }
+
+    [Fact]
     public void A_spare_path_counts_only_if_it_works_and_has_its_own_interface()
     {
         var broken = Healthy(Three).With("a", r => r with

@@ -72,7 +72,7 @@ public class PacemakerSyntaxTests
     [InlineData("primitive a Dummy meta made-up=1", "made-up is not imported")]
     [InlineData("alert tell /usr/local/bin/tell to /var/log/x", "no longer called")]
     [InlineData("bundle b docker image=x", "b will not run")]
-    [InlineData("crm configure edit", "not carried out")]
+    [InlineData("crm configure edit", "is not run")]
     public void What_is_not_imported_is_a_warning(string text, string expected)
     {
         var import = PacemakerImport.Crm(text);

@@ -91,7 +91,7 @@ internal sealed class Conversation : IAsyncDisposable
         }
         catch (AuthenticationException e)
         {
-            throw new CheckFailedException(trouble ?? $"no TLS: {(e.InnerException ?? e).Message}");
+            throw new CheckFailedException(trouble ?? $"TLS handshake failed: {(e.InnerException ?? e).Message}");
         }
     }
 

@@ -59,6 +59,6 @@ internal static class DnsCheck
         await using var server = await Conversation.OpenAsync(attempt);
         await server.SendAsync((byte[])[(byte)(question.Length >> 8), (byte)question.Length, .. question]);
         var length = BinaryPrimitives.ReadUInt16BigEndian((await server.ReadAsync(2)).Span);
-        return DnsMessage.Read((await server.ReadAsync(length)).Span, id) ?? throw new CheckFailedException($"no answer that matches");
+        return DnsMessage.Read((await server.ReadAsync(length)).Span, id) ?? throw new CheckFailedException($"no matching answer");
     }
 }

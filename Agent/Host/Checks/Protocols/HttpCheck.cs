@@ -38,7 +38,7 @@ internal static class HttpCheck
         if (attempt.Check.NegateReceive is not true)
             attempt.Match(body);
         else if (attempt.Matches(body))
-            throw new CheckFailedException($"the answer matches, and must not");
+            throw new CheckFailedException($"the answer matches the negated pattern");
     }
 
     /// <param name="withLogin">False after a redirect from https to http: the password would travel in the clear.</param>
@@ -58,12 +58,12 @@ internal static class HttpCheck
         {
             var line = await server.ReadLineAsync();
             if (!line.StartsWith("HTTP/1.", StringComparison.Ordinal) || line.Length < 12 || !int.TryParse(line.AsSpan(9, 3), NumberStyles.None, CultureInfo.InvariantCulture, out var status))
-                throw new CheckFailedException($"no http: {CheckOutcome.Readable(line)}");
+                throw new CheckFailedException($"not an HTTP response: {CheckOutcome.Readable(line)}");
             var head = new Head(status, Length: null, Chunked: false);
             while ((line = await server.ReadLineAsync()).Length > 0)
             {
                 if (line.StartsWith("Content-Length:", StringComparison.OrdinalIgnoreCase))
-                    head = head with { Length = long.TryParse(line.AsSpan(15).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var length) ? length : throw new CheckFailedException($"no http: {CheckOutcome.Readable(line)}") };
+                    head = head with { Length = long.TryParse(line.AsSpan(15).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var length) ? length : throw new CheckFailedException($"not an HTTP response: {CheckOutcome.Readable(line)}") };
                 else if (line.StartsWith("Transfer-Encoding:", StringComparison.OrdinalIgnoreCase))
                     head = head with { Chunked = line.EndsWith("chunked", StringComparison.OrdinalIgnoreCase) };
                 else if (line.StartsWith("Location:", StringComparison.OrdinalIgnoreCase))
@@ -89,7 +89,7 @@ internal static class HttpCheck
         {
             var line = await server.ReadLineAsync();
             if (!int.TryParse(line.Split(';')[0].Trim(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var size) || size < 0)
-                throw new CheckFailedException($"no http: chunk {CheckOutcome.Readable(line)}");
+                throw new CheckFailedException($"invalid HTTP chunk: {CheckOutcome.Readable(line)}");
             var chunk = await server.ReadPartAsync(size);
             body.Write(chunk.Span);
             if (size == 0 || chunk.Length < size)

@@ -15,7 +15,7 @@ internal static class ImapCheck
         if (attempt.Check.Login is { } login)
             await AskAsync(server, "a1", $"LOGIN {Quoted(login)} {Quoted(attempt.Check.Password ?? "")}");
         await AskAsync(server, "a2", "LOGOUT");
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeted" : $"signed in");
+        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
     }
 
     private static async Task AskAsync(Conversation server, string tag, string command)

@@ -71,7 +71,7 @@ internal static class LdapCheck
         var start = (await server.ReadAsync(2)).ToArray();
         int length = start[1];
         if (start[0] != 0x30 || length > 0x84)
-            throw new CheckFailedException($"no ldap");
+            throw new CheckFailedException($"not an LDAP response");
         if (length > 0x80)
             length = (await server.ReadAsync(length - 0x80)).ToArray().Aggregate(0, (sum, next) => sum << 8 | next);
         var message = new AsnReader((await server.ReadAsync(length)).ToArray(), AsnEncodingRules.BER);

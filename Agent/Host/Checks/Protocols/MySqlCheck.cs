@@ -47,7 +47,9 @@ internal static class MySqlCheck
         while (columns[0] != Ok && !IsEnd(await server.ReadAsync()))
         {
         }
-        return columns[0] != Ok && !IsEnd(await server.ReadAsync()) ? Sentence.Text($"a row") : throw new CheckFailedException($"no row");
+        return columns[0] != Ok && !IsEnd(await server.ReadAsync())
+            ? Sentence.Text($"row returned")
+            : throw new CheckFailedException($"no row returned");
     }
 
     private static async Task SignInAsync(Attempt attempt, Conversation conversation, Packets server, Hello greeting)
@@ -102,7 +104,7 @@ internal static class MySqlCheck
     {
         var reader = new AnswerReader(packet);
         if (reader.Byte() != 10)
-            throw new CheckFailedException($"no mysql");
+            throw new CheckFailedException($"not a MySQL response");
         var version = reader.Text();
         reader.Bytes(4); // thread
         var salt = reader.Bytes(8).ToArray();

@@ -16,6 +16,6 @@ internal static class NntpCheck
             reply = await server.AskAsync("GROUP " + group, 211);
         attempt.Match(reply.Text);
         await server.AskAsync("QUIT", 205);
-        return Sentence.Text(check.Request is { Length: > 0 } ? (Sentence)$"group found" : $"greeted");
+        return Sentence.Text(check.Request is { Length: > 0 } ? (Sentence)$"group found" : $"greeting received");
     }
 }

@@ -43,10 +43,10 @@ internal static class PgSqlCheck
             while (rows == 0 && await NextAsync(server) is var (type, _) && type != 'Z')
                 rows += type == 'D' ? 1 : 0;
             if (rows == 0)
-                throw new CheckFailedException($"no row");
+                throw new CheckFailedException($"no row returned");
         }
         await server.SendAsync(Message('X', []));
-        return Sentence.Text(rows > 0 ? (Sentence)$"a row" : $"signed in");
+        return Sentence.Text(rows > 0 ? (Sentence)$"row returned" : $"signed in");
     }
 
     /// <summary>Until the server is ready for a query.</summary>
@@ -100,7 +100,8 @@ internal static class PgSqlCheck
     private static RefusedException Refusal(byte[] body)
     {
         var fields = Encoding.UTF8.GetString(body).Split('\0').Where(f => f.Length > 1).ToLookup(f => f[0], f => f[1..]);
-        return new RefusedException(fields['C'].FirstOrDefault() ?? "", fields['M'].FirstOrDefault() ?? Sentence.Text($"no pgsql"));
+        return new RefusedException(fields['C'].FirstOrDefault() ?? "",
+            fields['M'].FirstOrDefault() ?? Sentence.Text($"not a PostgreSQL response"));
     }
 
     private static byte[] Message(char? type, byte[] body) => [.. type is { } letter ? [(byte)letter] : Array.Empty<byte>(), .. Number(body.Length + 4), .. body];

@@ -15,7 +15,7 @@ internal static class PopCheck
             await AskAsync(server, "PASS " + attempt.Check.Password);
         }
         await AskAsync(server, "QUIT");
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeted" : $"signed in");
+        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
     }
 
     private static async Task AskAsync(Conversation server, string command)

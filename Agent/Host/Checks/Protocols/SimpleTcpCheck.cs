@@ -32,7 +32,7 @@ internal static class SimpleTcpCheck
             if (server.Unread.Length > LongestRest)
                 break;
         }
-        throw new CheckFailedException($"no answer that matches");
+        throw new CheckFailedException($"no matching answer");
     }
 
     // ^ and $ must hold for each line, however the lines were spread over packets.

@@ -22,6 +22,6 @@ internal static class SmtpCheck
         if (attempt.Check.Login is { } login)
             await server.AskAsync("AUTH PLAIN " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0{login}\0{attempt.Check.Password}")), 235);
         await server.AskAsync("QUIT", 221);
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeted" : $"signed in");
+        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
     }
 }

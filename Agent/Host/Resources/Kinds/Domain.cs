@@ -49,7 +49,7 @@ internal sealed class Domain
         {
             { Missing: true } => new(ResourceWord.NotInstalled($"{end.Trouble}")),
             { Ok: false } => new(end.ExitCode is not null && IsUnlisted()
-                ? ResourceWord.Stopped($"the hypervisor knows no such domain")
+                ? ResourceWord.Stopped($"the hypervisor has no such domain")
                 : ResourceWord.Unknown($"{Refusal(end)}")),
             _ => state switch
             {

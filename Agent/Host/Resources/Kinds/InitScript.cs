@@ -31,8 +31,8 @@ internal static class InitScript
     public static ResourceWord ReadCode(ProgramEnd end) => end.ExitCode switch
     {
         0 => ResourceWord.Running($"0 (running)"),
-        1 => ResourceWord.Stopped(Detail(end, $"dead, and its pid file is left")),
-        2 => ResourceWord.Stopped(Detail(end, $"dead, and its lock file is left")),
+        1 => ResourceWord.Stopped(Detail(end, $"dead, but its pid file exists")),
+        2 => ResourceWord.Stopped(Detail(end, $"dead, but its lock file exists")),
         3 => ResourceWord.Stopped($"3 (not running)"),
         4 => ResourceWord.Unknown(Detail(end, $"status unknown")),
         5 => ResourceWord.NotInstalled(Detail(end, $"not installed")), // scripts check for their daemon before they look at the verb
@@ -61,7 +61,7 @@ internal static class InitScript
             : said.Contains("not running", StringComparison.OrdinalIgnoreCase)
                 || said.Contains("stopped", StringComparison.OrdinalIgnoreCase);
         if (!denied && (running >= 0 || said.Contains("OK", StringComparison.Ordinal)))
-            return ResourceWord.Running(Detail(end, $"it runs"));
+            return ResourceWord.Running(Detail(end, $"it is running"));
         return end.ExitCode switch
         {
             _ when denied => ResourceWord.Stopped(Detail(end, $"it is stopped")),

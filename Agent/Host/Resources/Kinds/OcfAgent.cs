@@ -18,7 +18,7 @@ internal static class OcfAgent
 
     private static readonly Sentence[] Codes =
     [
-        $"running", $"generic error", $"a parameter is wrong on this node", $"not implemented", $"insufficient permissions", $"not installed", $"configured wrongly",
+        $"running", $"generic error", $"a parameter is wrong on this node", $"not implemented", $"insufficient permissions", $"not installed", $"misconfigured",
         $"not running", $"running as promoted", $"failed as promoted",
     ];
 

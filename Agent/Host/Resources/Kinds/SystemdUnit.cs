@@ -32,7 +32,7 @@ internal static class SystemdUnit
         var properties = output.Split('\n').Select(l => l.Split('=', 2)).Where(p => p.Length == 2).ToDictionary(p => p[0], p => p[1].Trim(), StringComparer.Ordinal);
         var (active, sub) = (properties.GetValueOrDefault("ActiveState", ""), properties.GetValueOrDefault("SubState", ""));
         Sentence detail = properties.GetValueOrDefault("UnitFileState") == "enabled"
-            ? (Sentence)$"{active} ({sub}); the unit is enabled, so each boot starts it beside the cluster: systemctl disable it"
+            ? (Sentence)$"{active} ({sub}); the unit is enabled, so each boot starts it outside the cluster's control: systemctl disable it"
             : $"{active} ({sub})";
         return active switch
         {

@@ -48,7 +48,7 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
                 line.Say(_declares ? ImportOutcome.Warning
                     : ImportOutcome.Error, $"The script does not reach this line on start, so its service is not imported.");
             else
-                line.Ignored($"Declares nothing on start.");
+                line.Ignored($"Configures nothing on start.");
         }
         return addresses;
     }
@@ -100,7 +100,7 @@ internal sealed class LvsScript(IpvsadmReader table, ImportContext context)
         if (!adds && (removes && call.Uncertain || words.Exists(w => ShellVariables.IsUnknown(w.Text)))
             || words.Count == 0 || words[0].Text is "-v" or "--version")
         {
-            line.Ignored($"Declares nothing on start.");
+            line.Ignored($"Configures nothing on start.");
             return null;
         }
         var blank = words.Exists(w => w.Text is "" or [':', not ':', ..] or [.., not ':', ':'])

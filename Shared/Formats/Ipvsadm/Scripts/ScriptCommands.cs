@@ -33,7 +33,7 @@ internal sealed class ScriptCommands
             var setting = call.Program is "sysctl"
                 ? Array.Find(call.Arguments, a => a.Contains('=', StringComparison.Ordinal))?.Split('=')[0] : call.Output;
             if (IsHarmless(call, setting))
-                call.Line.Ignored($"Declares nothing on start.");
+                call.Line.Ignored($"Configures nothing on start.");
             else if (!isDirector)
                 call.Line.Ignored(
                     $"Sets up a real server. Keep this script there, unless the server runs an agent with the role real-server.");

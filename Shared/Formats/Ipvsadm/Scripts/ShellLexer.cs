@@ -77,7 +77,7 @@ internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
     private void Comment(SourceLine line, int column)
     {
         if (_text[_at] == '/')
-            line.Warning(column, $"The rest of the line was skipped as a remark. In this file only # begins a comment.");
+            line.Warning(column, $"The rest of the line was skipped as a comment. In this file only # begins a comment.");
         line.CommentAt = column;
         _at = _text.IndexOf('\n', _at);
     }

@@ -1,0 +1,46 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>
+/// A configured quorum rule that the agents cannot adopt yet, so that they keep counting by the previous one. They leave a rule under which
+/// any vote is enough only when every node is a member, and any other rule only when the members have quorum under the new one.
+/// </summary>
+/// <param name="WaitingFor">The nodes that are not members.</param>
+/// <param name="Needed">Under the rule in force.</param>
+/// <param name="Total">Under the rule in force.</param>
+public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, int Total)
+{
+    /// <value>Both sides of a partition can have quorum under the rule in force.</value>
+    public bool RisksSplitBrain => Needed * 2 <= Total;
+
+    /// <summary>Null if the rule of <paramref name="topology"/> is in force, or is about to be.</summary>
+    public static QuorumChange? Pending(ClusterStatus status, ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(topology);
+        if (topology.Quorum is { Policy: QuorumPolicy.TwoNode or QuorumPolicy.Ping } or { NoQuorum: NoQuorumPolicy.Ignore })
+            return null;
+        var reports = status.Nodes.Where(n => n.Connected).Select(n => n.Report).OfType<NodeReport>().ToList();
+        if (reports.Find(r => r.Membership.Quorate && r.RevisionNumber == status.Cluster.Revision)?.Membership is not { } counted)
+            return null;
+        var missing = topology.Nodes
+            .Where(n => !counted.Partition.Contains(n.Name, StringComparer.Ordinal) && !reports.Exists(r => r.Node == n.Name)).ToList();
+        var change = new QuorumChange([.. missing.Select(n => n.Name)], counted.VotesNeeded, counted.VotesTotal);
+        var lacksQuorum = missing.Sum(n => n.Votes) * 2 >= topology.Nodes.Sum(n => n.Votes);
+        return missing.Count > 0 && (change.RisksSplitBrain || lacksQuorum) ? change : null;
+    }
+
+    /// <summary>The topology with a quorum rule that decides as the one in force does, for simulations.</summary>
+    public ClusterTopology InForce(ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        return RisksSplitBrain
+            ? topology with { Quorum = new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } }
+            : topology with
+            {
+                Nodes = [.. topology.Nodes.Select(n => WaitingFor.Contains(n.Name, StringComparer.Ordinal) ? n with { Votes = 0 } : n)],
+            };
+    }
+}

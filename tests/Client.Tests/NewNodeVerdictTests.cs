@@ -1,0 +1,63 @@
+using Bunit;
+using ClusterPortal.Client.Components;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Client.Tests;
+
+public sealed class NewNodeVerdictTests : Circuit
+{
+    [Fact]
+    public void A_node_that_was_never_enrolled_is_not_lost_and_the_banner_says_how_to_install_its_agent()
+    {
+        var banner = Banner(Cluster(members: 3, nodes: 4, needed: 3, total: 4));
+        Assert.Equal("A node has no agent yet", banner.Find("strong").TextContent);
+        Assert.Contains("No agent is enrolled on web2. Create the install command on the Nodes page", banner.Markup, StringComparison.Ordinal);
+        Assert.Equal("help/troubleshooting/no-agent", banner.Find("a").GetAttribute("href"));
+        Assert.DoesNotContain("previous", banner.Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lost_node_comes_first_and_is_named_alone()
+    {
+        var status = Cluster(members: 2, nodes: 4, needed: 3, total: 5);
+        status = status with { Nodes = [.. status.Nodes.Select(n => n.Name == "web1" ? n with { Enrolled = true } : n)] };
+        var verdict = ClusterJudge.Verdict(status, Samples.Now);
+        Assert.Equal(("node-lost", "web1"), (verdict.Word, verdict.Data["nodes"]));
+    }
+
+    [Theory]
+    [InlineData("en", 2, 3, "Until web1 has joined, the previous quorum rule applies: 1 of 2 votes is enough, so a link failure can cause")]
+    [InlineData("zh-Hans", 2, 3, "在 web1 加入之前，仍按原法定票数规则运行：2 票中有 1 票即可，因此链路故障可能导致脑裂。")]
+    [InlineData("en", 1, 2, "Until lvs-backup has joined, the previous quorum rule applies (1 of 1 votes needed).")]
+    public void The_banner_says_why_the_agents_still_count_by_the_previous_rule(string culture, int members, int nodes, string expected)
+    {
+        Use(culture);
+        Assert.Contains(expected, Banner(Cluster(members, nodes, needed: 1, total: members)).Markup, StringComparison.Ordinal);
+    }
+
+    /// <summary>The first nodes are members and count as given; the others have no agent.</summary>
+    private static ClusterStatus Cluster(int members, int nodes, int needed, int total)
+    {
+        var all = Samples.Healthy();
+        var counted = new MembershipReport
+        {
+            Partition = [.. all.Nodes.Take(members).Select(n => n.Name)],
+            Quorate = true,
+            Votes = members,
+            VotesNeeded = needed,
+            VotesTotal = total,
+        };
+        return all with
+        {
+            Topology = all.Topology with { Nodes = [.. all.Topology.Nodes.Take(nodes)], VirtualServices = [] },
+            Nodes = [.. all.Nodes.Take(nodes).Select((n, i) => i < members
+                ? n with { Report = n.Report! with { Membership = counted, Checks = [], Table = new() } }
+                : new NodeStatus { Name = n.Name })],
+        };
+    }
+
+    private IRenderedComponent<VerdictBanner> Banner(ClusterStatus status) =>
+        Render<VerdictBanner>(p => p.Add(b => b.Verdict, ClusterJudge.Verdict(status, Samples.Now)).Add(b => b.Now, Samples.Now));
+}
