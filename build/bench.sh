@@ -63,7 +63,7 @@ bench_dashboard() { # [DASHBOARDS...]
   dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" dashboard "$url" "$folder/token" "$portal_pid" "$@"
 }
 
-# Portals with thousands of simulated agents. With --peer, the portal of that checkout is measured afterwards.
+# The portal of the packages, with thousands of simulated agents. With --peer, the portal of that checkout is measured afterwards.
 bench_portal() { # [ROW...] [OPTION...]
   local options=() peer='' server
   while [ $# -gt 0 ]; do
@@ -79,11 +79,11 @@ bench_portal() { # [ROW...] [OPTION...]
   check_sdk
   install_packages "postgresql|the portal's own database|has_postgresql"
   step "Building the portal and the probes"
-  publish Server/Server.csproj server
+  release_program server "$host_arch"
   dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
   [ -z "$peer" ] || dotnet publish "$peer/Server" -c Release -v quiet -nologo -p:RunAnalyzers=false \
     --artifacts-path "$programs/peer-build" -o "$programs/peer"
-  for server in "$server_program" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
+  for server in "$release/server-$host_arch/ClusterPortal.Server" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
     dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" portal "$server" "${options[@]}"
   done
 }

@@ -33,12 +33,14 @@ internal sealed class BenchPortal(string program, BenchDatabase database, string
     {
         var tokenFile = Path.Combine(folder, "token");
         string[] bootstrap = isFirst ? ["--Bootstrap:TokenFile", tokenFile] : [];
-        string[] arguments =
+        string[] launcher = program.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet"] : [];
+        string[] command =
         [
-            program, "--urls", Url.ToString(), "--ConnectionStrings:Portal", database.ConnectionString,
+            .. launcher, program, "--urls", Url.ToString(), "--ConnectionStrings:Portal", database.ConnectionString,
             "--SealingKey", Path.Combine(folder, "sealing.key"), .. bootstrap,
         ];
-        _process = Process.Start(new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(command[0], command[1..]) { UseShellExecute = false, RedirectStandardOutput = true };
+        _process = Process.Start(start)!;
         _process.OutputDataReceived += (_, e) =>
         {
             if (e.Data?.Split(':')[0] is "warn" or "fail" or "crit")

@@ -8,7 +8,7 @@ internal sealed class FleetBenchmark(string program, FleetOptions options, Bench
 {
     private const int EventsWhileDown = 3;
 
-    /// <param name="program">The portal's ClusterPortal.Server.dll.</param>
+    /// <param name="program">The portal's executable, or its ClusterPortal.Server.dll.</param>
     public static async Task<int> RunAsync(string program, string[] args)
     {
         if (FleetOptions.Parse(args) is not { } options)
@@ -26,9 +26,13 @@ internal sealed class FleetBenchmark(string program, FleetOptions options, Bench
         var folder = Directory.CreateTempSubdirectory("cpb");
         try
         {
-            await using var database = new BenchDatabase();
-            await database.StartAsync();
-            await new FleetBenchmark(program, options, database, folder.FullName, stop.Token).MeasureAsync();
+            await Console.Out.WriteLineAsync($"| {options.Agents} agents, {options.Nodes} in a cluster | {program} |\n|---|---|");
+            if (options.Wants("cpu", "memory", "wal", "replicas", "ack", "restart", "enrol"))
+                await OnNewPortalAsync("fleet", (benchmark, portal) => benchmark.WithFleetAsync(portal));
+            // What a portal does for a fleet in the background would count as the cost of the save.
+            if (options.Wants("weight"))
+                await OnNewPortalAsync("weight", (benchmark, portal) => benchmark.WeightsAsync(portal));
+            await Console.Out.WriteLineAsync($"\n{Machine.Describe()}");
             return 0;
         }
         catch (Exception e) when (e is OperationCanceledException or InvalidOperationException or HttpRequestException)
@@ -40,27 +44,32 @@ internal sealed class FleetBenchmark(string program, FleetOptions options, Bench
         {
             folder.Delete(recursive: true);
         }
+
+        async Task OnNewPortalAsync(string name, Func<FleetBenchmark, BenchPortal, Task> measure)
+        {
+            var own = folder.CreateSubdirectory(name).FullName;
+            await using var database = new BenchDatabase();
+            await database.StartAsync();
+            using var portal = new BenchPortal(program, database, own, isFirst: true);
+            await portal.StartAsync(stop.Token);
+            await portal.ReadyAsync(stop.Token);
+            await measure(new FleetBenchmark(program, options, database, own, stop.Token), portal);
+        }
     }
 
     private static void Say(string what, FormattableString figure) =>
         Console.Out.WriteLine($"| {what} | {figure.ToString(CultureInfo.InvariantCulture)} |");
 
-    private async Task MeasureAsync()
+    private async Task WeightsAsync(BenchPortal portal)
     {
-        using var portal = new BenchPortal(program, database, folder, isFirst: true);
-        await portal.StartAsync(stop);
-        await portal.ReadyAsync(stop);
         var changes = new ChangeRows(portal, options, stop);
-        await Console.Out.WriteLineAsync($"| {options.Agents} agents, {options.Nodes} in a cluster | {program} |\n|---|---|");
-        if (options.Wants("cpu", "memory", "wal", "replicas", "ack", "restart", "enrol"))
-            await WithFleetAsync(portal, changes);
-        foreach (var services in options.Services.Where(_ => options.Wants("weight")))
+        foreach (var services in options.Services)
             Say($"one weight changed, {services} services", await changes.WeightAsync(services));
-        await Console.Out.WriteLineAsync($"\n{Machine.Describe()}");
     }
 
-    private async Task WithFleetAsync(BenchPortal portal, ChangeRows changes)
+    private async Task WithFleetAsync(BenchPortal portal)
     {
+        var changes = new ChangeRows(portal, options, stop);
         await using var fleet = new SimulatedFleet(options);
         await fleet.StartAsync(portal, database, stop);
         var alone = options.Wants("cpu", "memory", "replicas") ? await IdleAsync("one portal", fleet, [portal]) : 0;
