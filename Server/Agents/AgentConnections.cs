@@ -13,7 +13,7 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     private long _revision;
     private bool _onTrial;
     private KeyRing? _keys;
-    private (HeardReport?, long) _latest;
+    private (HeardReport?, long, DateTimeOffset) _latest;
 
     public AgentRecord Agent => agent;
 
@@ -21,8 +21,8 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
 
     public ReportJoiner Joiner { get; } = new();
 
-    /// <value>The newest report, and how often the node's state has changed on this connection.</value>
-    public (HeardReport? Heard, long Changes) Latest
+    /// <value>The newest report, how often the node's state has changed on this connection, and when it was last confirmed.</value>
+    public (HeardReport? Heard, long Changes, DateTimeOffset ConfirmedAt) Latest
     {
         get
         {
@@ -122,10 +122,13 @@ public sealed partial class AgentConnections(AgentDirectory agents, IHubContext<
     public AgentConnection? Of(Guid clusterId, string node) =>
         NodesOf(clusterId).FirstOrDefault(c => c.Agent.Node == node);
 
-    /// <summary>Tells every agent of a cluster that is connected here what is new for it.</summary>
+    /// <summary>Tells every agent of a cluster that is connected here what is new for it. It waits for none of them.</summary>
     /// <param name="newest">Read once for each agent, so that a push that was overtaken sends nothing old.</param>
-    public Task PushAsync(Guid clusterId, Func<ClusterHead?> newest) =>
-        Task.WhenAll(NodesOf(clusterId).Select(c => PushAsync(c, newest)));
+    public void Push(Guid clusterId, Func<ClusterHead?> newest)
+    {
+        foreach (var connection in NodesOf(clusterId))
+            _ = PushAsync(connection, newest);
+    }
 
     private IEnumerable<AgentConnection> NodesOf(Guid clusterId) =>
         agents.Of(clusterId).Where(a => !a.IsProbe).Select(a => _connections.GetValueOrDefault(a.Id)).OfType<AgentConnection>();
@@ -147,7 +150,7 @@ public sealed partial class AgentConnections(AgentDirectory agents, IHubContext<
             });
             await Task.WhenAll(sending).WaitAsync(PushTimeout);
         }
-        catch (Exception e) when (e is IOException or TimeoutException or OperationCanceledException or InvalidOperationException)
+        catch (Exception e) // nobody awaits this
         {
             NotPushed(log, head.Revision.Number, connection.Agent.Node, e.Message);
             connection.Context.Abort(); // it asks again when it is back

@@ -84,7 +84,7 @@ public sealed class AgentHub(
         var whole = Redactor.Of(cluster.Head.Topology).Clean(me.Joiner.Join(report) with { Node = me.Agent.Node });
         var now = time.GetUtcNow();
         var isNews = cluster.Reported(whole, now);
-        me.Latest = (new(whole, now, now), me.Latest.Changes + (isNews ? 1 : 0));
+        me.Latest = (new(whole, now), me.Latest.Changes + (isNews ? 1 : 0), now);
         if (isNews)
             connections.Changed.Give();
         reception.Reported(cluster.Head, report);
@@ -96,11 +96,11 @@ public sealed class AgentHub(
     public Task Alive()
     {
         var me = Me;
-        if (me.Latest is not ({ } heard, var changes) || live.Find(me.Agent.ClusterId) is not { } cluster)
+        if (me.Latest is not ({ } heard, var changes, _) || live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
         var now = time.GetUtcNow();
         cluster.Confirmed(me.Agent.Node, now);
-        me.Latest = (heard with { ConfirmedAt = now }, changes);
+        me.Latest = (heard, changes, now);
         return PaceAsync(me, cluster);
     }
 
@@ -116,7 +116,7 @@ public sealed class AgentHub(
         ArgumentNullException.ThrowIfNull(events);
         if (events.Count > MaxEvents)
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
-        return await store.StoreAsync(Me.Agent, events, Context.ConnectionAborted);
+        return await store.StoreAsync(Me.Agent, events);
     }
 
     private Task PaceAsync(AgentConnection me, LiveCluster cluster) =>

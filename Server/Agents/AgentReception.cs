@@ -10,10 +10,15 @@ namespace ClusterPortal.Server.Agents;
 /// <summary>Makes sure that the portal is not behind an agent before that agent is given a revision or keys.</summary>
 public sealed partial class AgentReception(
     RevisionStore revisions, LiveClusters live, ClusterLoader loader, ReturnBarrier barrier,
-        Database database, ILogger<AgentReception> log)
+        Database database, ILogger<AgentReception> log) : IDisposable
 {
     /// <summary>What this replica has written as <see cref="ClusterRow.Applied"/>.</summary>
     private readonly ConcurrentDictionary<Guid, long> _applied = new();
+
+    /// <summary>After a start every cluster reports at once, which would use up the database connections.</summary>
+    private readonly SemaphoreSlim _noting = new(2, 2);
+
+    public void Dispose() => _noting.Dispose();
 
     /// <returns>False: the agent has to send its state first.</returns>
     /// <exception cref="HubException">It cannot be welcomed without harm. It keeps what it has, and tries again.</exception>
@@ -97,6 +102,7 @@ public sealed partial class AgentReception(
 
     private async Task NoteAppliedAsync(ClusterHead head)
     {
+        await _noting.WaitAsync(CancellationToken.None);
         try
         {
             await revisions.NoteAppliedAsync(head.Id, head.Revision.Number, CancellationToken.None);
@@ -104,6 +110,10 @@ public sealed partial class AgentReception(
         catch (Exception e) when (Database.IsAway(e))
         {
             _applied.TryRemove(head.Id, out _); // the next report tries again
+        }
+        finally
+        {
+            _noting.Release();
         }
     }
 

@@ -37,11 +37,12 @@ public sealed partial class ClusterLoader(
     }
 
     /// <summary>A head that was just changed, here or elsewhere: pages and agents get it unless they have it.</summary>
-    public async Task TakeAsync(ClusterHead head)
+    public Task TakeAsync(ClusterHead head)
     {
         ArgumentNullException.ThrowIfNull(head);
         if (live.Put(head, EnrolledIn(head.Id)))
-            await connections.PushAsync(head.Id, () => live.Find(head.Id)?.Head);
+            connections.Push(head.Id, () => live.Find(head.Id)?.Head);
+        return Task.CompletedTask;
     }
 
     /// <param name="only">Of this cluster; null: of all.</param>

@@ -23,9 +23,12 @@ public sealed class Pacing(AgentDirectory agents, IConfiguration configuration)
     /// <value>A replica of the first release is running. It takes only a new report as a sign of life.</value>
     public bool HasOlderReplica { get => _hasOlderReplica; set => _hasOlderReplica = value; }
 
+    /// <value>Clusters that nobody watches report at the relaxed pace.</value>
+    public bool IsRelaxed => agents.Count > _fullUpTo && !HasOlderReplica;
+
     public ReportPace Of(LiveCluster cluster)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return agents.Count <= _fullUpTo || HasOlderReplica || cluster.IsWatched ? ReportPace.EverySecond : Relaxed;
+        return IsRelaxed && !cluster.IsWatched ? Relaxed : ReportPace.EverySecond;
     }
 }

@@ -59,12 +59,12 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
 
     private async Task<bool> TryStoreAsync(List<(Guid ClusterId, NodeEvent Event)> batch, CancellationToken cancellationToken)
     {
-        var byCluster = batch.Select(b => (live.Find(b.ClusterId)?.Head, b.Event)).Where(b => b.Head is not null)
-            .ToLookup(b => (b.Head!.Id, b.Head.Name), b => b.Event);
+        List<EventBatch> said = [.. batch.Select(b => (live.Find(b.ClusterId)?.Head, b.Event)).Where(b => b.Head is not null)
+            .Select(b => new EventBatch(b.Head!.Id, b.Head.Name, Agent: null, Portal, [b.Event]))];
         try
         {
-            foreach (var (cluster, stored) in await store.AddOwnAsync(Portal, byCluster, cancellationToken))
-                live.Find(cluster)?.Happened(stored);
+            foreach (var stored in await store.AddAsync(said, cancellationToken))
+                live.Find(stored.Key)?.Happened([.. stored]);
             return true;
         }
         catch (Exception e) when (Database.IsAway(e))

@@ -18,7 +18,9 @@ public static class AgentsApi
         var agents = api.MapGroup("").WithTags("Agents");
         agents.MapPost("/enroll", Enrol).WithSummary("Enrol a node with a one-time token").AllowAnonymous()
             .WithDescription("Called by the agent. A node that was enrolled before gets a new identity, and the old one is revoked.").WithMetadata(new BodyExample(Examples.Enroll));
-        agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("Get the nonce that an agent signs to connect").AllowAnonymous();
+        agents.MapPost("/agents/{agent:guid}/challenge", Challenge).WithSummary("Get the nonce that an agent signs to connect")
+            .AllowAnonymous()
+            .AddEndpointFilter((call, next) => call.HttpContext.RequestServices.GetRequiredService<SignInQueue>().InvokeAsync(call, next));
         agents.MapGet("/enrollment-tokens", Tokens).WithSummary("List the newest enrolment tokens, without their secrets").RequireAuthorization(Roles.Admin)
             .WithMetadata(new FiltersClusters());
         agents.MapPost("/enrollment-tokens", CreateToken).WithSummary("Create an enrolment token").RequireAuthorization(Roles.Admin)

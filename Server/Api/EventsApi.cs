@@ -57,7 +57,7 @@ public static class EventsApi
                 IReadOnlyList<ClusterEvent> batch;
                 do
                 {
-                    batch = await store.AfterAsync(cluster.Head.Id, cluster.Head.Name, last, upTo: null, StreamBatch, cancellationToken);
+                    batch = await store.AfterAsync(cluster.Head.Id, cluster.Head.Name, last, StreamBatch, cancellationToken);
                     foreach (var e in batch)
                     {
                         last = e.Id;

@@ -29,6 +29,13 @@ public static class Problems
         TypedResults.Problem(ProblemLimits.Shortened(detail), statusCode: status, title: Title(word), type: Root + word,
             extensions: extensions);
 
+    public static ProblemHttpResult TooManyRequests(HttpContext http, int seconds)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        http.Response.Headers.RetryAfter = seconds.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        return Of(StatusCodes.Status429TooManyRequests, "too-many-requests", $"Too many requests. Try again in {seconds} s.");
+    }
+
     public static ProblemHttpResult NoCluster(string cluster) => Of(Answers.NoCluster<bool>(cluster).Error!);
 
     public static ProblemHttpResult NotFound(string detail) => Of(StatusCodes.Status404NotFound, Codes.NotFound, detail);

@@ -60,16 +60,29 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
         return stored;
     }
 
-    public async Task<ClusterAlerts> ReadAsync(Guid clusterId, CancellationToken cancellationToken)
+    public async Task<ClusterAlerts> ReadAsync(Guid clusterId, CancellationToken cancellationToken) =>
+        (await ReadAsync([clusterId], cancellationToken))[clusterId];
+
+    public async Task<IReadOnlyDictionary<Guid, ClusterAlerts>> ReadAsync(Guid[] clusters, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var open = await db.Alerts.AsNoTracking().Where(a => a.ClusterId == clusterId).OrderBy(a => a.OpenedAt)
-            .ToListAsync(cancellationToken);
-        var deliveries = await db.Deliveries.Where(d => d.ClusterId == clusterId).OrderByDescending(d => d.Id).Take(ShownDeliveries)
-            .Select(d => new AlertDelivery(d.Id, d.Recipient, d.State, d.At, d.Lines[0], d.Attempts, d.Error))
-            .ToListAsync(cancellationToken);
-        return new(
-            [.. open.Select(a => new ClusterAlert(a.Kind, a.Subject, a.OpenedAt, StoredJson.Read<Dictionary<string, string>>(a.Data)))],
-            deliveries);
+        var open = (await db.Alerts.FromSql($"SELECT * FROM alerts WHERE cluster_id = ANY({clusters})").AsNoTracking()
+                .OrderBy(a => a.OpenedAt).ToListAsync(cancellationToken))
+            .ToLookup(a => a.ClusterId,
+                a => new ClusterAlert(a.Kind, a.Subject, a.OpenedAt, StoredJson.Read<Dictionary<string, string>>(a.Data)));
+        var deliveries = (await db.Deliveries.FromSql(
+                $"""
+                SELECT d.* FROM unnest({clusters}) AS c(id),
+                LATERAL (SELECT * FROM alert_deliveries WHERE cluster_id = c.id ORDER BY id DESC LIMIT {ShownDeliveries}) AS d
+                """)
+                .OrderByDescending(d => d.Id)
+                .Select(d => new
+                {
+                    d.ClusterId,
+                    Shown = new AlertDelivery(d.Id, d.Recipient, d.State, d.At, d.Lines[0], d.Attempts, d.Error),
+                })
+                .ToListAsync(cancellationToken))
+            .ToLookup(d => d.ClusterId, d => d.Shown);
+        return clusters.ToDictionary(id => id, id => new ClusterAlerts([.. open[id]], [.. deliveries[id]]));
     }
 }

@@ -12,88 +12,78 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
 
     private const string InsertText =
         """
-        INSERT INTO events (cluster_id, agent_id, node, sequence, "order", at, kind, severity, data, keyed_data, alert_due)
-        SELECT $1, $2, $3, e.sequence, e.hlc, e.at, e.kind, e.severity, e.data::jsonb, e.keyed_data,
-               CASE WHEN e.alert THEN now() + interval '3 seconds' END
-        FROM unnest($4::bigint[], $5::bigint[], $6::timestamptz[], $7::text[], $8::int[], $9::text[], $10::text[], $11::boolean[])
-             WITH ORDINALITY AS e(sequence, hlc, at, kind, severity, data, keyed_data, alert, n) ORDER BY e.n
-        ON CONFLICT (agent_id, sequence) DO NOTHING
-        RETURNING id, "order", at, kind, severity, data::text, keyed_data
+        WITH stored AS (
+          INSERT INTO events (cluster_id, agent_id, node, sequence, "order", at, kind, severity, data, keyed_data, alert_due)
+          SELECT e.cluster_id, e.agent_id, e.node, e.sequence, e.hlc, e.at, e.kind, e.severity, e.data::jsonb, e.keyed_data,
+                 CASE WHEN e.alert THEN now() + interval '3 seconds' END
+          FROM unnest($1::uuid[], $2::uuid[], $3::text[], $4::bigint[], $5::bigint[], $6::timestamptz[], $7::text[], $8::int[],
+                      $9::text[], $10::text[], $11::boolean[])
+               WITH ORDINALITY AS e(cluster_id, agent_id, node, sequence, hlc, at, kind, severity, data, keyed_data, alert, n) ORDER BY e.n
+          ON CONFLICT (agent_id, sequence) DO NOTHING
+          RETURNING id, "order", at, kind, severity, data::text, keyed_data, node, cluster_id),
+        told AS (SELECT pg_notify($12, concat_ws(' ', $13, cluster_id, min(id), max(id), $14)) FROM stored GROUP BY cluster_id)
+        SELECT stored.* FROM stored, (SELECT count(*) FROM told) AS notified ORDER BY id
         """;
 
-    /// <summary>Stores what is new of <paramref name="events"/> and answers that, with ids.</summary>
-    /// <param name="agent">Null for the portal's own events.</param>
-    public async Task<IReadOnlyList<ClusterEvent>> AddAsync(Guid clusterId, string cluster, Guid? agent, string node, IReadOnlyList<NodeEvent> events, CancellationToken cancellationToken)
+    /// <summary>Stores what is new of the batches, all or nothing, and answers that with ids, by cluster.</summary>
+    public async Task<ILookup<Guid, ClusterEvent>> AddAsync(IReadOnlyList<EventBatch> batches, CancellationToken cancellationToken)
     {
-        await using var connection = await source.OpenConnectionAsync(cancellationToken);
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        var stored = await AddAsync(transaction, (clusterId, cluster), agent, node, events, cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-        return stored;
+        await using var commands = source.CreateBatch();
+        return await AddAsync(commands, batches, cancellationToken);
     }
 
-    /// <summary>The same in the caller's transaction.</summary>
+    /// <summary>The same for one batch, in the caller's transaction.</summary>
     public async Task<IReadOnlyList<ClusterEvent>> AddAsync(NpgsqlTransaction transaction, (Guid Id, string Name) of, Guid? agent,
         string node, IReadOnlyList<NodeEvent> events, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        var ((clusterId, cluster), connection) = (of, transaction.Connection!);
-
-        // One writer per cluster at a time: ids are committed in their order, so a reader that goes by id misses none.
-        await using (var order = new NpgsqlCommand("SELECT pg_advisory_xact_lock($1)", connection, transaction))
-        {
-            order.Parameters.Add(new() { Value = BitConverter.ToInt64(clusterId.ToByteArray()) });
-            await order.ExecuteNonQueryAsync(cancellationToken);
-        }
-
-        var stored = new List<ClusterEvent>();
-        await using (var insert = Insert(connection, transaction, clusterId, agent, node, events))
-        await using (var reader = await insert.ExecuteReaderAsync(cancellationToken))
-        {
-            while (await reader.ReadAsync(cancellationToken))
-                stored.Add(Read(reader, cluster, node));
-        }
-
-        if (stored.Count > 0)
-        {
-            await using var notify = new NpgsqlCommand("SELECT pg_notify($1, $2)", connection, transaction);
-            notify.Parameters.Add(new() { Value = Notifications.Channel });
-            notify.Parameters.Add(new() { Value = $"{Notifications.Events} {clusterId} {stored[0].Id} {stored[^1].Id} {replica.Id}" });
-            await notify.ExecuteNonQueryAsync(cancellationToken);
-        }
-
-        return stored;
+        await using var commands = new NpgsqlBatch(transaction.Connection, transaction);
+        return [.. (await AddAsync(commands, [new(of.Id, of.Name, agent, node, events)], cancellationToken))[of.Id]];
     }
 
-    /// <summary>The portal's own events of several clusters, in one transaction.</summary>
-    public async Task<IReadOnlyList<(Guid ClusterId, IReadOnlyList<ClusterEvent> Stored)>> AddOwnAsync(
-        string speaker, ILookup<(Guid Id, string Name), NodeEvent> events, CancellationToken cancellationToken)
+    /// <summary>The newest of each cluster by <see cref="NodeEvent.Order"/>, in no order.</summary>
+    /// <param name="clusters">Their names by id.</param>
+    public async Task<ILookup<Guid, ClusterEvent>> NewestAsync(
+        IReadOnlyDictionary<Guid, string> clusters, int limit, CancellationToken cancellationToken)
     {
-        await using var connection = await source.OpenConnectionAsync(cancellationToken);
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        List<(Guid, IReadOnlyList<ClusterEvent>)> stored = [];
-        foreach (var of in events.OrderBy(e => e.Key.Id)) // all replicas lock the clusters in the same order
-            stored.Add((of.Key.Id, await AddAsync(transaction, of.Key, agent: null, speaker, [.. of], cancellationToken)));
-        await transaction.CommitAsync(cancellationToken);
-        return stored;
+        ArgumentNullException.ThrowIfNull(clusters);
+        await using var command = source.CreateCommand(
+            """
+            SELECT e.* FROM unnest($1::uuid[]) AS c(id), LATERAL (
+              SELECT id, "order", at, kind, severity, data::text, keyed_data, node, cluster_id FROM events
+              WHERE cluster_id = c.id ORDER BY "order" DESC, id DESC LIMIT $2) AS e
+            """);
+        command.Parameters.Add(new() { Value = clusters.Keys.ToArray() });
+        command.Parameters.Add(new() { Value = limit });
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        return await ReadAsync(reader, clusters, cancellationToken);
     }
 
-    /// <summary>The newest by <see cref="NodeEvent.Order"/>, newest first.</summary>
-    public async Task<IReadOnlyList<ClusterEvent>> NewestAsync(Guid clusterId, string cluster, int limit, CancellationToken cancellationToken)
+    /// <summary>By cluster, in no order.</summary>
+    public async Task<ILookup<Guid, ClusterEvent>> InAsync(IReadOnlyList<EventRange> ranges, CancellationToken cancellationToken)
     {
-        await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        var rows = await db.Events.AsNoTracking().Where(e => e.ClusterId == clusterId)
-            .OrderByDescending(e => e.Order).ThenByDescending(e => e.Id).Take(limit).ToListAsync(cancellationToken);
-        return [.. rows.Select(r => Shape(r, cluster))];
+        // The LIMIT keeps the planner to the primary key: the cluster's index would lead through its whole history.
+        await using var command = source.CreateCommand(
+            """
+            SELECT e.* FROM unnest($1::uuid[], $2::bigint[], $3::bigint[]) AS r(cluster_id, low, high), LATERAL (
+              SELECT id, "order", at, kind, severity, data::text, keyed_data, node, cluster_id FROM events
+              WHERE id BETWEEN r.low AND r.high ORDER BY id LIMIT r.high - r.low + 1) AS e
+            WHERE e.cluster_id = r.cluster_id
+            """);
+        command.Parameters.Add(new() { Value = ranges.Select(r => r.ClusterId).ToArray() });
+        command.Parameters.Add(new() { Value = ranges.Select(r => r.First).ToArray() });
+        command.Parameters.Add(new() { Value = ranges.Select(r => r.Last).ToArray() });
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        var names = ranges.DistinctBy(r => r.ClusterId).ToDictionary(r => r.ClusterId, r => r.Cluster);
+        return await ReadAsync(reader, names, cancellationToken);
     }
 
     /// <summary>By id, oldest first: what came after <paramref name="after"/>.</summary>
-    public async Task<IReadOnlyList<ClusterEvent>> AfterAsync(Guid clusterId, string cluster, long after, long? upTo, int limit, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ClusterEvent>> AfterAsync(
+        Guid clusterId, string cluster, long after, int limit, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         var rows = db.Events.AsNoTracking().Where(e => e.ClusterId == clusterId && e.Id > after);
-        if (upTo is { } last)
-            rows = rows.Where(e => e.Id <= last);
         return [.. (await rows.OrderBy(e => e.Id).Take(limit).ToListAsync(cancellationToken)).Select(r => Shape(r, cluster))];
     }
 
@@ -147,26 +137,67 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             cancellationToken);
     }
 
-    private static NpgsqlCommand Insert(NpgsqlConnection connection, NpgsqlTransaction transaction, Guid clusterId, Guid? agent, string node, IReadOnlyList<NodeEvent> events)
+    private async Task<ILookup<Guid, ClusterEvent>> AddAsync(
+        NpgsqlBatch commands, IReadOnlyList<EventBatch> batches, CancellationToken cancellationToken)
     {
-        var insert = new NpgsqlCommand(InsertText, connection, transaction);
-        insert.Parameters.Add(new() { Value = clusterId });
-        insert.Parameters.Add(new() { Value = agent is { } id ? id : DBNull.Value, NpgsqlDbType = NpgsqlTypes.NpgsqlDbType.Uuid });
-        insert.Parameters.Add(new() { Value = node });
-        insert.Parameters.Add(new() { Value = events.Select(e => agent is null ? (long?)null : e.Sequence).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => e.Order).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => e.At.UtcDateTime).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => e.Kind).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => (int)e.Severity).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => JsonSerializer.Serialize(e.Data)).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(e => e.KeyedData is { } keyed ? StoredJson.Write(keyed) : null).ToArray() });
-        insert.Parameters.Add(new() { Value = events.Select(AlertingEvents.IsDue).ToArray() });
+        var clusters = batches.DistinctBy(b => b.ClusterId).ToDictionary(b => b.ClusterId, b => b.Cluster);
+
+        // One writer per cluster at a time: ids are committed in their order, so a reader that goes by id misses none.
+        // All replicas lock the clusters in the same order.
+        var locks = clusters.Keys.Order().Select(id => BitConverter.ToInt64(id.ToByteArray())).ToArray();
+        commands.BatchCommands.Add(new("SELECT pg_advisory_xact_lock(key) FROM unnest($1::bigint[]) AS key")
+        {
+            Parameters = { new() { Value = locks } },
+        });
+        commands.BatchCommands.Add(Insert(batches));
+        await using var reader = await commands.ExecuteReaderAsync(cancellationToken);
+        await reader.NextResultAsync(cancellationToken);
+        var stored = await ReadAsync(reader, clusters, cancellationToken);
+
+        // The rows arrive before the commit. This waits for it, and throws if it fails.
+        await reader.NextResultAsync(cancellationToken);
+        return stored;
+    }
+
+    private NpgsqlBatchCommand Insert(IReadOnlyList<EventBatch> batches)
+    {
+        var rows = batches.SelectMany(b => b.Events, (b, e) => (Of: b, Event: e)).ToArray();
+        object[] values =
+        [
+            Array.ConvertAll(rows, r => r.Of.ClusterId),
+            Array.ConvertAll(rows, r => r.Of.Agent),
+            Array.ConvertAll(rows, r => r.Of.Node),
+            Array.ConvertAll(rows, r => r.Of.Agent is null ? (long?)null : r.Event.Sequence),
+            Array.ConvertAll(rows, r => r.Event.Order),
+            Array.ConvertAll(rows, r => r.Event.At.UtcDateTime),
+            Array.ConvertAll(rows, r => r.Event.Kind),
+            Array.ConvertAll(rows, r => (int)r.Event.Severity),
+            Array.ConvertAll(rows, r => JsonSerializer.Serialize(r.Event.Data)),
+            Array.ConvertAll(rows, r => r.Event.KeyedData is { } keyed ? StoredJson.Write(keyed) : null),
+            Array.ConvertAll(rows, r => AlertingEvents.IsDue(r.Event)),
+            Notifications.Channel, Notifications.Events, replica.Id,
+        ];
+        var insert = new NpgsqlBatchCommand(InsertText);
+        foreach (var value in values)
+            insert.Parameters.Add(new() { Value = value });
         return insert;
     }
 
-    private static ClusterEvent Read(NpgsqlDataReader reader, string cluster, string node) =>
-        new(reader.GetInt64(0), cluster, node, reader.GetInt64(1), reader.GetFieldValue<DateTimeOffset>(2), reader.GetString(3),
-            (EventSeverity)reader.GetInt32(4), Particulars(reader.GetString(5), reader.IsDBNull(6) ? null : reader.GetString(6)));
+    private static async Task<ILookup<Guid, ClusterEvent>> ReadAsync(
+        NpgsqlDataReader reader, IReadOnlyDictionary<Guid, string> clusters, CancellationToken cancellationToken)
+    {
+        List<(Guid Cluster, ClusterEvent Event)> read = [];
+        while (await reader.ReadAsync(cancellationToken))
+        {
+            var (cluster, data) = (reader.GetGuid(8), Particulars(reader.GetString(5), reader[6] as string));
+            read.Add((cluster, new(reader.GetInt64(0), clusters[cluster], reader.GetString(7), reader.GetInt64(1),
+                At(reader), reader.GetString(3), (EventSeverity)reader.GetInt32(4), data)));
+        }
+
+        return read.ToLookup(r => r.Cluster, r => r.Event);
+
+        static DateTimeOffset At(NpgsqlDataReader row) => row.GetFieldValue<DateTimeOffset>(2);
+    }
 
     internal static ClusterEvent Shape(EventRow row, string cluster) =>
         new(row.Id, cluster, row.Node, row.Order, row.At, row.Kind, (EventSeverity)row.Severity, Particulars(row.Data, row.KeyedData));

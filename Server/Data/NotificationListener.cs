@@ -16,8 +16,9 @@ public sealed partial class NotificationListener(
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(5);
 
     /// <param name="readAll">Called once listening: nothing is missed between reading and hearing.</param>
-    /// <param name="heard">What was told, one at a time.</param>
-    public async Task RunAsync(Func<CancellationToken, Task> readAll, Func<string, CancellationToken, Task> heard, CancellationToken stoppingToken)
+    /// <param name="heard">What was told since the last call, in its order.</param>
+    public async Task RunAsync(
+        Func<CancellationToken, Task> readAll, Func<IReadOnlyList<string>, CancellationToken, Task> heard, CancellationToken stoppingToken)
     {
         while (!stoppingToken.IsCancellationRequested)
         {
@@ -41,7 +42,8 @@ public sealed partial class NotificationListener(
         }
     }
 
-    private async Task ListenAsync(Func<CancellationToken, Task> readAll, Func<string, CancellationToken, Task> heard, CancellationToken stoppingToken)
+    private async Task ListenAsync(
+        Func<CancellationToken, Task> readAll, Func<IReadOnlyList<string>, CancellationToken, Task> heard, CancellationToken stoppingToken)
     {
         await using var connection = new NpgsqlConnection(address.Direct);
         await connection.OpenAsync(stoppingToken);
@@ -66,13 +68,17 @@ public sealed partial class NotificationListener(
         database.SetDeaf(deaf: false);
         while (true)
         {
+            List<string> all = [];
             while (told.TryDequeue(out var payload))
-            {
-                if (payload != Probe)
-                    await heard(payload, stoppingToken);
-            }
+                all.Add(payload);
+            all.RemoveAll(payload => payload == Probe);
+            await heard(all, stoppingToken);
+            if (told.IsEmpty)
+                await connection.WaitAsync(stoppingToken); // Keepalive= in the connection string finds a dead peer
 
-            await connection.WaitAsync(stoppingToken); // Keepalive= in the connection string finds a dead peer
+            // Waiting reads one notification; all others that are on their way come before this answer.
+            await using var rest = new NpgsqlCommand("SELECT 1", connection);
+            await rest.ExecuteNonQueryAsync(stoppingToken);
         }
     }
 

@@ -106,5 +106,18 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
         return [.. (await rows.OrderByDescending(o => o.StartedAt).Take(limit).ToListAsync(cancellationToken)).Select(Shape)];
     }
 
+    /// <summary>The newest of each of these clusters, in no order.</summary>
+    public async Task<IReadOnlyList<(Guid ClusterId, ClusterOperation Operation)>> NewestAsync(
+        Guid[] clusters, int limit, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var rows = await db.Operations.FromSql(
+            $"""
+            SELECT o.* FROM unnest({clusters}) AS c(id),
+            LATERAL (SELECT * FROM operations WHERE cluster_id = c.id ORDER BY started_at DESC LIMIT {limit}) AS o
+            """).AsNoTracking().ToListAsync(cancellationToken);
+        return rows.ConvertAll(r => (r.ClusterId, Shape(r)));
+    }
+
     private static ClusterOperation Shape(OperationRow row) => StoredJson.Read<ClusterOperation>(row.Document);
 }

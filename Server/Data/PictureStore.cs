@@ -7,15 +7,15 @@ namespace ClusterPortal.Server.Data;
 /// <summary>Whole pictures of clusters as they were, so many days and bytes of them.</summary>
 public sealed class PictureStore(IDbContextFactory<PortalDb> databases)
 {
-    public async Task AddAsync(Guid clusterId, ClusterStatus status, CancellationToken cancellationToken)
+    public async Task AddAsync(IReadOnlyList<(Guid ClusterId, ClusterStatus Status)> pictures, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(status);
-        var at = Microseconds.Truncate(status.At);
-        var content = Pack(status);
+        var ids = pictures.Select(p => p.ClusterId).ToArray();
+        var times = pictures.Select(p => Microseconds.Truncate(p.Status.At)).ToArray();
+        var contents = pictures.Select(p => Pack(p.Status)).ToArray();
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await db.Database.ExecuteSqlAsync(
             $"""
-            INSERT INTO pictures (cluster_id, at, content) VALUES ({clusterId}, {at}, {content}) ON CONFLICT DO NOTHING
+            INSERT INTO pictures (cluster_id, at, content) SELECT * FROM unnest({ids}, {times}, {contents}) ON CONFLICT DO NOTHING
             """,
             cancellationToken);
     }

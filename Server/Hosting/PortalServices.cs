@@ -85,6 +85,7 @@ public static class PortalServices
         services.AddSingleton<ReturnBarrier>();
         services.AddSingleton<Adoption>();
         services.AddSingleton<AgentEvents>();
+        services.AddSingleton<EventWriter>();
     }
 
     /// <summary>What takes its time, and what is asked before it.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Threading.RateLimiting;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
@@ -19,6 +18,7 @@ public static class RequestLimits
         ArgumentNullException.ThrowIfNull(configuration);
         var perSecond = configuration.GetValue("Api:RequestsPerSecond", 100);
         services.AddSingleton<StreamLimits>();
+        services.AddSingleton<SignInQueue>();
         services.AddRateLimiter(o =>
         {
             o.GlobalLimiter = Limiter(perSecond);
@@ -49,7 +49,6 @@ public static class RequestLimits
     private static async ValueTask RefuseAsync(OnRejectedContext context, CancellationToken cancellationToken)
     {
         var seconds = context.Lease.TryGetMetadata(MetadataName.RetryAfter, out var wait) ? Math.Max(1, (int)Math.Ceiling(wait.TotalSeconds)) : 1;
-        context.HttpContext.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
-        await Problems.Of(StatusCodes.Status429TooManyRequests, "too-many-requests", $"Too many requests. Try again in {seconds} s.").ExecuteAsync(context.HttpContext);
+        await Problems.TooManyRequests(context.HttpContext, seconds).ExecuteAsync(context.HttpContext);
     }
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live;
@@ -22,8 +21,6 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public long News { get; init; } = 1;
 
     public FailoverReadiness? Readiness { get; init; }
-
-    public DateTimeOffset? NewestReport => Head.Topology.Nodes.Max(n => Reports.GetValueOrDefault(n.Name)?.ConfirmedAt);
 
     /// <value>Of all replicas, this one has the first connected node's agent, or none is connected.</value>
     public bool IsLedHere =>
@@ -62,7 +59,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         var known = Reports.GetValueOrDefault(report.Node);
         if (known?.Report.Incarnation == report.Incarnation && known.Report.Sequence >= report.Sequence)
             return this; // late or sent twice
-        var reports = Reports.SetItem(report.Node, new(report, at, at));
+        var reports = Reports.SetItem(report.Node, new(report, at));
         if (known is not null && ReportState.Same(known.Report, report))
             return this with { Reports = reports };
         var next = this with { Reports = reports, News = News + 1 };
@@ -80,22 +77,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
             : WithReport(report, at);
     }
 
-    public ClusterPicture WithConfirmation(string node, DateTimeOffset at) =>
-        Reports.TryGetValue(node, out var known) && at > known.ConfirmedAt
-            ? this with { Reports = Reports.SetItem(node, known with { ConfirmedAt = at }) }
-            : this;
-
-    public StateMark MarkAt(DateTimeOffset now)
-    {
-        long fresh = 0;
-        foreach (var (node, heard) in Reports)
-        {
-            if (now - heard.ConfirmedAt <= Freshness.ReportBound)
-                fresh += StringComparer.Ordinal.GetHashCode(node);
-        }
-
-        return new(News, fresh);
-    }
+    public bool IsOnlyElsewhere(string node) => ConnectedElsewhere.Contains(node) && !ConnectedNodes.Contains(node);
 
     public ClusterPicture WithConnectionElsewhere(string node, bool connected) =>
         this with { ConnectedElsewhere = connected ? ConnectedElsewhere.Add(node) : ConnectedElsewhere.Remove(node) };
@@ -129,7 +111,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <summary>What is told of a failover under way depends on the time, too.</summary>
     public ClusterPicture WithTick(DateTimeOffset now) => Stories.Exists(s => !s.Finished) ? Told(now) : this;
 
-    public ClusterStatus Snapshot(long version, DateTimeOffset now) => new()
+    public ClusterStatus Snapshot(long version, DateTimeOffset now, Confirmations confirmed) => new()
     {
         Version = version,
         At = now,
@@ -139,7 +121,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Alerts = Alerts,
         Readiness = Readiness,
         Topology = Shown,
-        Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
+        Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name, confirmed.Of(n.Name)))],
         RecentEvents = History.Newest(ShownEvents),
         Failovers = Stories,
         Operations = Operations,
@@ -169,7 +151,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 
-    private NodeStatus StatusOf(string node)
+    private NodeStatus StatusOf(string node, DateTimeOffset? confirmedAt)
     {
         var heard = Reports.GetValueOrDefault(node);
         return new()
@@ -177,8 +159,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
             Name = node,
             Enrolled = EnrolledNodes.Contains(node),
             Connected = IsConnected(node),
-            ReportedAt = heard?.ConfirmedAt,
-            CountersAt = heard?.ArrivedAt < heard?.ConfirmedAt ? heard!.ArrivedAt : null,
+            ReportedAt = confirmedAt,
+            CountersAt = heard?.ArrivedAt < confirmedAt ? heard!.ArrivedAt : null,
             Report = heard?.Report,
         };
     }

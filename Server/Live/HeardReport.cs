@@ -2,6 +2,6 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Live;
 
-/// <summary>A node's newest report. Both times are by this replica's clock.</summary>
-/// <param name="ConfirmedAt">When the agent last said that this is its state.</param>
-public sealed record HeardReport(NodeReport Report, DateTimeOffset ArrivedAt, DateTimeOffset ConfirmedAt);
+/// <summary>A node's newest report.</summary>
+/// <param name="ArrivedAt">By this replica's clock.</param>
+public sealed record HeardReport(NodeReport Report, DateTimeOffset ArrivedAt);

@@ -5,8 +5,8 @@ using ClusterPortal.Shared.Status;
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
-/// What is known of one cluster right now, as immutable snapshots. News is published at once, or at most ten times a second. Counters
-/// are published once a second while somebody follows the snapshots, and otherwise only when somebody asks for one.
+/// What is known of one cluster right now, as immutable snapshots. News is published at once, and ten times a second if it keeps
+/// coming. Counters are published once a second while somebody follows the snapshots, and otherwise only when somebody asks for one.
 /// </summary>
 public sealed class LiveCluster : IDisposable
 {
@@ -20,9 +20,12 @@ public sealed class LiveCluster : IDisposable
     private readonly LiveClusters _all;
     private readonly Broadcast<ClusterStatus> _snapshots;
     private readonly ITimer _later;
+    private readonly Throttle _throttle;
+    private readonly Confirmations _confirmed = new();
     private volatile ClusterPicture _picture;
     private ClusterPicture _shown;
-    private long _publishedAt;
+    private bool _hasUnshownConfirmation;
+    private volatile bool _isLedHere = true;
     private long _askedAt;
     private long _askedElsewhereAt;
     private bool _isPublishingLater;
@@ -32,8 +35,8 @@ public sealed class LiveCluster : IDisposable
 
     internal LiveCluster(ClusterPicture first, TimeProvider time, LiveClusters all)
     {
-        (_picture, _shown, _time, _all) = (first, first, time, all);
-        _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow()));
+        (_picture, _shown, _time, _all, _throttle) = (first, first, time, all, new(time));
+        _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow(), _confirmed));
         _later = time.CreateTimer(_ => PublishDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -54,7 +57,10 @@ public sealed class LiveCluster : IDisposable
     }
 
     /// <inheritdoc cref="ClusterPicture.IsLedHere"/>
-    public bool IsLedHere => _picture.IsLedHere;
+    public bool IsLedHere => _isLedHere;
+
+    /// <summary>The node's agent is connected to another replica, and not to this one.</summary>
+    public bool IsOnlyElsewhere(string node) => _picture.IsOnlyElsewhere(node);
 
     public bool IsWatchedHere => _snapshots.HasReaders || IsRecent(Volatile.Read(ref _askedAt));
 
@@ -70,7 +76,7 @@ public sealed class LiveCluster : IDisposable
     {
         lock (_gate)
         {
-            if (_picture.MarkAt(now) is var mark && mark == seen)
+            if (new StateMark(_picture.News, _confirmed.FreshAt(now)) is var mark && mark == seen)
                 return null;
             seen = mark;
             Publish();
@@ -85,7 +91,7 @@ public sealed class LiveCluster : IDisposable
         {
             if (ChangedSince(ref _judged, now) is { } status)
                 _summary = ClusterJudge.Summary(status, now);
-            return _summary! with { NewestReport = _picture.NewestReport };
+            return _summary! with { NewestReport = Head.Topology.Nodes.Max(n => _confirmed.Of(n.Name)) };
         }
     }
 
@@ -100,20 +106,20 @@ public sealed class LiveCluster : IDisposable
     public bool Reported(NodeReport report, DateTimeOffset at)
     {
         lock (_gate)
-            return Take(_picture.WithReport(report, at));
+            return Take(_picture.WithReport(report, at), report.Node, at);
     }
 
     public void ReportedElsewhere(NodeReport report, DateTimeOffset at)
     {
         lock (_gate)
-            Take(_picture.WithReportFromElsewhere(report, at));
+            Take(_picture.WithReportFromElsewhere(report, at), report.Node, at);
     }
 
     /// <summary>The node's agent says that its state is still that of its last report.</summary>
     public void Confirmed(string node, DateTimeOffset at)
     {
         lock (_gate)
-            Take(_picture.WithConfirmation(node, at));
+            _hasUnshownConfirmation |= _confirmed.Confirm(node, at);
     }
 
     public void ConnectedElsewhere(string node, bool connected) => Write(p => p.WithConnectionElsewhere(node, connected));
@@ -167,6 +173,15 @@ public sealed class LiveCluster : IDisposable
             return change(_picture) is var after && !ReferenceEquals(after, _picture) && Take(after with { News = _picture.News + 1 });
     }
 
+    /// <summary>A report that was passed over confirms nothing.</summary>
+    private bool Take(ClusterPicture withReport, string node, DateTimeOffset at)
+    {
+        if (ReferenceEquals(withReport, _picture))
+            return false;
+        _confirmed.Reported(node, at);
+        return Take(withReport);
+    }
+
     /// <returns>It is news.</returns>
     private bool Take(ClusterPicture picture)
     {
@@ -174,8 +189,9 @@ public sealed class LiveCluster : IDisposable
         _picture = picture;
         if (!isNews || _ended)
             return isNews;
+        _isLedHere = picture.IsLedHere;
         _all.Changed();
-        if (AtMostEvery - _time.GetElapsedTime(_publishedAt) is not { Ticks: > 0 } wait)
+        if (_throttle.Wait is not { Ticks: > 0 } wait)
             Publish();
         else if (!_isPublishingLater)
             _isPublishingLater = _later.Change(wait, Timeout.InfiniteTimeSpan);
@@ -193,11 +209,11 @@ public sealed class LiveCluster : IDisposable
 
     private void Publish()
     {
-        if (_ended || ReferenceEquals(_shown, _picture))
+        if (_ended || (ReferenceEquals(_shown, _picture) && !_hasUnshownConfirmation))
             return;
         if (_shown.News != _picture.News)
-            _publishedAt = _time.GetTimestamp();
-        _shown = _picture;
-        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow()));
+            _throttle.Turn(AtMostEvery);
+        (_shown, _hasUnshownConfirmation) = (_picture, false);
+        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow(), _confirmed));
     }
 }

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.Concurrent;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -21,8 +21,10 @@ public sealed class LiveClusters : IDisposable
     private readonly TimeProvider _time;
     private readonly DemonstrationOptions _demonstration;
     private readonly ITimer _soon;
-    private ImmutableDictionary<Guid, LiveCluster> _clusters = ImmutableDictionary<Guid, LiveCluster>.Empty;
-    private ImmutableDictionary<string, LiveCluster> _byName = ImmutableDictionary.Create<string, LiveCluster>(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Guid, LiveCluster> _clusters = new();
+    private readonly ConcurrentDictionary<string, LiveCluster> _byName = new(StringComparer.Ordinal);
+    private volatile LiveCluster[]? _all;
+    private volatile int _count;
     private int _isSummarizingSoon;
 
     public LiveClusters(TimeProvider time, DemonstrationOptions demonstration)
@@ -32,11 +34,14 @@ public sealed class LiveClusters : IDisposable
         _soon = time.CreateTimer(_ => SummarizeDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    public IEnumerable<LiveCluster> All => _clusters.Values;
+    public IEnumerable<LiveCluster> All => _all ?? List();
+
+    /// <value>The fleet is large, and each replica records the traffic of its own agents only.</value>
+    public bool IsDivided { get; set; }
 
     /// <value>How much history each cluster holds in memory.</value>
     public int HeldEvents =>
-        Math.Clamp(AllHeldEvents / Math.Max(1, _clusters.Count), ClusterPicture.ShownEvents, ClusterPicture.HeldEvents);
+        Math.Clamp(AllHeldEvents / Math.Max(1, _count), ClusterPicture.ShownEvents, ClusterPicture.HeldEvents);
 
     /// <value>Worst first. It is made when somebody asks for it or follows it, so a report does not pay for it.</value>
     public IReadOnlyList<ClusterSummary> Overview => Summarize();
@@ -62,8 +67,8 @@ public sealed class LiveClusters : IDisposable
             {
                 var first = new ClusterPicture(head, _demonstration.Control is not null);
                 var cluster = new LiveCluster(first.WithEnrolled(enrolled.ToHashSet(StringComparer.Ordinal)), _time, this);
-                _clusters = _clusters.Add(head.Id, cluster);
-                _byName = _byName.SetItem(head.Name, cluster);
+                (_all, _count) = (null, _count + 1); // first: whoever finds the cluster also finds it in All
+                _byName[head.Name] = _clusters[head.Id] = cluster;
                 Changed();
             }
         }
@@ -76,11 +81,10 @@ public sealed class LiveClusters : IDisposable
         LiveCluster? gone;
         lock (_writing)
         {
-            if (!_clusters.TryGetValue(id, out gone))
+            if (!_clusters.TryRemove(id, out gone))
                 return;
-            _clusters = _clusters.Remove(id);
-            if (_byName.TryGetValue(gone.Head.Name, out var named) && named == gone)
-                _byName = _byName.Remove(gone.Head.Name);
+            _byName.TryRemove(KeyValuePair.Create(gone.Head.Name, gone));
+            (_all, _count) = (null, _count - 1);
         }
 
         Changed();
@@ -113,7 +117,13 @@ public sealed class LiveClusters : IDisposable
     internal void Changed()
     {
         if (_overview.HasReaders && Interlocked.Exchange(ref _isSummarizingSoon, 1) == 0)
-            _soon.Change(TimeSpan.FromMilliseconds(Math.Min(100 + (_clusters.Count / 2), 1_000)), Timeout.InfiniteTimeSpan);
+            _soon.Change(TimeSpan.FromMilliseconds(Math.Min(100 + (_count / 2), 1_000)), Timeout.InfiniteTimeSpan);
+    }
+
+    private LiveCluster[] List()
+    {
+        lock (_writing)
+            return _all ??= [.. _clusters.Values];
     }
 
     private void SummarizeDelayed()

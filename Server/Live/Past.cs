@@ -12,6 +12,8 @@ namespace ClusterPortal.Server.Live;
 /// </summary>
 public sealed partial class Past(PictureStore pictures, EventStore events, LiveClusters live, Database database, TimeProvider time, ILogger<Past> log) : BackgroundService
 {
+    private const int MostPerStatement = 20;
+
     /// <summary>Without a picture for so long the portal knew nothing.</summary>
     private static readonly TimeSpan LongestGap = TimeSpan.FromMinutes(2);
 
@@ -50,26 +52,30 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
             var changed = all.Where(c => HasChanged(c.Cluster, c.Last, now)).ToHashSet();
             var due = all.Where(c => now - c.Last.At >= AtLeastEvery && !changed.Contains(c))
                 .OrderBy(c => c.Last.At).Take(Math.Max(20, all.Count / 20));
-            foreach (var (cluster, last) in changed.Concat(due).ToList())
-                await TakeAsync(cluster, last, stoppingToken);
+            foreach (var some in changed.Concat(due).ToList().Chunk(MostPerStatement))
+                await TakeAsync(some, stoppingToken);
         }
     }
 
     private static bool HasChanged(LiveCluster cluster, Taken last, DateTimeOffset now) =>
         cluster.ChangedSince(ref last.Seen, now) is { } status && LookOf(status) != last.Look;
 
-    private async Task TakeAsync(LiveCluster cluster, Taken last, CancellationToken cancellationToken)
+    private async Task TakeAsync((LiveCluster Cluster, Taken Last)[] some, CancellationToken cancellationToken)
     {
-        var now = cluster.Snapshots.Now;
+        var taken = Array.ConvertAll(some, c => (c.Last, c.Cluster.Snapshots.Now));
+        var newer = taken.Where(t => t.Now.Version != t.Last.Version)
+            .Select(t => (t.Now.Cluster.Id, t.Now with { RecentEvents = [], Failovers = [] })).ToList();
         try
         {
-            if (now.Version != last.Version)
-                await pictures.AddAsync(cluster.Head.Id, now with { RecentEvents = [], Failovers = [] }, cancellationToken);
-            (last.Look, last.Version, last.At) = (LookOf(now), now.Version, time.GetUtcNow());
+            if (newer.Count > 0)
+                await pictures.AddAsync(newer, cancellationToken);
+            foreach (var (last, now) in taken)
+                (last.Look, last.Version, last.At) = (LookOf(now), now.Version, time.GetUtcNow());
         }
         catch (Exception e) when (Database.IsAway(e))
         {
-            last.Seen = default;
+            foreach (var (last, _) in taken)
+                last.Seen = default;
             NotTaken(log, e.Message);
         }
     }

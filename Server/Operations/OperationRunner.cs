@@ -62,14 +62,13 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         return Answers.Ok(known);
     }
 
-    /// <summary>Shows what is stored of a cluster's operations.</summary>
-    public async Task ReadAsync(LiveCluster cluster, CancellationToken cancellationToken)
+    /// <summary>Shows what is stored of these clusters' operations.</summary>
+    public async Task ReadAsync(Guid[] clusters, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
-        foreach (var operation in await store.NewestAsync(cluster.Head.Id, before: null, ClusterPicture.ShownOperations, cancellationToken))
+        foreach (var (cluster, operation) in await store.NewestAsync(clusters, ClusterPicture.ShownOperations, cancellationToken))
         {
             if (!_running.ContainsKey(operation.Id))
-                cluster.Operated(operation);
+                live.Find(cluster)?.Operated(operation);
         }
     }
 

@@ -16,6 +16,11 @@ public sealed partial class LiveSync(
     AccessCache access, OperationRunner operations, ForwardedCommands commands, AlertStore alerts, Replica self, ReportReceiver reports,
     ILogger<LiveSync> log) : BackgroundService
 {
+    /// <summary>Clusters are read in groups whose history is at most this long.</summary>
+    private const int EventsAtOnce = 20_000;
+
+    private const int RangesAtOnce = 100;
+
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         database.Changed += (_, _) => live.Trouble(database.Trouble);
@@ -27,11 +32,16 @@ public sealed partial class LiveSync(
     {
         await loader.ReadAgentsAsync(only: null, cancellationToken);
         await loader.ReadClustersAsync(only: null, cancellationToken);
-        foreach (var cluster in live.All)
+        var held = live.HeldEvents;
+        foreach (var some in live.All.Chunk(EventsAtOnce / held))
         {
-            cluster.Reloaded(await events.NewestAsync(cluster.Head.Id, cluster.Head.Name, live.HeldEvents, cancellationToken));
-            cluster.Alerted(await alerts.ReadAsync(cluster.Head.Id, cancellationToken));
-            await operations.ReadAsync(cluster, cancellationToken);
+            var names = some.ToDictionary(c => c.Head.Id, c => c.Head.Name);
+            var history = await events.NewestAsync(names, held, cancellationToken);
+            foreach (var cluster in some)
+                cluster.Reloaded([.. history[cluster.Head.Id]]);
+            foreach (var (id, ofCluster) in await alerts.ReadAsync([.. names.Keys], cancellationToken))
+                live.Find(id)?.Alerted(ofCluster);
+            await operations.ReadAsync([.. names.Keys], cancellationToken);
         }
 
         foreach (var (agent, sequence) in await events.LastSequencesAsync(cancellationToken))
@@ -42,7 +52,20 @@ public sealed partial class LiveSync(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         listener.RunAsync(ReadAllAsync, HeardAsync, stoppingToken);
 
-    private async Task HeardAsync(string payload, CancellationToken cancellationToken)
+    /// <summary>Events come last and together: a returning fleet stores thousands, and a new revision must not wait behind them.</summary>
+    private async Task HeardAsync(IReadOnlyList<string> payloads, CancellationToken cancellationToken)
+    {
+        List<EventRange> stored = [];
+        foreach (var payload in payloads)
+            await HeardAsync(payload, stored, cancellationToken);
+        foreach (var some in stored.Chunk(RangesAtOnce))
+        {
+            foreach (var ofCluster in await events.InAsync(some, cancellationToken))
+                live.Find(ofCluster.Key)?.Happened([.. ofCluster]);
+        }
+    }
+
+    private async Task HeardAsync(string payload, List<EventRange> stored, CancellationToken cancellationToken)
     {
         switch (payload.Split(' '))
         {
@@ -65,7 +88,7 @@ public sealed partial class LiveSync(
             case [Notifications.Events, var id, var first, var last, var replica]
                 when Guid.TryParse(id, out var cluster) && long.TryParse(first, CultureInfo.InvariantCulture, out var from) && long.TryParse(last, CultureInfo.InvariantCulture, out var to) && replica != self.Id.ToString():
                 if (live.Find(cluster) is { } there)
-                    there.Happened(await events.AfterAsync(cluster, there.Head.Name, from - 1, to, ClusterPicture.HeldEvents, cancellationToken));
+                    stored.Add(new(cluster, there.Head.Name, from, to));
                 break;
             case [Notifications.Events, ..]:
                 break; // our own

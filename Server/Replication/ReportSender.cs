@@ -22,6 +22,7 @@ public sealed partial class ReportSender(
     private static readonly TimeSpan OtherCounters = TimeSpan.FromSeconds(25);
 
     private readonly Dictionary<AgentConnection, Sent> _sent = [];
+    private readonly Throttle _throttle = new(time);
     private bool _hasOthers;
     private long _beatAt;
     private int _turn;
@@ -38,7 +39,9 @@ public sealed partial class ReportSender(
             }
 
             // A turn takes time for each agent, so a large replica collects changes for longer.
-            await Task.Delay(TimeSpan.FromMilliseconds(20 + (count.Value / 50)), time, stoppingToken);
+            _throttle.Turn(TimeSpan.FromMilliseconds(20 + (count.Value / 50)));
+            if (_throttle.Wait is { Ticks: > 0 } pause)
+                await Task.Delay(pause, time, stoppingToken);
             await connections.Changed.WaitAsync(Beat - time.GetElapsedTime(_beatAt), time, stoppingToken);
         }
     }
@@ -67,6 +70,7 @@ public sealed partial class ReportSender(
             return _hasOthers;
         _beatAt = time.GetTimestamp();
         (var wasEmptied, _hasOthers, pacing.HasOlderReplica) = await store.BeatAsync(cancellationToken);
+        live.IsDivided = _hasOthers && pacing.IsRelaxed;
         if (wasEmptied || !_hasOthers)
             _sent.Clear();
         return _hasOthers;
@@ -81,8 +85,8 @@ public sealed partial class ReportSender(
             .OrderBy(c => c.Sent?.Changes == c.Latest.Changes).ThenBy(c => c.Sent?.ArrivedAt).Take(MostPerTurn).ToList();
         if (due.Count > 0)
             await store.ShareAsync([.. due.Select(c => (c.Connection.Agent.ClusterId, c.Latest.Heard!.Report))], cancellationToken);
-        foreach (var (connection, (heard, changes), _) in due)
-            _sent[connection] = new(_turn, changes, heard!.ArrivedAt) { ConfirmedAt = heard.ConfirmedAt };
+        foreach (var (connection, (heard, changes, confirmedAt), _) in due)
+            _sent[connection] = new(_turn, changes, heard!.ArrivedAt) { ConfirmedAt = confirmedAt };
         if (due.Count == MostPerTurn)
             connections.Changed.Give();
 
@@ -105,8 +109,8 @@ public sealed partial class ReportSender(
             return new(connection.Agent.Id, Turn: 0, ArrivedMs: 0, ConfirmedMs: 0);
 
         // After a change that is not shared yet, the agent confirms another state than the one in the database.
-        if (connection.Latest is ({ } heard, var changes) && changes == sent.Changes)
-            sent.ConfirmedAt = heard.ConfirmedAt;
+        if (connection.Latest is (_, var changes, var confirmedAt) && changes == sent.Changes)
+            sent.ConfirmedAt = confirmedAt;
         return new(connection.Agent.Id, sent.Turn, Age(sent.ArrivedAt), Age(sent.ConfirmedAt));
 
         int Age(DateTimeOffset at) => (int)(now - at).TotalMilliseconds;

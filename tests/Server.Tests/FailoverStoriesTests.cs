@@ -221,7 +221,7 @@ public sealed class FailoverStoriesTests
     }
 
     private static IEnumerable<string?> Reasons(ClusterPicture picture) =>
-        picture.Snapshot(1, At(30_000)).Failovers.First(s => s.Cause == "node-dead").Candidates.Select(c => c.Reason);
+        picture.Snapshot(1, At(30_000), new()).Failovers.First(s => s.Cause == "node-dead").Candidates.Select(c => c.Reason);
 
     private static ClusterPicture Picture()
     {

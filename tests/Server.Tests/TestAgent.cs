@@ -57,6 +57,10 @@ public sealed class TestAgent : IAsyncDisposable
         return agent;
     }
 
+    /// <summary>A credential for a connection of the test's own making.</summary>
+    public ValueTask<string?> CredentialAsync(PortalFixture portal) =>
+        new PortalSignIn(PortalAddress.Parse(portal.Address.ToString()), Identity.AgentId, _key).TokenAsync(CancellationToken.None);
+
     public Task<AgentWelcome> HelloAsync(long revision = 0, string hash = "") =>
         Hub.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), new AgentHello("test", "0", revision, hash));
 

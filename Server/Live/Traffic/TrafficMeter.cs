@@ -15,7 +15,8 @@ public sealed class TrafficMeter
     private long _lastSlot = -1;
 
     /// <summary>Takes at most one sample in each <see cref="SampleSeconds"/>.</summary>
-    public void Sample(IEnumerable<ClusterStatus> clusters, DateTimeOffset now)
+    /// <param name="isOurs">Whether to sample this node of this cluster.</param>
+    public void Sample(IEnumerable<ClusterStatus> clusters, DateTimeOffset now, Func<Guid, string, bool> isOurs)
     {
         ArgumentNullException.ThrowIfNull(clusters);
         var slot = now.ToUnixTimeSeconds() / SampleSeconds;
@@ -27,7 +28,8 @@ public sealed class TrafficMeter
         _meters = new(earlier.Count);
         foreach (var status in clusters)
         {
-            foreach (var node in status.Nodes.Where(n => n.Report is { Table.Services.Count: > 0 } && Freshness.IsFresh(n, now)))
+            var ours = status.Nodes.Where(n => isOurs(status.Cluster.Id, n.Name));
+            foreach (var node in ours.Where(n => n.Report is { Table.Services.Count: > 0 } && Freshness.IsFresh(n, now)))
                 Sample(status, node.Report!, earlier, now);
         }
     }

@@ -22,7 +22,8 @@ public sealed partial class TrafficRecorder(TrafficStore store, LiveClusters liv
             var now = time.GetUtcNow();
             await Task.Delay(TrafficPeriods.Floor(now + (Slot / 2), Slot) + (Slot / 2) - now, time, stoppingToken);
             now = time.GetUtcNow();
-            _meter.Sample(live.All.Select(c => c.Snapshots.Now), now);
+            _meter.Sample(live.All.Select(c => c.Snapshots.Now), now,
+                (id, node) => !live.IsDivided || live.Find(id)?.IsOnlyElsewhere(node) == false);
             _unsaved.AddRange(_meter.Drain(TrafficPeriods.Floor(now + Slot, TrafficPeriods.Minute)));
             _unsaved.RemoveAll(row => now - row.At > LongestWait);
             try

@@ -83,7 +83,7 @@ public sealed class StalledClientTests(PortalFixture first) : IAsyncLifetime
     }
 
     /// <summary>A small window and small segments keep the kernel from buffering megabytes on loopback.</summary>
-    private static SocketsHttpHandler SmallWindow() => new()
+    internal static SocketsHttpHandler SmallWindow() => new()
     {
         UseProxy = false,
         ConnectCallback = async (context, cancellationToken) =>

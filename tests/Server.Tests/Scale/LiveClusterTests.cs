@@ -81,6 +81,40 @@ public sealed class LiveClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task The_answers_to_a_change_are_shown_quickly_and_endless_changes_ten_times_a_second()
+    {
+        var snapshots = _cluster.Snapshots;
+        _time.Advance(Second);
+        await using var next = snapshots.Watch().Next.GetAsyncEnumerator();
+        var reading = next.MoveNextAsync();
+        long PublishedIn(int milliseconds)
+        {
+            var before = snapshots.Now.Version;
+            for (var i = 0; i < milliseconds; i++)
+            {
+                _cluster.Connected("lb2", connected: i % 2 == 0);
+                _time.Advance(TimeSpan.FromMilliseconds(1));
+            }
+
+            return snapshots.Now.Version - before;
+        }
+
+        Assert.Equal(5, PublishedIn(90));
+        Assert.Equal(100, PublishedIn(10_000));
+        Assert.True(await reading);
+    }
+
+    [Fact]
+    public void A_report_that_is_late_or_a_confirmation_without_a_report_makes_nothing_fresh()
+    {
+        _time.Advance(6 * Second);
+        Report(1);
+        _cluster.Confirmed("lb2", _time.GetUtcNow());
+        Assert.Equal([Pictures.Now, null], _cluster.Snapshots.Now.Nodes.Take(2).Select(n => n.ReportedAt));
+        Assert.Equal("blind", _live.Overview[0].Verdict.Word);
+    }
+
+    [Fact]
     public void An_agent_that_changes_replicas_stays_connected_and_keeps_its_newer_report()
     {
         var (remote, id, one, other) = (new RemoteAgents(_live), _cluster.Head.Id, Guid.NewGuid(), Guid.NewGuid());

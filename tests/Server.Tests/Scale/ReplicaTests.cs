@@ -29,6 +29,8 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
             await ShownAsync(n => n.ReportedAt - n.CountersAt > TimeSpan.FromMilliseconds(200), () => AliveAsync(agent));
             await agent.ReportAsync(TestAgent.Report("lb1", 2, standby: true));
             await ShownAsync(n => n.Report!.Membership.Standby);
+            await ShownAsync(_ => _second.Live.IsDivided && _second.Live.Find(_cluster)!.IsOnlyElsewhere("lb1"));
+            Assert.False(_first.Live.Find(_cluster)!.IsOnlyElsewhere("lb1"));
         }
 
         await ShownAsync(n => !n.Connected);
@@ -94,7 +96,8 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
             async () =>
             {
                 await BeatAsync();
-                return _first.Services.GetRequiredService<Pacing>().Of(_first.Live.Find(id)!) == ReportPace.EverySecond;
+                return _first.Services.GetRequiredService<Pacing>().Of(_first.Live.Find(id)!) == ReportPace.EverySecond
+                    && !_first.Live.IsDivided;
             },
             "agents report every second");
 
@@ -142,6 +145,23 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
             events.Say(id, EventKind.AgentConnected, EventSeverity.Info, ("node", "lb1"));
         var said = $"events WHERE cluster_id = '{id}' AND kind = '{EventKind.AgentConnected}'";
         await Eventually.TrueAsync(async () => await CountAsync(said) >= 2_000, "all are stored");
+    }
+
+    [Fact]
+    public async Task Events_that_were_stored_together_reach_their_own_clusters_on_another_replica()
+    {
+        var other = Samples.Name();
+        await _first.CreateAsync(Samples.Topology(other));
+        await CreateAsync();
+        string[] names = [_cluster, other];
+        List<EventBatch> mixed = [.. Enumerable.Range(0, 6).Select(i => _first.Live.Find(names[i % 2])!.Head)
+            .Select((head, i) => new EventBatch(head.Id, head.Name, Agent: null, head.Name, [TestAgent.Event(i + 1, EventKind.PathUp)]))];
+        await _first.Services.GetRequiredService<EventStore>().AddAsync(mixed, CancellationToken.None);
+        foreach (var name in names)
+        {
+            var shown = await _second.UntilAsync(name, s => s.RecentEvents.Count > 0);
+            Assert.Equal(Enumerable.Repeat((name, name), 3), shown.RecentEvents.Select(e => (e.Cluster, e.Node)));
+        }
     }
 
     private static Task AliveAsync(TestAgent agent) => agent.Hub.SendAsync(nameof(IAgentHub.Alive));

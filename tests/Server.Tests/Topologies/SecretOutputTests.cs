@@ -79,7 +79,7 @@ public sealed class SecretOutputTests(PortalFixture portal) : IDisposable
         var past = DateTimeOffset.UtcNow.AddHours(-1);
         var cluster = portal.Live.Find(_name)!;
         await portal.Services.GetRequiredService<PictureStore>()
-            .AddAsync(cluster.Head.Id, cluster.Snapshots.Now with { At = past, Topology = plain }, CancellationToken.None);
+            .AddAsync([(cluster.Head.Id, cluster.Snapshots.Now with { At = past, Topology = plain })], CancellationToken.None);
 
         (await MarkAsync(["licence", "dsn"])).EnsureSuccessStatusCode();
         Assert.Equal(plain.FenceDevices[0].Parameters.Values.Order(), cluster.Head.Topology.FenceDevices[0].Parameters.Values.Order());

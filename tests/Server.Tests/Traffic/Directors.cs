@@ -23,6 +23,8 @@ internal sealed class Directors(Guid cluster, DateTimeOffset start)
 
     public Func<NodeReport, NodeReport> Change { get; set; } = report => report;
 
+    public Func<TrafficMeter, string, bool> IsSampled { get; set; } = (_, _) => true;
+
     /// <summary>Samples, and then lets ten seconds pass, so many times.</summary>
     public void Run(int samples, params TrafficMeter[] meters)
     {
@@ -30,7 +32,7 @@ internal sealed class Directors(Guid cluster, DateTimeOffset start)
         {
             var status = Status();
             foreach (var meter in meters)
-                meter.Sample([status], Now);
+                meter.Sample([status], Now, (_, node) => IsSampled(meter, node));
             Now = Now.AddSeconds(TrafficMeter.SampleSeconds);
             Counted[Owner] += 100 * TrafficMeter.SampleSeconds;
         }

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Traffic;
 
 namespace ClusterPortal.Server.Tests.Traffic;
@@ -72,8 +73,22 @@ public sealed class TrafficMeterTests
         Assert.Equal([(0, 100, 30), (1, 100, 30)], Minutes());
     }
 
-    private (int Minute, float Connections, float Active)[] Minutes() =>
-        [.. TrafficSum.Of(_directors.Rows(_meter)).OrderBy(m => m.At).Select(m =>
+    [Fact]
+    public void Replicas_that_sample_one_director_each_record_the_same_across_a_handover()
+    {
+        var other = new TrafficMeter();
+        _directors.IsSampled = (meter, node) => node == (meter == other ? "lb2" : "lb1");
+        _directors.Run(3, _meter, other);
+        (_directors.Counted["lb1"], _directors.Counted["lb2"]) = (_directors.Counted["lb1"] - 400, _directors.Counted["lb2"] + 400);
+        _directors.Owner = "lb2";
+        _directors.Run(3, _meter, other);
+        var theirs = _directors.Rows(other);
+        Assert.Equal("lb2", Assert.Single(theirs).Node);
+        Assert.Equal([(0, 100, 30)], Minutes(theirs));
+    }
+
+    private (int Minute, float Connections, float Active)[] Minutes(params IEnumerable<TrafficRow> more) =>
+        [.. TrafficSum.Of(_directors.Rows(_meter).Concat(more)).OrderBy(m => m.At).Select(m =>
         {
             var total = m.Sum.Values[TrafficSum.Service];
             Assert.Equal(total.Connections, m.Sum.Values[Directors.Server].Connections);
