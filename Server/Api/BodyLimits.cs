@@ -85,6 +85,6 @@ public sealed class BodyLimits(RequestDelegate next) : IDisposable
 
         http.Response.Headers.RetryAfter = "1";
         await Problems.Of(StatusCodes.Status429TooManyRequests, "too-many-requests",
-            $"{MostWaiting} large requests of yours are already waiting. Try again when they have ended.").ExecuteAsync(http);
+            $"{MostWaiting} large requests of yours are already waiting. Try again when they have finished.").ExecuteAsync(http);
     }
 }

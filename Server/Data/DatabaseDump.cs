@@ -70,6 +70,6 @@ public static class DatabaseDump
         ];
         return folders.Where(f => !string.IsNullOrEmpty(f)).Select(f => Path.Combine(f!, program)).FirstOrDefault(File.Exists)
             ?? throw new InvalidOperationException(
-            $"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its folder.");
+            $"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its directory.");
     }
 }

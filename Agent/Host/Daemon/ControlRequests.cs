@@ -37,7 +37,7 @@ internal sealed class ControlRequests(
                 return new ControlResponse(joined.Ok, $"{identity.Node} joins the cluster and adopts what runs.\n", joined.Error);
             case "standby" or "online":
                 var answer = commands.SetStandby(request.Verb == "standby", "command line");
-                var now = request.Verb == "standby" ? "standby: it hands over what it runs" : "online";
+                var now = request.Verb == "standby" ? "standby: its groups move to other nodes" : "online";
                 return new ControlResponse(answer.Ok, answer.Ok ? $"{identity.Node} is {now}.\n" : null, answer.Error);
             case "move":
                 return cluster.Move(command);

@@ -52,7 +52,7 @@ public sealed class UdpPath : IOpenPath
                 OpenBroadcast(declared with { Interface = PathNetwork.InterfaceOf(network) }),
             PathKind.Broadcast => OpenBroadcast(declared),
             PathKind.Multicast => OpenMulticast(declared),
-            _ => throw new NotSupportedException($"A {declared.Kind} path is no UDP path."),
+            _ => throw new NotSupportedException($"A {declared.Kind} path is not a UDP path."),
         };
     }
 

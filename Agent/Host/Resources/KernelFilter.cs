@@ -63,6 +63,6 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         }
     }
 
-    [LoggerMessage(LogLevel.Error, "the gate: {Refusal}")]
+    [LoggerMessage(LogLevel.Error, "the kernel rejected the VIP filter: {Refusal}")]
     private partial void LogRefused(string refusal);
 }

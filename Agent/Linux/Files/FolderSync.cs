@@ -12,9 +12,9 @@ public static partial class FolderSync
     /// <exception cref="KernelException">There is no such folder, or its disk refuses.</exception>
     public static void Flush(string folder)
     {
-        using var descriptor = Libc.Open(folder, ReadCloseOnExec).OrThrow($"open the folder {folder}");
+        using var descriptor = Libc.Open(folder, ReadCloseOnExec).OrThrow($"open the directory {folder}");
         if (Sync(descriptor) != 0)
-            throw new KernelException($"write the folder {folder} to disk", Marshal.GetLastPInvokeError());
+            throw new KernelException($"write the directory {folder} to disk", Marshal.GetLastPInvokeError());
     }
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]

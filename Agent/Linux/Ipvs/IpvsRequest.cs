@@ -45,7 +45,7 @@ internal static class IpvsRequest
                     IpvsDestinationMessage.WriteKey(writer, delete.Destination);
                     break;
                 default:
-                    throw new ArgumentException($"{operation.GetType().Name} is no operation of an IPVS table.", nameof(operation));
+                    throw new ArgumentException($"{operation.GetType().Name} is not an operation on an IPVS table.", nameof(operation));
             }
         }
     }

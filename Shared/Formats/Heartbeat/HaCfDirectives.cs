@@ -41,7 +41,7 @@ internal static class HaCfDirectives
         ["apiauth"] = $"Access to heartbeat's client programs; the portal's roles replace it.",
         ["stonith"] = Stonith,
         ["stonith_host"] = Stonith,
-        ["watchdog"] = $"No watchdog resets a hung node until you start each agent with --watchdog.",
+        ["watchdog"] = $"No watchdog resets a hung node until you set watchdog in each node's agent.conf.",
         ["crm_daemon_dir"] = Pacemaker,
         ["crmd_spawns_pengine"] = Pacemaker,
         ["record_config_changes"] = Pacemaker,

@@ -63,7 +63,7 @@ internal static class KeepalivedDirectives
         ($"The agent runs in the network namespace and VRF that it is started in. Set that in its systemd unit.",
             "net_namespace net_namespace_ipvs vrf"),
         ($"The agent does not set IPVS timeouts. Run ipvsadm --set at boot.", "lvs_timeouts"),
-        ($"The agent sends gratuitous ARP after a move or a link change, not periodically.",
+        ($"The agent sends gratuitous ARP after a move or a link change, and every 20 s.",
             "vrrp_garp_master_refresh garp_master_refresh vrrp_garp_extra_if garp_extra_if"),
         ($"There is no virtual MAC address. A VIP uses its owner's MAC address, and clients learn of a move by gratuitous ARP.",
             "use_vmac use_vmac_addr vmac_addr use_ipvlan"),

@@ -96,7 +96,7 @@ internal sealed class ClusterOptions
         var timeout = Properties.Pair("fencing-watchdog-timeout", "stonith-watchdog-timeout");
         UsesWatchdog = Fencing && timeout is not null && CibValues.Milliseconds(timeout.Value) is not 0;
         var pair = Properties.Flag("have-watchdog") is true ? Properties.Pair("have-watchdog") : UsesWatchdog ? timeout : null;
-        pair?.Warn($"sbd's watchdog is not taken over. Disable sbd and start each agent with --watchdog, unless fence_sbd is used.");
+        pair?.Warn($"sbd's watchdog is not taken over. Disable sbd and set watchdog in agent.conf, unless fence_sbd is used.");
     }
 
     private static void ReadRest(Cib cib)

@@ -81,7 +81,7 @@ internal sealed class TopologyReference
             FieldKind.Switch => "boolean",
             FieldKind.Number => "integer",
             FieldKind.Words => "list of " + (choices.Length > 0 ? choices : "strings"),
-            FieldKind.Pairs => "map of strings",
+            FieldKind.Pairs => field.HoldsNumbers ? "map of integers" : "map of strings",
             FieldKind.Part => Link(field, value!),
             FieldKind.Parts => "list of " + Link(field, value!),
             _ => "string",
