@@ -14,7 +14,7 @@ public sealed record FailoverStory
 
     public string? To { get; init; }
 
-    /// <value>node-dead, standby, failback, lease-lost, group-failed, move, start.</value>
+    /// <value>node-dead, standby, failback, lease-lost, group-failed, condition, move, start.</value>
     public required string Cause { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }

@@ -33,7 +33,7 @@ public sealed class WebTests(Nginx nginx, Tinyproxy tinyproxy) : IClassFixture<N
         await nginx.PassesAsync(Secure, "http 200", Nginx.SignedByItself);
         await nginx.FailsAsync(Secure with { VerifyCertificate = true }, "not trusted", Nginx.SignedByItself);
         await nginx.FailsAsync(Secure with { VerifyCertificate = true }, "has expired", Nginx.Expired);
-        await nginx.FailsAsync(Secure, "no TLS");
+        await nginx.FailsAsync(Secure, "TLS handshake failed");
         var ends = (await nginx.AskAsync(Secure, Nginx.Tls)).CertificateEnds;
         Assert.Equal(5, Math.Round((ends!.Value - DateTimeOffset.UtcNow).TotalDays));
     }

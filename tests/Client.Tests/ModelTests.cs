@@ -89,6 +89,22 @@ public sealed class ModelTests
     }
 
     [Fact]
+    public void An_outage_that_two_directors_report_counts_once_and_never_begins_before_the_data()
+    {
+        static ClusterEvent Check(int hours, string node, string kind) =>
+            Samples.Event(-hours, node, kind, EventSeverity.Warning, ("service", "http"), ("server", "a:80"))
+                with { At = Samples.Now.AddHours(-hours) };
+        ClusterEvent[] events =
+        [
+            Check(12, "lb1", EventKind.CheckFailed), Check(12, "lb2", EventKind.CheckFailed),
+            Check(6, "lb1", EventKind.CheckRecovered), Check(6, "lb2", EventKind.CheckRecovered),
+        ];
+        Assert.Equal([(0.5, 0.75)], ServerHistory.Of(events, "http", "a:80", Samples.Now).Outages);
+        TimeRange[] observed = [new(Samples.Now.AddHours(-18), Samples.Now)];
+        Assert.Equal([(0.25, 0.75)], ServerHistory.Of(events[2..], "http", "a:80", Samples.Now, observed).Outages);
+    }
+
+    [Fact]
     public void A_weight_is_set_where_the_table_names_the_server()
     {
         var changed = Weights.With(CanonicalJson.WriteIndented(Samples.Topology()), "http", "192.168.2.253:80", 7)!;

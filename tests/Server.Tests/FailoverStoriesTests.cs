@@ -157,6 +157,19 @@ public sealed class FailoverStoriesTests
         Assert.Equal(new FailoverSpan("held", "lb1", 0, 10), story.Lanes.Single(l => l.Kind == "address").Spans[0]);
     }
 
+    [Theory]
+    [InlineData(EventKind.ConditionFailed, "condition")]
+    [InlineData(EventKind.ConditionRecovered, "move")]
+    public void A_move_away_from_a_failing_condition_is_not_a_manual_one(string last, string cause)
+    {
+        Runs("lb1", at: 0);
+        Say("lb1", 9_000, EventKind.ConditionFailed, ("group", "vip"), ("condition", "haproxy"));
+        Say("lb1", 10_000, last, ("group", "vip"), ("condition", "haproxy"));
+        Say("lb1", 10_006, EventKind.GroupStopping, ("group", "vip"), ("reason", "ordered"));
+        Runs("lb2", at: 10_030);
+        Assert.Equal(cause, Tell(30_000)[0].Cause);
+    }
+
     [Fact]
     public void The_return_to_the_preferred_node_is_a_failback()
     {

@@ -21,6 +21,9 @@ public sealed record ServerHistory(IReadOnlyList<(double From, double To)> Outag
         double Part(DateTimeOffset at) => Math.Clamp((at - start) / Shown, 0, 1);
         var outages = new List<(double, double)>();
         DateTimeOffset? since = null, last = null;
+        List<(double From, double To)> known =
+            [.. (observed ?? []).Select(o => (From: Part(o.From), To: Part(o.To))).Where(o => o.To > o.From)];
+        var (firstData, isFirst) = (known.Select(o => o.From).DefaultIfEmpty().Min(), true);
         foreach (var e in events.Where(e => e.Data.GetValueOrDefault("service") == service && e.Data.GetValueOrDefault("server") == remote).OrderBy(e => e.Order))
         {
             if (e.Kind == EventKind.CheckFailed)
@@ -30,17 +33,15 @@ public sealed record ServerHistory(IReadOnlyList<(double From, double To)> Outag
             }
             else if (e.Kind == EventKind.CheckRecovered)
             {
-                if (e.At > start)
-                    outages.Add((Part(since ?? start), Part(e.At)));
-                since = null;
+                // Every director reports the same recovery. Only the first event of all can end an outage whose failure is not loaded.
+                if (e.At > start && (since is not null || isFirst))
+                    outages.Add((since is { } failed ? Part(failed) : Math.Min(firstData, Part(e.At)), Part(e.At)));
+                (since, isFirst) = (null, false);
             }
         }
 
         if (since is { } open)
             outages.Add((Part(open), 1));
-        return new ServerHistory(outages, last)
-        {
-            Observed = [.. (observed ?? []).Select(o => (From: Part(o.From), To: Part(o.To))).Where(o => o.To > o.From)],
-        };
+        return new ServerHistory(outages, last) { Observed = known };
     }
 }

@@ -106,6 +106,10 @@ internal sealed record Trouble(string Cause, int At)
             return null;
         if (move.From is null)
             return sign with { Cause = "start" };
+        var condition = history.Take(range).LastOrDefault(e => e.Node == move.From
+            && e.Kind is EventKind.ConditionFailed or EventKind.ConditionRecovered && e.List("group").Contains(group, StringComparer.Ordinal));
+        if (condition?.Kind == EventKind.ConditionFailed)
+            return sign with { Cause = "condition" };
         var declared = topology.Groups.FirstOrDefault(g => g.Name == group);
         var isPreferred = declared is not null && move.To == ClusterJudge.Preferred(topology, declared);
         return move.To is not null && move.To != move.From && isPreferred ? sign with { Cause = "failback" } : sign;
