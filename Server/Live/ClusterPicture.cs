@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live;
@@ -21,6 +22,9 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public long News { get; init; } = 1;
 
     public FailoverReadiness? Readiness { get; init; }
+
+    /// <value>The one part that changes in place. All later pictures share it.</value>
+    public Confirmations Confirmations { get; } = new();
 
     /// <value>Of all replicas, this one has the first connected node's agent, or none is connected.</value>
     public bool IsLedHere =>
@@ -111,7 +115,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <summary>What is told of a failover under way depends on the time, too.</summary>
     public ClusterPicture WithTick(DateTimeOffset now) => Stories.Exists(s => !s.Finished) ? Told(now) : this;
 
-    public ClusterStatus Snapshot(long version, DateTimeOffset now, Confirmations confirmed) => new()
+    public ClusterStatus Snapshot(long version, DateTimeOffset now) => new()
     {
         Version = version,
         At = now,
@@ -121,7 +125,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Alerts = Alerts,
         Readiness = Readiness,
         Topology = Shown,
-        Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name, confirmed.Of(n.Name)))],
+        Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
         RecentEvents = History.Newest(ShownEvents),
         Failovers = Stories,
         Operations = Operations,
@@ -146,14 +150,14 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <summary>Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.</summary>
     private bool HasStayed(FailoverStory story) =>
         story is { Finished: false, To: null, From: { } owner } && Reports.TryGetValue(owner, out var heard)
-        && heard.ConfirmedAt - story.StartedAt > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
+        && Confirmations.Of(owner) - story.StartedAt > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
         && heard.Report.Groups.Any(g => g.Group == story.Group && g.State == GroupState.Started);
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 
-    private NodeStatus StatusOf(string node, DateTimeOffset? confirmedAt)
+    private NodeStatus StatusOf(string node)
     {
-        var heard = Reports.GetValueOrDefault(node);
+        var (heard, confirmedAt) = (Reports.GetValueOrDefault(node), Confirmations.Of(node));
         return new()
         {
             Name = node,

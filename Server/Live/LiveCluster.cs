@@ -21,7 +21,7 @@ public sealed class LiveCluster : IDisposable
     private readonly Broadcast<ClusterStatus> _snapshots;
     private readonly ITimer _later;
     private readonly Throttle _throttle;
-    private readonly Confirmations _confirmed = new();
+    private readonly Confirmations _confirmed;
     private volatile ClusterPicture _picture;
     private ClusterPicture _shown;
     private bool _hasUnshownConfirmation;
@@ -36,7 +36,8 @@ public sealed class LiveCluster : IDisposable
     internal LiveCluster(ClusterPicture first, TimeProvider time, LiveClusters all)
     {
         (_picture, _shown, _time, _all, _throttle) = (first, first, time, all, new(time));
-        _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow(), _confirmed));
+        _confirmed = first.Confirmations;
+        _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow()));
         _later = time.CreateTimer(_ => PublishDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -214,6 +215,6 @@ public sealed class LiveCluster : IDisposable
         if (_shown.News != _picture.News)
             _throttle.Turn(AtMostEvery);
         (_shown, _hasUnshownConfirmation) = (_picture, false);
-        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow(), _confirmed));
+        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow()));
     }
 }

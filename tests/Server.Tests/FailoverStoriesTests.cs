@@ -64,8 +64,10 @@ public sealed class FailoverStoriesTests
         Say("web1", 6_000, EventKind.NodeDead, ("peer", "lb1"));
         var owner = Pictures.Report(Samples.Topology("c"), "lb1", "lb1");
         var picture = Picture().WithReport(owner, At(5_000)).WithEvents(_events, At(6_100));
+        picture.Confirmations.Reported("lb1", At(5_000));
         Assert.False(picture.WithTick(At(60_000)).Snapshot(1, At(60_000)).Failovers[0].Finished); // it may be dead
-        var alive = picture.WithConfirmation("lb1", At(60_000)).WithTick(At(60_000));
+        picture.Confirmations.Confirm("lb1", At(60_000));
+        var alive = picture.WithTick(At(60_000));
         Assert.Equal("start", Assert.Single(alive.Snapshot(1, At(60_000)).Failovers).Cause);
     }
 
@@ -234,7 +236,7 @@ public sealed class FailoverStoriesTests
     }
 
     private static IEnumerable<string?> Reasons(ClusterPicture picture) =>
-        picture.Snapshot(1, At(30_000), new()).Failovers.First(s => s.Cause == "node-dead").Candidates.Select(c => c.Reason);
+        picture.Snapshot(1, At(30_000)).Failovers.First(s => s.Cause == "node-dead").Candidates.Select(c => c.Reason);
 
     private static ClusterPicture Picture()
     {
