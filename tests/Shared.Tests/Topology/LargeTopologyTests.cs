@@ -25,6 +25,36 @@ public sealed class LargeTopologyTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
     }
 
+    /// <summary>Folding a range costs a step for each of its characters, and memory for each letter among them.</summary>
+    [Theory]
+    [InlineData("(?i)", "")]
+    [InlineData("(?s-m+I:", ")")]
+    [InlineData("(?i)", "(")]
+    public void Ranges_in_a_pattern_that_ignores_case_are_not_folded(string start, string end)
+    {
+        var pattern = start + string.Concat(Enumerable.Repeat(@"[\u0100-\uffff]", 3_400)) + end;
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(end == "(", PatternProblem(pattern) is not null);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000_000);
+    }
+
+    [Theory]
+    [InlineData("(?i)ok")]
+    [InlineData("(?i)(ok")]
+    [InlineData("(?ix) a # (")]
+    [InlineData("(?m-i)a")]
+    [InlineData("[(?i-k]")]
+    [InlineData("[(?i-i)]")]
+    [InlineData("[(?m-i)]")]
+    [InlineData("[(?M-I:]")]
+    public void A_pattern_with_options_is_judged_as_the_agent_compiles_it(string pattern) => Assert.Equal(
+        Record.Exception(() => CheckPattern.Compile(pattern)) is { } e ? "This is not a valid regular expression: " + e.Message : null,
+        PatternProblem(pattern));
+
+    private static string? PatternProblem(string pattern) =>
+        TopologyRules.Check(Samples.Pair with { VirtualServices = [Samples.Service with { Check = new() { Receive = pattern } }] })
+            .SingleOrDefault(p => p.Code == "not-an-expression")?.Message;
+
     private long Reads(int n)
     {
         var (before, after) = (Topology(n, weight: 1), Topology(n, weight: 2));
