@@ -1,6 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 
 namespace ClusterPortal.Server.Tests;
 
@@ -26,6 +30,55 @@ public sealed class PastTests(PortalFixture portal)
         Assert.False(before!.Nodes[0].Report!.Membership.Standby);
         Assert.Contains(before.RecentEvents, e => e.Kind == EventKind.QuorumGained);
         Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync(Url(then.AddDays(-1)))).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_portal_that_leads_a_cluster_again_takes_a_picture_even_if_it_sees_no_change()
+    {
+        var (time, second) = (new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), TimeSpan.FromSeconds(1));
+        using var live = new LiveClusters(time, new(Control: null));
+        var (cluster, witness) = (await AddAsync(_cluster), await AddAsync(Samples.Name()));
+        using var past = ActivatorUtilities.CreateInstance<Past>(portal.Services, live, time);
+        cluster.Connected("lb1", connected: true);
+        await past.StartAsync(CancellationToken.None);
+        await ShownAsync(cluster, s => s.Nodes[0].Connected, meanwhile: second);
+
+        cluster.ConnectedElsewhere("lb1", connected: true);
+        cluster.Connected("lb1", connected: false);
+        foreach (var node in (string[])["lb1", "lb2"]) // two pictures of another cluster enclose a whole turn
+        {
+            time.Advance(second);
+            witness.Connected(node, connected: true);
+            time.Advance(second);
+            await ShownAsync(witness, s => s.Nodes.Single(n => n.Name == node).Connected);
+        }
+
+        var theirs = cluster.Snapshots.Now with { At = time.GetUtcNow(), Nodes = [] };
+        await portal.Services.GetRequiredService<PictureStore>().AddAsync([(cluster.Head.Id, theirs)], CancellationToken.None);
+        time.Advance(second);
+        cluster.Connected("lb1", connected: true);
+        time.Advance(second);
+        await ShownAsync(cluster, s => s.Nodes.Count > 0);
+        await past.StopAsync(CancellationToken.None);
+
+        async Task<LiveCluster> AddAsync(string name)
+        {
+            await portal.CreateAsync(Samples.Topology(name));
+            live.Put(portal.Live.Find(name)!.Head, []);
+            return live.Find(name)!;
+        }
+
+        Task ShownAsync(LiveCluster of, Func<ClusterStatus, bool> isSo, TimeSpan meanwhile = default)
+        {
+            var at = time.GetUtcNow() + second;
+            return Eventually.TrueAsync(
+                async () =>
+                {
+                    time.Advance(meanwhile);
+                    return await past.AtAsync(of, at, CancellationToken.None) is { } picture && isSo(picture);
+                },
+                "the past shows it");
+        }
     }
 
     /// <summary>A picture is taken within about a second, on an idle machine; asked until it is there.</summary>

@@ -25,6 +25,8 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         receiver.Answer = (503, "");
         var first = _portals[0];
         var second = await AnotherAsync();
+        using var log = new LogLines();
+        _portals.ForEach(log.Follow);
         var topology = Samples.Topology("web") with { Alerts = new() { Webhooks = [receiver.Url + "/a-secret-token"] } };
         await first.CreateAsync(topology);
         await (await TestAgent.ConnectAsync(first, "web", "lb1")).DisposeAsync();
@@ -32,6 +34,8 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         var status = await first.UntilAsync("web", s => s.Alerts.Deliveries is [{ State: "pending", Error: "HTTP 503" }]);
         Assert.Equal(("cluster-silent", receiver.Url + "/***"),
             (Assert.Single(status.Alerts.Open).Kind, status.Alerts.Deliveries[0].Recipient));
+        Assert.Contains(log.All, line => line.Contains($"did not reach {receiver.Url}/***", StringComparison.Ordinal));
+        Assert.DoesNotContain(log.All, line => line.Contains("a-secret-token", StringComparison.Ordinal));
         await second.DisposeAsync();
         await first.DisposeAsync();
 
