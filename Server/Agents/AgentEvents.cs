@@ -7,7 +7,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Takes agents' history in: stored once, then shown. What is not stored is not acknowledged, so the agent keeps it.</summary>
-public sealed class AgentEvents(AgentDirectory agents, EventWriter writer, LiveClusters live, Database database)
+public sealed class AgentEvents(
+    AgentDirectory agents, AgentConnections connections, EventWriter writer, LiveClusters live, Database database)
 {
     private const int MaxParticulars = 32;
     private const int MaxText = 2_000;
@@ -23,7 +24,13 @@ public sealed class AgentEvents(AgentDirectory agents, EventWriter writer, LiveC
 
         // What cannot be kept as it is (a probe that speaks for a node, endless text) is acknowledged and left out.
         var fit = history.Where(e => IsFit(agent, e)).Select(e => Redactor.Of(cluster.Head.Topology).Clean(e)).ToList();
-        if (await writer.WriteAsync(new(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit)))
+
+        // A report shows how far the node's clock is off. Events can overtake the first one of a connection, and are then sent again.
+        var heard = connections.Of(agent.ClusterId, agent.Node)?.Latest.Heard;
+        if (heard is null && fit.Exists(AlertingEvents.IsInDoubt))
+            return agents.LastSequence(agent.Id);
+        var behind = heard is null ? TimeSpan.Zero : heard.ArrivedAt - heard.Report.At;
+        if (await writer.WriteAsync(new(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit) { Behind = behind }))
             agents.Stored(agent.Id, history.Max(e => e.Sequence));
         return agents.LastSequence(agent.Id);
     }

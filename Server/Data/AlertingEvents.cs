@@ -18,13 +18,26 @@ public static class AlertingEvents
         ],
         StringComparer.Ordinal);
 
+    /// <param name="behind">How far the node's clock is behind the portal's.</param>
+    public static bool IsDue(NodeEvent e, TimeSpan behind)
+    {
+        if (!IsWorthTelling(e))
+            return false;
+        var age = DateTimeOffset.UtcNow - e.At;
+        // An event from the node's future is from another setting of its clock, so the present offset says nothing about it.
+        return (age - behind > -Oldest ? age - behind : age) < Oldest;
+    }
+
+    /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
+    public static bool IsInDoubt(NodeEvent e) => IsWorthTelling(e) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
+
+    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance";
+
     /// <summary>A retry that fails again is no news. A group that waits is, where only an operator can end the wait.</summary>
-    public static bool IsDue(NodeEvent e) => DateTimeOffset.UtcNow - e.At < Oldest && e.Kind switch
+    private static bool IsWorthTelling(NodeEvent e) => e.Kind switch
     {
         EventKind.GroupFailed => !e.Data.ContainsKey("retry"),
         EventKind.GroupWaiting => NeedsOperator(e.Data.GetValueOrDefault("reason")),
         _ => Kinds.Contains(e.Kind),
     };
-
-    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance";
 }

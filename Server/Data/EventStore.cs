@@ -174,7 +174,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             Array.ConvertAll(rows, r => (int)r.Event.Severity),
             Array.ConvertAll(rows, r => JsonSerializer.Serialize(r.Event.Data)),
             Array.ConvertAll(rows, r => r.Event.KeyedData is { } keyed ? StoredJson.Write(keyed) : null),
-            Array.ConvertAll(rows, r => AlertingEvents.IsDue(r.Event)),
+            Array.ConvertAll(rows, r => AlertingEvents.IsDue(r.Event, r.Of.Behind)),
             Notifications.Channel, Notifications.Events, replica.Id,
         ];
         var insert = new NpgsqlBatchCommand(InsertText);

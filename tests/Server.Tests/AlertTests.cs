@@ -49,6 +49,35 @@ public sealed class AlertTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task New_events_are_told_and_old_ones_are_not_whatever_the_nodes_clock_says()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        var topology = Samples.Topology(Samples.Name()) with { Alerts = new() { Webhooks = [receiver.Url] } };
+        await portal.CreateAsync(topology);
+
+        // In minutes from the true time. The clock of web1 was right an hour ago, and has been reset since.
+        (string Node, int Clock, int Old)[] nodes = [("lb1", -60, -80), ("lb2", 60, 40), ("web1", -1_000_000, -60)];
+        foreach (var (node, clock, old) in nodes)
+        {
+            await using var agent = await TestAgent.ConnectAsync(portal, topology.Name, node);
+            NodeEvent[] events = [Failed(1, "stale", old), Failed(2, "fresh", clock)];
+            Assert.Equal(0, await agent.EventsAsync(events)); // they overtook the first report, which shows the clock
+            await agent.ReportAsync(TestAgent.Report(node, 1) with { At = DateTimeOffset.UtcNow.AddMinutes(clock) });
+            Assert.Equal(2, await agent.EventsAsync(events));
+        }
+
+        await receiver.ToldAsync("web1: ");
+        Assert.Equal(nodes.Length, receiver.Lines.Count(line => line.Contains("fresh", StringComparison.Ordinal)));
+        Assert.DoesNotContain(receiver.Lines, line => line.Contains("stale", StringComparison.Ordinal));
+
+        static NodeEvent Failed(long sequence, string group, int minutes) =>
+            TestAgent.Event(sequence, EventKind.GroupFailed, 0, ("group", group), ("resource", "r"), ("reason", "it died")) with
+            {
+                At = DateTimeOffset.UtcNow.AddMinutes(minutes),
+            };
+    }
+
+    [Fact]
     public async Task A_receiver_that_hangs_holds_up_no_other_cluster()
     {
         var end = new TaskCompletionSource();
