@@ -40,7 +40,7 @@ public static class WatchApi
                 && await store.NeighbourAsync(cluster.Head.Id, last, later: true, cancellationToken) is { } number
                 && await store.FindAsync(cluster.Head.Id, number, cancellationToken) is { } found)
             {
-                var changes = TopologyDiff.Compute(before, found.Topology, cluster.Head.Topology);
+                var changes = TopologyDiff.Compute(before, found.Topology, cluster.Head.MarksSince(last));
                 yield return new(new(found.Info, changes), "revision") { EventId = found.Info.Number.ToString(CultureInfo.InvariantCulture) };
                 (last, before) = (found.Info.Number, found.Topology);
             }

@@ -16,6 +16,8 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
     /// <value>See <see cref="ClusterRow.UnknownRevisions"/>; by the agent's id.</value>
     public IReadOnlyDictionary<Guid, UnknownRevision> Unknown { get; init; } = ImmutableDictionary<Guid, UnknownRevision>.Empty;
 
+    public IReadOnlyList<FormerMark> FormerMarks { get; init; } = [];
+
     /// <value>Strong, with its quotes, as it stands in the header.</value>
     public string ETag => TopologyETag.Of(Revision.Number, Revision.Hash);
 
@@ -26,6 +28,14 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
         (number, hash) == (Revision.Number, Revision.Hash)
         || (number + 1, hash) == (Revision.Number, Revision.PreviousHash)
         || (Trial is { } trial && (number, hash) == (trial.Base.Number, trial.Base.Hash));
+
+    /// <summary>What this revision or any later one marks as secret.</summary>
+    public IReadOnlyList<SecretMark> MarksSince(long number) =>
+        [.. SecretMark.In(Topology), .. FormerMarks.Where(m => m.Until >= number).Select(m => m.Mark)];
+
+    /// <summary>The topology of an earlier revision as readers may see it.</summary>
+    public ClusterTopology Hide(ClusterTopology earlier, long number) =>
+        Secrets.Hide(earlier, SecretMark.AddTo(earlier, MarksSince(number)));
 
     /// <summary>The revision that a node is to have now.</summary>
     public RevisionEnvelope RevisionFor(string node) => Trial is null ? Revision : Trial.Released.Contains(node) ? Revision with { OnTrial = true } : Trial.Base;

@@ -155,6 +155,7 @@ public sealed partial class RevisionStore
         });
         if (earlier is null || next.PreviousHash != before!.Hash || VoterSet.Differs(earlier, topology))
             row.VotersSince = next.Number; // a lost revision may have changed the voters
+        FormerMark.Note(row, earlier, topology);
         row.Head = next.Number;
         var what = before is null ? AuditAction.AdoptCluster : AuditAction.RecoverRevision;
         await audit.AppendAsync(db, Portal, what, row.Name, why, "ok", cancellationToken);

@@ -91,7 +91,8 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         if (row.TrialBase is not null && !(commit.EndsTrial is { } trial ? await IsOursAsync(db, trial, cancellationToken) : await IsLeftAsync(db, row.Id, cancellationToken)))
             return new CommitResult.OnTrial(head.Number);
         var document = CanonicalJson.Write(commit.Topology);
-        if (document == _documents.OfNewest(head).Text)
+        // Taking back a trial keeps its marks. If they were all that it changed, it still has to end.
+        if (commit.EndsTrial is null && document == _documents.OfNewest(head).Text)
             return new CommitResult.Unchanged(Head(row, head), Info(head));
         if (commit.Refusal(Head(row, head)) is { } refusal)
             return new CommitResult.Refused(refusal);
@@ -187,6 +188,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         };
         db.Revisions.Add(revision);
         _documents.Remember(revision, document);
+        FormerMark.Note(row, before, commit.Topology);
         row.Head = envelope.Number;
         row.Version++;
         row.Released = [];
@@ -224,6 +226,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         row.VotersSince)
     {
         Unknown = UnknownOf(row),
+        FormerMarks = FormerMark.Of(row),
     };
 
     private static RevisionEnvelope Envelope(RevisionRow row, string document) => new()

@@ -28,6 +28,9 @@ public sealed class ClusterRow
     /// <value>JSON: each agent whose revision is missing here and could not be recovered, with that number. Null: none.</value>
     public string? UnknownRevisions { get; set; }
 
+    /// <value>JSON: a list of <see cref="FormerMark"/>. Null: none.</value>
+    public string? FormerMarks { get; set; }
+
     /// <value>The revision before the newest, while the newest is on trial; null: it is in force everywhere.</value>
     public long? TrialBase { get; set; }
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live;
 
@@ -30,7 +29,7 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         var history = (await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken)).Events;
         return picture with
         {
-            Topology = Secrets.Hide(picture.Topology, cluster.Head.Topology), // less may have counted as secret then
+            Topology = cluster.Head.Hide(picture.Topology, picture.Cluster.Revision), // less may have counted as secret then
             RecentEvents = [.. history.Take(ClusterPicture.ShownEvents)],
             Failovers = [.. FailoverStories.Tell([.. history.Reverse()], picture.Topology, Microseconds.Since1970(at)).Take(ClusterPicture.ShownStories)],
         };

@@ -36,6 +36,8 @@ public sealed class CollectService(LiveClusters live, CutOverService cutOver, To
         });
         if (preview.Value is not { } read)
             return preview;
+        if (read.Topology is { } collected) // the files know no marks, and nobody has entered their values
+            read = read with { Topology = SecretMark.AddTo(collected, head.MarksSince(0)) };
         var report = read with { Problems = [.. read.Problems, .. Unnamed(status, read.Topology)] };
         if (!dryRun && await SaveAsync(actor, head, report, cancellationToken) is { } error)
             return new(null, error);

@@ -68,7 +68,16 @@ public sealed class DocumentParts(ClusterTopology topology)
     {
         if (Find(address) is not JsonObject entry)
             return false;
+        var marked = Marks(entry);
         Merge(entry, patch);
+
+        // A value that loses its mark would look as if the user had entered it in clear. As a mask, it is refused.
+        foreach (var name in marked.Except(Marks(entry), StringComparer.Ordinal))
+        {
+            if (entry["parameters"] is JsonObject all && all.ContainsKey(name) && (patch["parameters"] as JsonObject)?[name] is null)
+                all[name] = TopologyDiff.Blot;
+        }
+
         return true;
     }
 
@@ -112,6 +121,8 @@ public sealed class DocumentParts(ClusterTopology topology)
         holder[list] = empty;
         return empty;
     }
+
+    private static List<string> Marks(JsonObject entry) => [.. (entry["secretParameters"] as JsonArray ?? []).Select(name => $"{name}")];
 
     private static string? NameOf(JsonNode entry) => entry["name"]?.ToString();
 

@@ -31,7 +31,7 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
         var topology = revision is null or 0 ? head.Topology : (await revisions.FindAsync(head.Id, revision.Value, cancellationToken))?.Topology;
         return topology is null
             ? Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.")
-            : Answers.Ok(write(Secrets.Hide(topology, head.Topology)));
+            : Answers.Ok(write(head.Hide(topology, revision is null or 0 ? head.Revision.Number : revision.Value)));
     }
 
     /// <summary>These files reach a shell, where asterisks would be a pattern.</summary>

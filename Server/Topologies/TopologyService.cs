@@ -21,6 +21,9 @@ public sealed record TopologyEdit(Actor By, string Cluster, ClusterTopology Topo
 
     /// <value>See <see cref="Commit.EndsTrial"/>.</value>
     public Guid? EndsTrial { get; init; }
+
+    /// <value>The topology is that of this stored revision. It has no masks, and keeps what was marked as secret since.</value>
+    public long? Restores { get; init; }
 }
 
 /// <summary>Reads and changes what is declared. A change is validated as a whole and is a new revision, or it is nothing.</summary>
@@ -68,7 +71,9 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return Answers.NoCluster<RevisionInfo>(cluster);
         if (there.Head.ETag != edit.ETag)
             return await StaleAsync(there.Head, edit.ETag, cancellationToken); // before its rules: it was made from another document
-        var (meant, missing) = TopologySecrets.Restore(edit.Topology, there.Head.Topology);
+        var (meant, missing) = edit.Restores is { } number
+            ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
+            : TopologySecrets.Restore(edit.Topology, there.Head.Topology);
         List<ValidationProblem> problems = [.. NameProblems(cluster, meant), .. missing, .. TopologyRules.Check(meant)];
         if (HasErrors(problems))
             return Answers.Invalid<RevisionInfo>(problems);
@@ -106,7 +111,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return Answers.NoCluster<RevisionInfo>(cluster);
         if (await store.FindAsync(head.Id, number, cancellationToken) is not { } old)
             return Answers.Not<RevisionInfo>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {number}.");
-        return await SaveAsync(new(actor, cluster, old.Topology, etag ?? head.ETag, Sentence.Text($"back to revision {number}")) { What = AuditAction.Rollback }, cancellationToken);
+        var edit = new TopologyEdit(actor, cluster, old.Topology, etag ?? head.ETag, Sentence.Text($"back to revision {number}"));
+        return await SaveAsync(edit with { What = AuditAction.Rollback, Restores = number }, cancellationToken);
     }
 
     public async Task<Answer<bool>> DeleteAsync(Actor actor, string cluster, string etag, bool force, CancellationToken cancellationToken)
@@ -130,7 +136,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     /// <summary>A revision, its secrets hidden.</summary>
     public async Task<(RevisionInfo Info, ClusterTopology Topology)?> RevisionAsync(string cluster, long number, CancellationToken cancellationToken) =>
         live.Find(cluster)?.Head is { } head && await store.FindAsync(head.Id, number, cancellationToken) is { } found
-            ? (found.Info, Secrets.Hide(found.Topology, head.Topology))
+            ? (found.Info, head.Hide(found.Topology, number))
             : null;
 
     public async Task<Answer<IReadOnlyList<TopologyChange>>> DiffAsync(string cluster, long? from,
@@ -142,7 +148,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (await store.FindAsync(head.Id, from.Value, cancellationToken) is not { } before
             || await store.FindAsync(head.Id, to, cancellationToken) is not { } after)
             return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revisions {from} and {to}.");
-        return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology, head.Topology));
+        return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology, head.MarksSince(Math.Min(from.Value, to))));
     }
 
     private async Task<Answer<RevisionInfo>> StaleAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>
@@ -151,7 +157,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     /// <summary>What was changed after the revision that an ETag names; null when it names none of this cluster's.</summary>
     private async Task<IReadOnlyList<TopologyChange>?> SinceAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>
         TopologyETag.TryParse(etag, out var number) && await store.FindAsync(head.Id, number, cancellationToken) is { } read && TopologyETag.Of(number, read.Info.Hash) == etag
-            ? TopologyDiff.Compute(read.Topology, head.Topology)
+            ? TopologyDiff.Compute(read.Topology, head.Topology, head.MarksSince(number))
             : null;
 
     private static List<ValidationProblem> CreationProblems(ClusterTopology topology) =>

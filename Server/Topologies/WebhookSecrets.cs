@@ -11,7 +11,8 @@ internal static class WebhookSecrets
     {
         var sent = edited.Alerts.Webhooks;
         var restored = sent.ToList();
-        var stored = (current?.Alerts.Webhooks ?? []).Where(url => !restored.Contains(url, StringComparer.Ordinal))
+        var all = (current?.Alerts.Webhooks ?? []).ToHashSet(StringComparer.Ordinal);
+        var stored = (current?.Alerts.Webhooks ?? []).Where(url => IsHidden(url) || !restored.Contains(url, StringComparer.Ordinal))
             .ToLookup(Secrets.HideWebhook, StringComparer.Ordinal);
         foreach (var alike in sent.Index().Where(w => IsHidden(w.Item)).GroupBy(w => w.Item, w => w.Index, StringComparer.Ordinal))
         {
@@ -28,7 +29,9 @@ internal static class WebhookSecrets
         }
 
         return edited with { Alerts = edited.Alerts with { Webhooks = restored } };
-    }
 
-    private static bool IsHidden(string url) => url.EndsWith("/" + TopologyDiff.Blot, StringComparison.Ordinal);
+        // Also with text after the mask, unless the stored URL really has these asterisks.
+        bool IsHidden(string url) =>
+            url.Contains("/" + TopologyDiff.Blot, StringComparison.Ordinal) && (!all.Contains(url) || url == Secrets.HideWebhook(url));
+    }
 }

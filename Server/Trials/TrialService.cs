@@ -90,7 +90,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         }
 
         if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before
-            || TopologyDiff.Compute(before.Topology, next.Topology).Count > 0)
+            || TopologyDiff.Compute(SecretMark.AddTo(before.Topology, SecretMark.In(next.Topology)), next.Topology).Count > 0)
             return false; // a recovery has replaced it
         TellRolledBack(run, baseline, next.Info.Number);
         run.Tell(o => o with
@@ -241,7 +241,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                     new(new Actor(Portal, Roles.Admin), head.Name, before.Topology, head.ETag,
                         Sentence.Text(
                         $"revision {baseline.Revision} rolled back: {harm}"))
-                    { What = AuditAction.Rollback, EndsTrial = run.Now.Id },
+                    { What = AuditAction.Rollback, EndsTrial = run.Now.Id, Restores = before.Info.Number },
                         CancellationToken.None);
                 if (saved.Error is { } error)
                     throw new OperationFailedException(

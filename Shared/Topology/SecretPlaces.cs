@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>
@@ -7,30 +10,18 @@ namespace ClusterPortal.Shared.Topology;
 public sealed class SecretPlaces
 {
     private readonly Func<FoundSecret, string> _change;
-    private readonly HashSet<(string Owner, string Parameter)> _marked = [];
+    private readonly Action<Place, string, string>? _searched;
+    private readonly HashSet<SecretMark> _marked = [];
 
-    private SecretPlaces(Func<FoundSecret, string> change) => _change = change;
+    /// <param name="searched">Gets the place, field and rewritten text of everything that is searched for secrets.</param>
+    private SecretPlaces(Func<FoundSecret, string> change, Action<Place, string, string>? searched = null) =>
+        (_change, _searched) = (change, searched);
 
     /// <summary>The topology with each secret replaced by what <paramref name="change"/> returns.</summary>
     /// <param name="others">Other revisions. What they mark as secret is a secret here too.</param>
     public static ClusterTopology Rewrite(
-        ClusterTopology topology, Func<FoundSecret, string> change, params ReadOnlySpan<ClusterTopology?> others)
-    {
-        ArgumentNullException.ThrowIfNull(topology);
-        var places = new SecretPlaces(change);
-        places.Mark(topology);
-        foreach (var other in others)
-            places.Mark(other);
-        return topology with
-        {
-            Groups = topology.Groups.Changed((group, i) => places.In(group, new Place($"/groups/{i}", "group " + Short(group.Name)))),
-            VirtualServices = topology.VirtualServices.Changed(places.In),
-            FenceDevices = topology.FenceDevices.Changed((device, i) => device with
-            {
-                Parameters = places.In(device.Parameters, new Place($"/fenceDevices/{i}", Owner(device)), mounts: false),
-            }),
-        };
-    }
+        ClusterTopology topology, Func<FoundSecret, string> change, params ReadOnlySpan<ClusterTopology?> others) =>
+        new SecretPlaces(change).Visit(topology, others);
 
     public static IReadOnlyList<FoundSecret> In(ClusterTopology topology, params ReadOnlySpan<ClusterTopology?> others)
     {
@@ -45,16 +36,42 @@ public sealed class SecretPlaces
         }
     }
 
-    private static string Owner(Resource resource) => "resource " + Short(resource.Name);
-
-    private static string Owner(FenceDevice device) => "device " + Short(device.Name);
-
-    private void Mark(ClusterTopology? topology)
+    /// <summary>The texts that could hold a secret and contain <paramref name="part"/> outside of one, without their secrets.</summary>
+    public static IReadOnlyList<(string Place, string Text)> Beside(ClusterTopology topology, string part)
     {
-        foreach (var ocf in topology?.Groups.SelectMany(g => g.Resources).OfType<OcfResource>() ?? [])
-            _marked.UnionWith(ocf.SecretParameters?.Select(name => (Owner(ocf), name)) ?? []);
-        foreach (var device in topology?.FenceDevices ?? [])
-            _marked.UnionWith(device.SecretParameters?.Select(name => (Owner(device), name)) ?? []);
+        var texts = new List<(string, string)>();
+        new SecretPlaces(_ => "", Add).Visit(topology, []);
+        return texts;
+
+        void Add(Place at, string field, string text)
+        {
+            if (text.Contains(part, StringComparison.Ordinal))
+                texts.Add((JsonPointer.Append(at.Pointer, Short(field)), text));
+        }
+    }
+
+    internal static string Owner(Resource resource) => "resource " + Short(resource.Name);
+
+    internal static string Owner(FenceDevice device) => "device " + Short(device.Name);
+
+    /// <summary>A hook has no name, so it goes by all that a reader sees of it.</summary>
+    private static string Look(NotifyHook hook) => Convert.ToHexString(SHA256.HashData(
+        Encoding.UTF8.GetBytes($"{hook.On}\0{hook.TimeoutMs}\0{hook.User}\0{string.Join('\0', InlineSecrets.Hide(hook.Command))}")));
+
+    private ClusterTopology Visit(ClusterTopology topology, ReadOnlySpan<ClusterTopology?> others)
+    {
+        _marked.UnionWith(SecretMark.In(topology));
+        foreach (var other in others)
+            _marked.UnionWith(other is null ? [] : SecretMark.In(other));
+        return topology with
+        {
+            Groups = topology.Groups.Changed((group, i) => In(group, new Place($"/groups/{i}", "group " + Short(group.Name)))),
+            VirtualServices = topology.VirtualServices.Changed(In),
+            FenceDevices = topology.FenceDevices.Changed((device, i) => device with
+            {
+                Parameters = In(device.Parameters, new Place($"/fenceDevices/{i}", Owner(device)), mounts: false),
+            }),
+        };
     }
 
     private Group In(Group group, Place at) => group with
@@ -63,7 +80,7 @@ public sealed class SecretPlaces
         Conditions = group.Conditions?.Changed((condition, i) => In(condition, at.Entry($"conditions/{i}", "condition " + condition.Name))),
         Notify = group.Notify?.Changed((hook, i) => hook with
         {
-            Command = Arguments(hook.Command, at.Entry($"notify/{i}", $"notify {hook.On}"), "command"),
+            Command = Arguments(hook.Command, at.Entry($"notify/{i}", "notify " + Look(hook), $"notify {hook.On}"), "command"),
         }),
     };
 
@@ -73,7 +90,7 @@ public sealed class SecretPlaces
         FilesystemResource disk => disk with
         {
             Device = Text(disk.Device, at, "device")!,
-            Options = disk.Options is null ? null : InlineSecrets.InMountOptions(disk.Options, Found(at, "options")),
+            Options = disk.Options is null ? null : MountOptions(disk.Options, at),
         },
         LsbResource script => script with { Arguments = Arguments(script.Arguments, at, "arguments") },
         CommandResource command => command with
@@ -131,18 +148,28 @@ public sealed class SecretPlaces
         var (changed, at) = (new SortedDictionary<string, string>(StringComparer.Ordinal), owner.Entry("parameters", "parameters"));
         foreach (var (name, value) in parameters)
         {
-            changed[name] = Secrets.IsSecret(name) || _marked.Contains((owner.Key, name)) ? Found(at, name)("", value)
-                : mounts && name == "options" ? InlineSecrets.InMountOptions(value, Found(at, name))
-                : InlineSecrets.InText(value, Found(at, name));
+            changed[name] = Secrets.IsSecret(name) || _marked.Contains(new(owner.Key, name)) ? Found(at, name)("", value)
+                : mounts && name == "options" ? MountOptions(value, at)
+                : Text(value, at, name)!;
         }
 
         return changed;
     }
 
-    private string? Text(string? text, Place at, string field) => text is null ? null : InlineSecrets.InText(text, Found(at, field));
+    private string? Text(string? text, Place at, string field) =>
+        text is null ? null : Searched(InlineSecrets.InText(text, Found(at, field)), at, field);
+
+    private string MountOptions(string options, Place at) =>
+        Searched(InlineSecrets.InMountOptions(options, Found(at, "options")), at, "options");
 
     private IReadOnlyList<string> Arguments(IReadOnlyList<string> arguments, Place at, string field) =>
-        InlineSecrets.InArguments(arguments, Found(at, field));
+        InlineSecrets.InArguments(arguments, Found(at, field)).Changed((argument, _) => Searched(argument, at, field));
+
+    private string Searched(string text, Place at, string field)
+    {
+        _searched?.Invoke(at, field, text);
+        return text;
+    }
 
     private Func<string, string, string> Found(Place at, string field) => (name, value) =>
     {

@@ -24,7 +24,7 @@ public static class Secrets
     /// <summary>A topology whose secrets read <see cref="TopologyDiff.Blot"/>: for answers, exports and the log.</summary>
     public static ClusterTopology Hide(ClusterTopology topology) => Hide(topology, others: []);
 
-    /// <param name="others">Other revisions, usually the newest: marking a parameter as secret also hides its earlier values.</param>
+    /// <param name="others">What they mark as secret is hidden too.</param>
     public static ClusterTopology Hide(ClusterTopology topology, params ReadOnlySpan<ClusterTopology?> others)
     {
         ArgumentNullException.ThrowIfNull(topology);

@@ -14,17 +14,17 @@ public static class TopologyDiff
     /// <param name="before">Null: there was none, everything is added.</param>
     /// <param name="after">What it becomes.</param>
     public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after) =>
-        Compute(before, after, newest: null);
+        Compute(before, after, marks: []);
 
-    /// <param name="newest">What it marks as secret is hidden as well.</param>
-    public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after, ClusterTopology? newest)
+    /// <param name="marks">Of other revisions. These parameters are hidden as well.</param>
+    public static IReadOnlyList<TopologyChange> Compute(ClusterTopology? before, ClusterTopology after, IEnumerable<SecretMark> marks)
     {
         ArgumentNullException.ThrowIfNull(after);
         if (before is not null)
             (before, after) = WithoutEqualServices(before, after);
         var changes = new List<TopologyChange>();
         var nothing = JsonElement.Parse("{}");
-        Objects("", before is null ? new(nothing, nothing) : Value.Of(before, after, newest), Value.Of(after, before, newest), changes);
+        Objects("", before is null ? new(nothing, nothing) : Value.Of(before, after, marks), Value.Of(after, before, marks), changes);
         return changes;
     }
 
@@ -122,8 +122,8 @@ public static class TopologyDiff
         public bool IsListOfObjects =>
             Real.ValueKind is JsonValueKind.Array && Real.EnumerateArray().All(entry => entry.ValueKind is JsonValueKind.Object);
 
-        public static Value Of(ClusterTopology topology, ClusterTopology? other, ClusterTopology? newest) => new(
-            CanonicalJson.ToElement(topology), CanonicalJson.ToElement(Secrets.Hide(topology, other, newest)));
+        public static Value Of(ClusterTopology topology, ClusterTopology? other, IEnumerable<SecretMark> marks) => new(
+            CanonicalJson.ToElement(topology), CanonicalJson.ToElement(Secrets.Hide(topology, other, SecretMark.AddTo(topology, marks))));
 
         public OrderedDictionary<string, Value> Members() => new(
             Real.EnumerateObject().Zip(Shown.EnumerateObject(),

@@ -335,6 +335,10 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("timestamp with time zone")
                         .HasColumnName("deleted_at");
 
+                    b.Property<string>("FormerMarks")
+                        .HasColumnType("text")
+                        .HasColumnName("former_marks");
+
                     b.Property<long>("Head")
                         .HasColumnType("bigint")
                         .HasColumnName("head");

@@ -43,12 +43,19 @@ public sealed class ObservingNodesTests(PortalFixture portal)
     {
         const string password = "hunter2x";
         var topology = Samples.Topology(_cluster);
-        await portal.CreateAsync(topology);
+        var marked = new OcfResource
+        {
+            Name = "apache",
+            Type = "apache",
+            Parameters = new Dictionary<string, string> { ["configfile"] = "/etc/web.conf" },
+            SecretParameters = ["configfile"],
+        };
+        await portal.CreateAsync(topology with { Groups = [.. topology.Groups, new Group { Name = "web", Resources = [marked] }] });
         await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         ImportFile[] files =
         [
             File("ha.cf", "bcast eth0\nnode lb1 lb2\n"),
-            File("haresources", "lb1 IPaddr2::192.0.2.100/24/eth0 ldirectord::ldirectord.cf\n"),
+            File("haresources", "lb1 IPaddr2::192.0.2.100/24/eth0 ldirectord::ldirectord.cf apache::/etc/web.conf\n"),
             File("ldirectord.cf", $"virtual=192.0.2.100:21\n\treal=192.0.2.11:21 gate\n\tservice=ftp\n\tchecktype=negotiate\n"
                 + $"\tlogin=\"check\"\n\tpasswd=\"{password}\"\n\trequest=\"up\"\n\treceive=\"ok\"\n"),
         ];
@@ -63,6 +70,8 @@ public sealed class ObservingNodesTests(PortalFixture portal)
         Assert.True(answer.IsSuccessStatusCode, report);
         Assert.DoesNotContain(password, report, StringComparison.Ordinal);
         Assert.Equal(password, Assert.Single(portal.Live.Find(_cluster)!.Head.Topology.VirtualServices).Check.Password);
+        var resources = portal.Live.Find(_cluster)!.Head.Topology.Groups.SelectMany(g => g.Resources);
+        Assert.Equal(marked.SecretParameters, Assert.Single(resources.OfType<OcfResource>()).SecretParameters);
     }
 
     private static ImportFile File(string name, string text) => new("/etc/ha.d/" + name, Encoding.UTF8.GetBytes(text));
