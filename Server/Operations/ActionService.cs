@@ -56,7 +56,8 @@ public sealed class ActionService(
         if (plan.Change is not null)
             await ChangeAsync(run, cluster, actor, plan);
         var until = time.GetUtcNow() + plan.ThroughWithin;
-        while (plan.WaitsFor(cluster.Snapshots.Now) is { } waiting)
+        // The snapshot of a watched cluster can lag behind the revision that was just saved.
+        while (plan.WaitsFor(cluster.Snapshots.Now with { Cluster = cluster.Head.Info }) is { } waiting)
         {
             run.Step(InCluster, OperationState.Running, waiting);
             if (time.GetUtcNow() > until)
