@@ -21,12 +21,12 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
     {
         var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).ToList();
-        return [.. group.Resources.SelectMany(resource => Rows(group, resource, fresh))];
+        return [.. group.Resources.SelectMany(resource => Rows(group, resource, fresh, status.Cluster.Revision))];
     }
 
-    private static IEnumerable<ResourceRow> Rows(Group group, Resource resource, List<NodeStatus> fresh)
+    private static IEnumerable<ResourceRow> Rows(Group group, Resource resource, List<NodeStatus> fresh, long revision)
     {
-        var rows = fresh.Select(node => On(node, group, resource)).OfType<ResourceRow>().ToList();
+        var rows = fresh.Select(node => On(node, group, resource, revision)).OfType<ResourceRow>().ToList();
         foreach (var row in rows.DefaultIfEmpty(new ResourceRow(resource, null, GroupState.Stopped, "")))
         {
             var (node, error, at) = fresh.Where(n => n.Name == row.Node || !rows.Exists(other => other.Node == n.Name))
@@ -36,10 +36,12 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     }
 
     /// <summary>What has no report of its own, such as an address, is as its group is.</summary>
-    private static ResourceRow? On(NodeStatus node, Group group, Resource resource)
+    private static ResourceRow? On(NodeStatus node, Group group, Resource resource, long revision)
     {
         if (node.Report!.Resources.FirstOrDefault(r => r.Resource == resource.Name && r.Group == group.Name) is { } own)
             return new ResourceRow(resource, node.Name, own.State, own.State is GroupState.Started ? own.Detail : "");
+        if (!resource.EndsWithLease && node.Report.RevisionNumber < revision)
+            return null; // during a rollout the node may not have the resource yet
         return node.Report.Groups.FirstOrDefault(g => g.Group == group.Name)?.State is { } state
             && (state is GroupState.Started || (resource.EndsWithLease && state is GroupState.Starting or GroupState.Stopping))
             && !group.Resources.TakeWhile(r => r != resource).Append(resource).Any(r => r.Disabled is true)

@@ -7,6 +7,9 @@ namespace ClusterPortal.Client.Text;
 /// <summary>Events, verdicts and failovers as sentences.</summary>
 public static class Sentences
 {
+    /// <summary>After this, a group that still has no destination is no longer said to be moving.</summary>
+    private static readonly TimeSpan LongestMove = TimeSpan.FromSeconds(15);
+
     public static string Event(this IStringLocalizer localizer, ClusterEvent e) => localizer.Event(e.Node, e.Kind, e.Data);
 
     public static string Event(this IStringLocalizer localizer, string node, string kind, IReadOnlyDictionary<string, string> particulars)
@@ -44,8 +47,10 @@ public static class Sentences
         var what = story.Addresses.Count is > 0 and <= 16 ? string.Join(", ", story.Addresses) : story.Group;
         var key = (story.Finished, story.From, story.To) switch
         {
+            (false, _, null) when now - story.StartedAt > LongestMove => "Move_Stalled",
             (false, _, _) => "Move_Running",
             (_, null, not null) => "Move_Came",
+            (_, { } from, { } to) when from == to => "Move_Came",
             (_, not null, null) => "Move_Went",
             _ => "Move_Done",
         };

@@ -79,6 +79,6 @@ public static class TrialJudge
                        select (Node: node.Name, Resource: state.FailedResource, Error: KeyedText.OrLegacy(state.Error ?? last?.Detail));
         if (failures.ToList() is not [var newest, ..])
             return $"{name} is not running on any node";
-        return $"{name} is not running on any node; its resource {newest.Resource} failed on {newest.Node}: {newest.Error}";
+        return $"{name} is not running on any node; its resource {newest.Resource} failed on {newest.Node} ({newest.Error})";
     }
 }

@@ -133,8 +133,12 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         run.Tell(o => o with { Error = null });
     }
 
-    private static void TellRolledBack(OperationRun run, TrialBaseline baseline, long number) =>
+    private static void TellRolledBack(OperationRun run, TrialBaseline baseline, long number)
+    {
+        foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running))
+            run.Step(step.Name, OperationState.RolledBack);
         run.Step(Sentence.Text($"revision {number}"), OperationState.Done, $"as revision {baseline.Revision - 1}");
+    }
 
     /// <summary>Null: everybody has it and is well. Else what harm it did.</summary>
     private async Task<Sentence?> ReleaseAllAsync(OperationRun run, TrialBaseline baseline)

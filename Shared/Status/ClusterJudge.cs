@@ -163,7 +163,7 @@ public static class ClusterJudge
         }
 
         if (fresh.TrueForAll(r => !r.Membership.Quorate))
-            return Of("bad", "no-quorum", ("votes", Number(fresh.Max(r => r.Membership.Votes))), ("needed", Number(fresh.Max(r => r.Membership.VotesNeeded))));
+            return NoQuorum(status, fresh);
 
         foreach (var (address, group) in Addresses(status.Topology))
         {
@@ -172,6 +172,17 @@ public static class ClusterJudge
         }
 
         return null;
+    }
+
+    /// <summary>The agents need a quorum of the previous voters to agree on fewer, so removing too many at once stops the cluster.</summary>
+    private static Verdict NoQuorum(ClusterStatus status, List<NodeReport> fresh)
+    {
+        (string, string)[] votes =
+            [("votes", Number(fresh.Max(r => r.Membership.Votes))), ("needed", Number(fresh.Max(r => r.Membership.VotesNeeded)))];
+        var configured = status.Topology.Nodes.Sum(n => n.Votes);
+        return fresh.TrueForAll(r => r.RevisionNumber == status.Cluster.Revision && r.Membership.VotesTotal > configured)
+            ? Of("bad", "no-quorum", [("reason", "voters-removed"), .. votes])
+            : Of("bad", "no-quorum", votes);
     }
 
     /// <summary>What does not run though it should, and who lost the others.</summary>

@@ -24,6 +24,15 @@ public sealed class AlertPageTests : Circuit
     }
 
     [Fact]
+    public void The_settings_add_the_wait_for_a_kernel_without_the_VIP_filter()
+    {
+        Assert.DoesNotContain("4 s longer", Render<Settings>(p => p.Add(s => s.Cluster, "web-pair")).Markup, StringComparison.Ordinal);
+        var nodes = Portal.Status.Nodes.Select(n => n with { Report = n.Report! with { Warnings = [NodeWarning.NoGate] } });
+        Portal.Status = Portal.Status with { Nodes = [.. nodes] };
+        Assert.Contains("4 s longer", Render<Settings>(p => p.Add(s => s.Cluster, "web-pair")).Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_settings_show_why_a_delivery_failed_and_send_a_test()
     {
         var topology = Portal.Status.Topology with { Alerts = new() { Webhooks = ["https://chat.example.net/***"] } };

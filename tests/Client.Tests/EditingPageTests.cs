@@ -141,7 +141,7 @@ public sealed class EditingPageTests : Circuit
         Portal.Report = ClusterPortal.Shared.Formats.Importer.Read(request);
         page.Find(".fields button").Click();
         Assert.Equal("differences", page.FindAll("h2")[1].Id);
-        Assert.Contains("--watchdog", page.Find("ul.differences").TextContent);
+        Assert.Contains("No watchdog resets", page.Find("ul.differences").TextContent);
         Assert.True(page.FindAll("button.primary")[^1].HasAttribute("disabled"));
         page.Find(".question select").Change("timeout");
         Assert.Equal("timeout", Portal.Imports[^1].Answers["takeover.group-Filesystem"]);

@@ -1,4 +1,5 @@
 using Bunit;
+using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
@@ -8,6 +9,16 @@ namespace ClusterPortal.Client.Tests;
 
 public sealed class GroupResourceTests : Circuit
 {
+    [Fact]
+    public void A_new_resource_is_not_started_on_a_node_that_lacks_its_revision()
+    {
+        var status = Samples.Healthy();
+        var group = status.Topology.Groups[0];
+        var rows = ResourceRow.Of(group with { Resources = [group.Resources[0], new SystemdResource { Name = "app", Unit = "app" }] },
+            status with { Cluster = status.Cluster with { Revision = status.Cluster.Revision + 1 } }, Samples.Now);
+        Assert.Equal([GroupState.Started, GroupState.Stopped], rows.Select(row => row.State));
+    }
+
     [Fact]
     public void A_groups_page_lists_each_resource_with_its_state_and_its_last_error_on_any_node()
     {

@@ -37,6 +37,24 @@ public sealed class NewNodeVerdictTests : Circuit
         Assert.Contains(expected, Banner(Cluster(members, nodes, needed: 1, total: members)).Markup, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void After_too_many_voters_were_removed_the_banner_says_so_and_nothing_is_moving()
+    {
+        var pair = Cluster(members: 2, nodes: 2, needed: 3, total: 4);
+        var nodes = pair.Nodes.Select(n => n with { Report = n.Report! with { Membership = n.Report.Membership with { Quorate = false } } });
+        var stalled = Samples.Story() with { Finished = false, To = null, StartedAt = Samples.Now.AddMinutes(-2) };
+        var banner = Banner(pair with { Nodes = [.. nodes], Failovers = [stalled] }).Markup;
+        Assert.Contains("still count the votes of removed nodes: they have 2 and need 3.", banner, StringComparison.Ordinal);
+        Assert.Contains("No node has taken over 192.168.2.254; the failover began 2 min ago.", banner, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_group_that_came_back_on_the_same_node_has_not_moved()
+    {
+        var banner = Banner(Samples.Healthy() with { Failovers = [Samples.Story() with { To = "lvs-master" }] });
+        Assert.Contains("192.168.2.254 was started on lvs-master", banner.Markup, StringComparison.Ordinal);
+    }
+
     /// <summary>The first nodes are members and count as given; the others have no agent.</summary>
     private static ClusterStatus Cluster(int members, int nodes, int needed, int total)
     {
@@ -59,5 +77,6 @@ public sealed class NewNodeVerdictTests : Circuit
     }
 
     private IRenderedComponent<VerdictBanner> Banner(ClusterStatus status) =>
-        Render<VerdictBanner>(p => p.Add(b => b.Verdict, ClusterJudge.Verdict(status, Samples.Now)).Add(b => b.Now, Samples.Now));
+        Render<VerdictBanner>(p => p.Add(b => b.Verdict, ClusterJudge.Verdict(status, Samples.Now)).Add(b => b.Now, Samples.Now)
+            .Add(b => b.Last, status.Failovers is [var last] ? last : null));
 }

@@ -23,6 +23,8 @@ public static class NodeStanding
     private static (string Grade, string Word) OwnWord(NodeReport report)
     {
         var membership = report.Membership;
+        if (report.CutOver is { Observing: true })
+            return ("warn", "observing");
         if (!membership.Quorate)
             return ("bad", "no-quorum");
         if (membership.Maintenance)

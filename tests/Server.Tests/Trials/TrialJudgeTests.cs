@@ -39,7 +39,7 @@ public sealed class TrialJudgeTests
     {
         var now = Before.With("lb1", r => Failed(r, "address", GroupState.Stopped, "long ago", Pictures.Now.AddHours(-1)))
             .With("lb2", r => Failed(r, "app", state, error, Pictures.Now));
-        Assert.Equal("vip is not running on any node; its resource app failed on lb2: exit code 7", Harm(now));
+        Assert.Equal("vip is not running on any node; its resource app failed on lb2 (exit code 7)", Harm(now));
 
         static NodeReport Failed(NodeReport report, string resource, GroupState state, string? error, DateTimeOffset at) => report with
         {

@@ -35,6 +35,7 @@ public sealed class TrialTests(PortalFixture portal)
         var ended = await portal.EndedAsync(_topology.Name, operation);
         Assert.Equal(OperationState.RolledBack, ended.State);
         Assert.Contains("no longer reach lb2", ended.Error, StringComparison.Ordinal);
+        Assert.Equal(OperationState.RolledBack, ended.Steps.Single(s => s.Name == "lb2").State);
         var head = portal.Live.Find(_topology.Name)!.Head;
         Assert.Equal((3, 50), (head.Revision.Number, head.Topology.Nodes[2].Priority));
         await portal.UntilAsync(_topology.Name, s => s.Nodes.All(n => n.Report?.RevisionNumber == 3));
