@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using Npgsql;
 
 namespace ClusterPortal.Server.Agents;
 
@@ -23,7 +24,7 @@ public sealed class EventWriter(EventStore store, LiveClusters live) : IDisposab
 
     public void Dispose() => _writers.Dispose();
 
-    /// <returns>True: the batch is committed. False: its turn did not come in time, or the database is away.</returns>
+    /// <returns>True: the batch is committed. False: its turn or its lock did not come in time, or the database is away.</returns>
     public async Task<bool> WriteAsync(EventBatch batch)
     {
         var mine = new LinkedListNode<Waiting>(new(batch));
@@ -86,6 +87,19 @@ public sealed class EventWriter(EventStore store, LiveClusters live) : IDisposab
         catch (Exception e) when (Database.IsAway(e))
         {
             some.ForEach(w => w.Stored.SetResult(false)); // the listener notices by itself
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
+        {
+            // By cluster, so that the one that is locked is waited for once, and not once for each of its agents.
+            var clusters = some.GroupBy(w => w.Batch.ClusterId).ToList();
+            if (clusters.Count == 1)
+            {
+                some.ForEach(w => w.Stored.SetResult(false));
+                return;
+            }
+
+            foreach (var cluster in clusters)
+                await WriteAsync([.. cluster]);
         }
         catch (Exception e) when (some is [var only])
         {

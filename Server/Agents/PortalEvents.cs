@@ -67,7 +67,8 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
                 live.Find(stored.Key)?.Happened([.. stored]);
             return true;
         }
-        catch (Exception e) when (Database.IsAway(e))
+        catch (Exception e)
+            when (Database.IsAway(e) || e is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.LockNotAvailable })
         {
             return false;
         }

@@ -26,9 +26,11 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         """;
 
     /// <summary>Stores what is new of the batches, all or nothing, and answers that with ids, by cluster.</summary>
+    /// <exception cref="PostgresException"><c>lock_not_available</c>: a hung replica holds the lock of one of the clusters.</exception>
     public async Task<ILookup<Guid, ClusterEvent>> AddAsync(IReadOnlyList<EventBatch> batches, CancellationToken cancellationToken)
     {
         await using var commands = source.CreateBatch();
+        commands.BatchCommands.Add(new("SELECT set_config('lock_timeout', '1s', true)"));
         return await AddAsync(commands, batches, cancellationToken);
     }
 
@@ -151,7 +153,8 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
         });
         commands.BatchCommands.Add(Insert(batches));
         await using var reader = await commands.ExecuteReaderAsync(cancellationToken);
-        await reader.NextResultAsync(cancellationToken);
+        for (var before = 1; before < commands.BatchCommands.Count; before++)
+            await reader.NextResultAsync(cancellationToken);
         var stored = await ReadAsync(reader, clusters, cancellationToken);
 
         // The rows arrive before the commit. This waits for it, and throws if it fails.

@@ -9,7 +9,7 @@ public sealed partial class TrafficRecorder(TrafficStore store, LiveClusters liv
     private static readonly TimeSpan Slot = TimeSpan.FromSeconds(TrafficMeter.SampleSeconds);
 
     /// <summary>Minutes wait this long for a database that is away.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+    internal static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
     private readonly TrafficMeter _meter = new();
     private readonly List<TrafficRow> _unsaved = [];

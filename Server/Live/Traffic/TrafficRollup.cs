@@ -11,8 +11,8 @@ public sealed partial class TrafficRollup(TrafficStore store, IConfiguration con
 {
     private const int RowsAtOnce = 1_000;
 
-    /// <summary>Time for every replica to store the quarter's last minute.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromMinutes(2);
+    /// <summary>Time for every replica to store the quarter's last minute, also one that keeps it until the database is back.</summary>
+    private static readonly TimeSpan Grace = TrafficRecorder.LongestWait + TimeSpan.FromMinutes(1);
 
     private DateTimeOffset _next;
 

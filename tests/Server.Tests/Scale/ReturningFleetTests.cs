@@ -58,6 +58,23 @@ public sealed class ReturningFleetTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task A_cluster_whose_lock_is_held_does_not_hold_up_the_events_of_others()
+    {
+        var (locked, free) = (await CreateAsync(), await CreateAsync());
+        var writer = portal.Services.GetRequiredService<EventWriter>();
+        await using var blocker = await HoldAsync($"SELECT pg_advisory_xact_lock({BitConverter.ToInt64(locked.Id.ToByteArray())})");
+        var blocked = Enumerable.Range(0, 8).Select(_ => WriteAsync(locked)).ToList();
+
+        // As an agent, it sends them again. Without a limit on the wait, the writers stay taken until the command's timeout of 15 s.
+        Assert.True(await WriteAsync(free) || await WriteAsync(free) || await WriteAsync(free));
+        Assert.DoesNotContain(true, await Task.WhenAll(blocked));
+        await ReleaseAsync(blocker);
+
+        Task<bool> WriteAsync(ClusterHead cluster) =>
+            writer.WriteAsync(new(cluster.Id, cluster.Name, Guid.NewGuid(), "lb1", [TestAgent.Event(1, EventKind.PathUp)]));
+    }
+
+    [Fact]
     public async Task Events_whose_commit_fails_are_not_acknowledged()
     {
         var cluster = await CreateAsync();
