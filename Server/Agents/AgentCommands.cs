@@ -1,6 +1,5 @@
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Agents;
 
@@ -20,7 +19,7 @@ public sealed class AgentCommands(AgentConnections connections, RemoteAgents rem
         else
             return Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} is not connected to the portal. On the node itself: clusterportal-agent {command.Verb}.");
         if (result is not null && live.Find(clusterId) is { } cluster)
-            result = Redactor.Of(cluster.Head.Topology).Clean(result);
+            result = cluster.Redactor.Clean(result);
         return result switch
         {
             null => Answers.Not<CommandResult>(Codes.Unreachable, $"The agent of {node} did not answer within {timeout.TotalSeconds:0} s. It may still have run the command; check the cluster's status."),

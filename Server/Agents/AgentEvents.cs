@@ -2,7 +2,6 @@ using System.Collections.Frozen;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Agents;
 
@@ -23,7 +22,7 @@ public sealed class AgentEvents(
             return agents.LastSequence(agent.Id);
 
         // What cannot be kept as it is (a probe that speaks for a node, endless text) is acknowledged and left out.
-        var fit = history.Where(e => IsFit(agent, e)).Select(e => Redactor.Of(cluster.Head.Topology).Clean(e)).ToList();
+        var fit = history.Where(e => IsFit(agent, e)).Select(e => cluster.Redactor.Clean(e)).ToList();
 
         // A report shows how far the node's clock is off. Events can overtake the first one of a connection, and are then sent again.
         var heard = connections.Of(agent.ClusterId, agent.Node)?.Latest.Heard;

@@ -2,7 +2,6 @@ using System.Security.Claims;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
 
@@ -81,7 +80,7 @@ public sealed class AgentHub(
         var me = Me;
         if (me.Agent.IsProbe || live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
-        var whole = Redactor.Of(cluster.Head.Topology).Clean(me.Joiner.Join(report) with { Node = me.Agent.Node });
+        var whole = cluster.Redactor.Clean(me.Joiner.Join(report) with { Node = me.Agent.Node });
         var now = time.GetUtcNow();
         var isNews = cluster.Reported(whole, now);
         me.Latest = (new(whole, now), me.Latest.Changes + (isNews ? 1 : 0), now);

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Live;
 
@@ -23,6 +24,7 @@ public sealed class LiveCluster : IDisposable
     private readonly Throttle _throttle;
     private readonly Confirmations _confirmed;
     private volatile ClusterPicture _picture;
+    private volatile Redactor _redactor;
     private ClusterPicture _shown;
     private bool _hasUnshownConfirmation;
     private volatile bool _isLedHere = true;
@@ -37,12 +39,16 @@ public sealed class LiveCluster : IDisposable
     {
         (_picture, _shown, _time, _all, _throttle) = (first, first, time, all, new(time));
         _confirmed = first.Confirmations;
+        _redactor = Redactor.Of(first.Head.Topology);
         _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow()));
         _later = time.CreateTimer(_ => PublishDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <value>The newest revision, keys and trial; known before the snapshot that shows them.</value>
     public ClusterHead Head => _picture.Head;
+
+    /// <value>Knows the secrets of every revision that this replica has seen.</value>
+    public Redactor Redactor => _redactor;
 
     public Broadcast<ClusterStatus> Snapshots
     {
@@ -100,6 +106,8 @@ public sealed class LiveCluster : IDisposable
     public bool Revised(ClusterHead head)
     {
         ArgumentNullException.ThrowIfNull(head);
+        lock (_gate)
+            _redactor = _redactor.Then(head.Topology);
         return Write(p => head.Version > p.Head.Version ? p.WithHead(head) : p);
     }
 

@@ -1,7 +1,6 @@
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Replication;
 
@@ -136,7 +135,7 @@ public sealed partial class ReportReceiver(
         foreach (var shared in reports.Where(r => r.Report is not null))
         {
             if (live.Find(shared.ClusterId) is { } found)
-                found.ReportedElsewhere(Redactor.Of(found.Head.Topology).Clean(shared.Report!), time.GetUtcNow());
+                found.ReportedElsewhere(found.Redactor.Clean(shared.Report!), time.GetUtcNow());
         }
     }
 

@@ -15,23 +15,33 @@ public sealed class Redactor
     /// <summary>Of a longer secret only the start is looked for, which keeps the search table small.</summary>
     private const int Searched = 32;
 
+    /// <summary>How many secrets of earlier revisions are remembered.</summary>
+    private const int MostFormer = 1_000;
+
     private static readonly ConditionalWeakTable<ClusterTopology, Redactor> Known = [];
 
+    private readonly string[] _newestFirst;
     private readonly string[] _longestFirst;
     private readonly SearchValues<string> _starts;
 
-    private Redactor(ClusterTopology topology)
+    private Redactor(IEnumerable<string> secrets)
     {
-        _longestFirst =
-        [
-            .. SecretPlaces.In(topology).Select(secret => secret.Value).Where(value => value.Length >= Shortest)
-                .Distinct(StringComparer.Ordinal).OrderByDescending(value => value.Length),
-        ];
+        _newestFirst = [.. secrets.Where(value => value.Length >= Shortest).Distinct(StringComparer.Ordinal)];
+        _longestFirst = [.. _newestFirst.OrderByDescending(value => value.Length)];
         _starts =
             SearchValues.Create([.. _longestFirst.Select(value => value[..Math.Min(value.Length, Searched)])], StringComparison.Ordinal);
     }
 
-    public static Redactor Of(ClusterTopology topology) => Known.GetValue(topology, static t => new Redactor(t));
+    public static Redactor Of(ClusterTopology topology) =>
+        Known.GetValue(topology, static t => new Redactor(SecretPlaces.In(t).Select(secret => secret.Value)));
+
+    /// <summary>For a later revision. It keeps these secrets too, because a resource is stopped with the values that started it.</summary>
+    public Redactor Then(ClusterTopology topology)
+    {
+        var next = Of(topology);
+        string[] former = [.. _newestFirst.Except(next._newestFirst, StringComparer.Ordinal).Take(MostFormer)];
+        return former.Length == 0 ? next : new([.. next._newestFirst, .. former]);
+    }
 
     /// <summary>The same instance if it holds no secret, so that it keeps its message key.</summary>
     [return: NotNullIfNotNull(nameof(text))]

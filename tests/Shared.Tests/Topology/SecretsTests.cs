@@ -107,6 +107,9 @@ public sealed class SecretsTests
         var report = new NodeReport { Node = "a", Incarnation = "1", Sequence = 1, At = at, AgentVersion = "" };
         report = report with { ResourceFailures = [failure] };
         Assert.Equal("wrong ***", Redactor.Of(With(Ocf("password", "hunter2"))).Clean(report).ResourceFailures![0].Detail);
+
+        var changedTwice = Redactor.Of(With(Ocf("password", "hunter2"))).Then(With(Ocf("password", "second"))).Then(With(Ocf("a", "b")));
+        Assert.Equal("*** ***", changedTwice.Clean("hunter2 second"));
     }
 
     [Fact]
