@@ -35,8 +35,9 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         for (var until = LeaseClock.Now + _stopTimeout; ; cancellation.WaitHandle.WaitOne(Pause))
         {
             var left = until - LeaseClock.Now;
+            var hung = _hungStart.Word(); // it may complete during the stop, which then has to run again
             var refusal = kind.Stop(left > Pause ? left : Pause, cancellation);
-            var word = Ask(TimeSpan.Zero, cancellation);
+            var word = hung ?? Ask(TimeSpan.Zero, cancellation);
             if (Proves(word, refusal))
                 return Stopped();
             if (LeaseClock.Now + Pause >= until || cancellation.IsCancellationRequested)
