@@ -150,8 +150,12 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     /// <summary>Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.</summary>
     private bool HasStayed(FailoverStory story) =>
         story is { Finished: false, To: null, From: { } owner } && Reports.TryGetValue(owner, out var heard)
-        && Confirmations.Of(owner) - story.StartedAt > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
+        && Confirmations.Of(owner) - story.StartedAt - SlowestClock()
+            > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
         && heard.Report.Groups.Any(g => g.Group == story.Group && g.State == GroupState.Started);
+
+    /// <summary>Events carry a node's time, and confirmations the portal's.</summary>
+    private TimeSpan SlowestClock() => Reports.Values.Select(heard => heard.ArrivedAt - heard.Report.At).Append(TimeSpan.Zero).Max();
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 

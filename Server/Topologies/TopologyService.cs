@@ -124,7 +124,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (held.Count > 0 && !force)
             return Answers.Not<bool>(Codes.Conflict, $"The cluster still serves {string.Join(", ", held)}. Its agents would keep running their last revision without the portal. Use force=true to proceed anyway.");
         if (!await store.DeleteAsync(cluster, etag, actor.Name, cancellationToken))
-            return Answers.Not<bool>(Codes.PreconditionFailed, $"Someone else changed it first: cluster \"{cluster}\" no longer matches ETag {etag} names.");
+            return Answers.Not<bool>(Codes.PreconditionFailed, $"Someone else changed it first: cluster \"{cluster}\" no longer matches ETag {etag}.");
         await loader.ReadAgentsAsync(there.Head.Id, cancellationToken);
         live.Remove(there.Head.Id);
         return Answers.Ok(true);

@@ -25,8 +25,10 @@ public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, 
         var reports = status.Nodes.Where(n => n.Connected).Select(n => n.Report).OfType<NodeReport>().ToList();
         if (reports.Find(r => r.Membership.Quorate && r.RevisionNumber == status.Cluster.Revision)?.Membership is not { } counted)
             return null;
-        var missing = topology.Nodes
-            .Where(n => !counted.Partition.Contains(n.Name, StringComparer.Ordinal) && !reports.Exists(r => r.Node == n.Name)).ToList();
+        // A node that reaches the portal may still have its heartbeats blocked, and that must not hide a risk of split-brain.
+        var anyVote = counted.VotesNeeded * 2 <= counted.VotesTotal;
+        var missing = topology.Nodes.Where(n => !counted.Partition.Contains(n.Name, StringComparer.Ordinal))
+            .Where(n => anyVote || !reports.Exists(r => r.Node == n.Name)).ToList();
         var change = new QuorumChange([.. missing.Select(n => n.Name)], counted.VotesNeeded, counted.VotesTotal);
         var lacksQuorum = missing.Sum(n => n.Votes) * 2 >= topology.Nodes.Sum(n => n.Votes);
         return missing.Count > 0 && (change.RisksSplitBrain || lacksQuorum) ? change : null;

@@ -62,7 +62,10 @@ public sealed class FailoverStoriesTests
     {
         Runs("lb1", at: 0);
         Say("web1", 6_000, EventKind.NodeDead, ("peer", "lb1"));
-        var owner = Pictures.Report(Samples.Topology("c"), "lb1", "lb1");
+        var owner = Pictures.Report(Samples.Topology("c"), "lb1", "lb1") with { At = At(5_000) };
+        var slow = Picture().WithReport(owner, At(305_000)).WithEvents(_events, At(306_100)); // the nodes' clocks, by five minutes
+        Assert.False(slow.Snapshot(1, At(306_100)).Failovers[0].Finished);
+
         var picture = Picture().WithReport(owner, At(5_000)).WithEvents(_events, At(6_100));
         picture.Confirmations.Reported("lb1", At(5_000));
         Assert.False(picture.WithTick(At(60_000)).Snapshot(1, At(60_000)).Failovers[0].Finished); // it may be dead
@@ -76,7 +79,7 @@ public sealed class FailoverStoriesTests
     {
         Say("lb1", 1_000, EventKind.GroupStarting, ("group", "vip"));
         Runs("lb2", at: 5_000);
-        Assert.Equal([true, true], Tell(20_000).Select(s => s.Finished));
+        Assert.Equal([(true, "lb2")], Tell(20_000).Select(s => (s.Finished, s.To)));
     }
 
     [Fact]

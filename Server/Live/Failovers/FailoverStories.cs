@@ -32,7 +32,8 @@ public static class FailoverStories
             }
         }
 
-        return [.. stories.OrderByDescending(s => s.Order).Select(s => s.Story)];
+        return [.. stories.OrderByDescending(s => s.Order).Select(s => s.Story)
+            .Where(s => s is not { Finished: true, From: null, To: null })];
     }
 
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
@@ -47,7 +48,8 @@ public static class FailoverStories
             Group = scene.Group.Name,
             Addresses = scene.Addresses,
             From = scene.Move.From,
-            To = scene.Move.To ?? scene.OrderedTo,
+            // A start that another one replaced has moved nothing there.
+            To = scene.Move.Started is null && scene.End < scene.History.Count ? null : scene.Move.To ?? scene.OrderedTo,
             Cause = scene.Trouble.Cause,
             StartedAt = scene.First.At - TimeSpan.FromMilliseconds(scene.SilentBeforeMs),
             Finished = IsFinished(scene, phases, now),

@@ -53,7 +53,7 @@ public class KindWordsTests
 
     [Fact]
     public void An_OCF_agents_own_reason_is_told() =>
-        Assert.Equal("6 (configured wrongly): no such device", OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail);
+        Assert.Equal("6 (misconfigured): no such device", OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail);
 
     [Fact]
     public void What_is_mounted_is_read_with_its_blanks()
