@@ -72,13 +72,19 @@ public static class TrialJudge
     {
         var failures = from node in nodes
                        from state in node.Report!.Groups
-                       where state.Group == name && state.FailedResource is not null
-                       let last = node.Report!.ResourceFailures?.FirstOrDefault(f => f.Resource == state.FailedResource)
-                       where (state.Error ?? last?.Detail) is not null
+                       where state.Group == name
+                       let last = LastFailure(node.Report!, state)
+                       let resource = last?.Resource ?? state.FailedResource
+                       where resource is not null && (last?.Detail ?? state.Error) is not null
                        orderby last?.Since descending
-                       select (Node: node.Name, Resource: state.FailedResource, Error: KeyedText.OrLegacy(state.Error ?? last?.Detail));
+                       select (Node: node.Name, Resource: resource, Error: KeyedText.OrLegacy(last?.Detail ?? state.Error));
         if (failures.ToList() is not [var newest, ..])
             return $"{name} is not running on any node";
         return $"{name} is not running on any node; its resource {newest.Resource} failed on {newest.Node} ({newest.Error})";
     }
+
+    /// <summary>A failed start is counted only after the stop that follows it, which may take longer than the rollout waits.</summary>
+    private static ResourceReport? LastFailure(NodeReport report, GroupReport state) => report.ResourceFailures?
+        .Where(f => f.Group == state.Group && (f.Resource == state.FailedResource || report.At - f.Since < TimeSpan.FromMinutes(1)))
+        .MaxBy(f => f.Since);
 }

@@ -174,7 +174,7 @@ public static class ClusterJudge
         return null;
     }
 
-    /// <summary>The agents need a quorum of the previous voters to agree on fewer, so removing too many at once stops the cluster.</summary>
+    /// <summary>The agents need a quorum of the previous voters to agree on fewer, so removing too many stops the cluster.</summary>
     private static Verdict NoQuorum(ClusterStatus status, List<NodeReport> fresh)
     {
         (string, string)[] votes =

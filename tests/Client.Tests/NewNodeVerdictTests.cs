@@ -13,7 +13,8 @@ public sealed class NewNodeVerdictTests : Circuit
     {
         var banner = Banner(Cluster(members: 3, nodes: 4, needed: 3, total: 4));
         Assert.Equal("A node has no agent yet", banner.Find("strong").TextContent);
-        Assert.Contains("No agent is enrolled on web2. Create the install command on the Nodes page", banner.Markup, StringComparison.Ordinal);
+        Assert.Contains("No agent is enrolled on web2. Create the install command on the Nodes page",
+            banner.Markup, StringComparison.Ordinal);
         Assert.Equal("help/troubleshooting/no-agent", banner.Find("a").GetAttribute("href"));
         Assert.DoesNotContain("previous", banner.Markup, StringComparison.Ordinal);
     }
@@ -41,7 +42,8 @@ public sealed class NewNodeVerdictTests : Circuit
     public void After_too_many_voters_were_removed_the_banner_says_so_and_nothing_is_moving()
     {
         var pair = Cluster(members: 2, nodes: 2, needed: 3, total: 4);
-        var nodes = pair.Nodes.Select(n => n with { Report = n.Report! with { Membership = n.Report.Membership with { Quorate = false } } });
+        var nodes = pair.Nodes
+            .Select(n => n with { Report = n.Report! with { Membership = n.Report.Membership with { Quorate = false } } });
         var stalled = Samples.Story() with { Finished = false, To = null, StartedAt = Samples.Now.AddMinutes(-2) };
         var banner = Banner(pair with { Nodes = [.. nodes], Failovers = [stalled] }).Markup;
         Assert.Contains("still count the votes of removed nodes: they have 2 and need 3.", banner, StringComparison.Ordinal);

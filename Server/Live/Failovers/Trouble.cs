@@ -107,7 +107,8 @@ internal sealed record Trouble(string Cause, int At)
         if (move.From is null)
             return sign with { Cause = "start" };
         var condition = history.Take(range).LastOrDefault(e => e.Node == move.From
-            && e.Kind is EventKind.ConditionFailed or EventKind.ConditionRecovered && e.List("group").Contains(group, StringComparer.Ordinal));
+            && e.Kind is EventKind.ConditionFailed or EventKind.ConditionRecovered
+            && e.List("group").Contains(group, StringComparer.Ordinal));
         if (condition?.Kind == EventKind.ConditionFailed)
             return sign with { Cause = "condition" };
         var declared = topology.Groups.FirstOrDefault(g => g.Name == group);

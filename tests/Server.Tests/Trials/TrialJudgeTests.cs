@@ -48,6 +48,19 @@ public sealed class TrialJudgeTests
         };
     }
 
+    [Theory]
+    [InlineData(5, "vip is not running on any node; its resource app failed on lb1 (exit code 7)")]
+    [InlineData(3_600, "vip is not running on any node")]
+    public void A_failed_start_is_named_before_it_is_counted_unless_it_is_old(int secondsAgo, string expected)
+    {
+        var now = Before.With("lb1", r => r with
+        {
+            Groups = [new() { Group = "vip", State = GroupState.Starting }],
+            ResourceFailures = [new() { Group = "vip", Resource = "app", Detail = "exit code 7", Since = r.At.AddSeconds(-secondsAgo) }],
+        });
+        Assert.Equal(expected, TrialJudge.Harm(Baseline, now, new HashSet<string> { "lb1" }, Pictures.Now)?.ToString());
+    }
+
     [Fact]
     public void Nodes_that_do_not_have_it_yet_are_not_judged() =>
         Assert.Null(TrialJudge.Harm(Baseline, Before.WithNode("web2", n => n with { Connected = false }), new HashSet<string> { "lb2" }, Pictures.Now));
