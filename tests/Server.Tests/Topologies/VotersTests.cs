@@ -46,6 +46,18 @@ public sealed class VotersTests
         Assert.Null(Refusal(Known.WithNode("web1", n => n with { Enrolled = false, Report = null }))); // never was one
     }
 
+    [Fact]
+    public void A_removal_that_would_end_the_quorum_is_refused_unless_there_is_none()
+    {
+        var half = Topology with { Nodes = [.. Topology.Nodes.Take(2)] };
+        Assert.StartsWith("Removing web1, web2 would stop the cluster: 2 votes would remain, and the change needs 3.",
+            Voters.Refusal(Head(), half, Known)?.Message, StringComparison.Ordinal);
+
+        var lost = Topology.Nodes.Aggregate(Known,
+            (status, node) => status.With(node.Name, r => r with { Membership = r.Membership with { Quorate = false } }));
+        Assert.Null(Voters.Refusal(Head(), half, lost));
+    }
+
     private static string? Refusal(ClusterStatus status) => Voters.Refusal(Head(), WithoutWeb2, status)?.Message;
 
     private static ClusterStatus Picture(long revision)
