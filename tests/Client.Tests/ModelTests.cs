@@ -93,7 +93,8 @@ public sealed class ModelTests
     {
         static ClusterEvent Check(int hours, string node, string kind) =>
             Samples.Event(-hours, node, kind, EventSeverity.Warning, ("service", "http"), ("server", "a:80"))
-                with { At = Samples.Now.AddHours(-hours) };
+                with
+            { At = Samples.Now.AddHours(-hours) };
         ClusterEvent[] events =
         [
             Check(12, "lb1", EventKind.CheckFailed), Check(12, "lb2", EventKind.CheckFailed),
