@@ -68,14 +68,25 @@ public sealed partial class AuditHead(AuditLog audit, SealingKey sealing, Databa
 
     private void Write(SeenEntry newest)
     {
-        var written = File + ".new";
+        var written = $"{File}.{Guid.NewGuid():N}.new"; // replicas may share the directory
+        try
+        {
+            Write(written, newest);
+            System.IO.File.Move(written, File!, overwrite: true);
+        }
+        finally
+        {
+            System.IO.File.Delete(written);
+        }
+    }
+
+    private void Write(string written, SeenEntry newest)
+    {
         using (var stream = new FileStream(written, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite }))
         {
             stream.Write(System.Text.Encoding.ASCII.GetBytes(sealing.Seal(string.Create(CultureInfo.InvariantCulture, $"{newest.Id} {newest.Hash}"))));
             stream.Flush(flushToDisk: true);
         }
-
-        System.IO.File.Move(written, File!, overwrite: true);
     }
 
     private void Tell(string trouble)
