@@ -18,7 +18,7 @@ public static class ApiDescription
                 Title = "ClusterPortal",
                 Version = "v1",
                 Description = "One control plane for Linux high availability and layer-4 load balancing. Errors are problem+json. To change a resource, send its ETag in If-Match. Any write may carry an Idempotency-Key.",
-                Contact = new OpenApiContact { Name = "The operator of this portal" },
+                Contact = new OpenApiContact { Name = "Whoever runs this portal" },
             });
             o.AddServer(new OpenApiServer { Url = "/", Description = "This portal" });
             o.AddSecurityDefinition("token", new OpenApiSecurityScheme { Type = SecuritySchemeType.Http, Scheme = "bearer", Description = "An API token: cp_id_secret." });
