@@ -150,6 +150,10 @@ public sealed class LiveCluster : IDisposable
     /// <summary>An operation has begun, or moved on.</summary>
     public void Operated(ClusterOperation operation) => Write(p => p.WithOperation(operation));
 
+    /// <summary>An operation as it was read from the database. The read may be older than an end that this replica has shown.</summary>
+    public void OperationRead(ClusterOperation operation) => Write(p =>
+        operation.EndedAt is null && p.Operations.Any(o => o.Id == operation.Id && o.EndedAt is not null) ? p : p.WithOperation(operation));
+
     public void Trouble(string? trouble) => Write(p => p.WithTrouble(trouble));
 
     /// <summary>Time has passed: what depends on it is told anew.</summary>

@@ -68,7 +68,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         foreach (var (cluster, operation) in await store.NewestAsync(clusters, ClusterPicture.ShownOperations, cancellationToken))
         {
             if (!_running.ContainsKey(operation.Id))
-                live.Find(cluster)?.Operated(operation);
+                live.Find(cluster)?.OperationRead(operation);
         }
     }
 
@@ -80,7 +80,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         if (_running.TryGetValue(id, out var run) && found.CancelledBy is { } by)
             run.Cancel(by);
         else if (run is null)
-            live.Find(clusterId)?.Operated(found.Operation);
+            live.Find(clusterId)?.OperationRead(found.Operation);
     }
 
     /// <summary>Stored first, so that a portal that resumes the operation knows. It works without the database too.</summary>

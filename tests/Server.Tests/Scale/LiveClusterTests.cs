@@ -44,6 +44,26 @@ public sealed class LiveClusterTests : IDisposable
     }
 
     [Fact]
+    public void A_slow_read_from_the_database_does_not_revive_an_operation_that_has_ended()
+    {
+        var running = new ClusterOperation
+        {
+            Id = Guid.NewGuid(),
+            Kind = OperationKind.Drill,
+            Subject = "drill",
+            By = "admin",
+            StartedAt = Pictures.Now,
+            State = OperationState.Running,
+        };
+        _cluster.OperationRead(running);
+        Assert.Equal(OperationState.Running, Assert.Single(_cluster.Snapshots.Now.Operations).State);
+
+        _cluster.Operated(running with { State = OperationState.Cancelled, EndedAt = Pictures.Now });
+        _cluster.OperationRead(running);
+        Assert.Equal(OperationState.Cancelled, Assert.Single(_cluster.Snapshots.Now.Operations).State);
+    }
+
+    [Fact]
     public void A_confirmation_keeps_the_state_fresh_and_shows_the_age_of_the_counters()
     {
         _time.Advance(4 * Second);
