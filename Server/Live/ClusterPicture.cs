@@ -98,6 +98,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         return this with { Operations = [.. others.Add(operation).OrderByDescending(o => o.StartedAt).Take(ShownOperations)] };
     }
 
+    public bool HasEnded(Guid operation) => Operations.Any(o => o.Id == operation && o.EndedAt is not null);
+
     public ClusterPicture WithAlerts(ClusterAlerts alerts) => this with { Alerts = alerts };
 
     /// <summary>A database that has lost writes uses event ids again, so what was held would hide new events.</summary>

@@ -151,8 +151,8 @@ public sealed class LiveCluster : IDisposable
     public void Operated(ClusterOperation operation) => Write(p => p.WithOperation(operation));
 
     /// <summary>An operation as it was read from the database. The read may be older than an end that this replica has shown.</summary>
-    public void OperationRead(ClusterOperation operation) => Write(p =>
-        operation.EndedAt is null && p.Operations.Any(o => o.Id == operation.Id && o.EndedAt is not null) ? p : p.WithOperation(operation));
+    public void OperationRead(ClusterOperation operation) =>
+        Write(p => operation.EndedAt is null && p.HasEnded(operation.Id) ? p : p.WithOperation(operation));
 
     public void Trouble(string? trouble) => Write(p => p.WithTrouble(trouble));
 
