@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model;
 
@@ -19,6 +20,7 @@ public static class RemedyTopics
             "service-dead" or "server-lost" => "server-down",
             "split" => "node-lost",
             "not-balanced" => NodeWarning.NoIpvs,
+            NodeFaults.Reason => verdict.Data.GetValueOrDefault("fault", ""),
             var word => word,
         };
     }

@@ -35,7 +35,9 @@ public static class Sentences
     public static string Sentence(this IStringLocalizer localizer, Verdict verdict)
     {
         var key = verdict.Data.TryGetValue("reason", out var reason) ? $"Verdict_{verdict.Word}_{reason}" : "Verdict_" + verdict.Word;
-        var sentence = localizer.Say(key, verdict.Data);
+        var sentence = verdict.Data.TryGetValue("warning", out var warning)
+            ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
+            : localizer.Say(key, verdict.Data);
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;
@@ -80,6 +82,8 @@ public static class Sentences
             return Phrasebook.Tell(localizer.Word("Reason", value));
         if (name == "waiting")
             return localizer.Word("Waiting", value);
+        if (name == "warning")
+            return localizer.Warning(value);
         if (name == "verb")
             return localizer.Word("Verb", value);
         if (name is "detail" or "what" or "operation" or "result")

@@ -34,6 +34,7 @@ public static class AlertConditions
         faults.AddRange(Watched(status)
             .Select(g => OfGroup(g.Name, fresh, hearsAllMembers || quorate.Count == 0)).OfType<ClusterAlert>());
         faults.AddRange(status.Nodes.Where(n => n.Enrolled && !members.Contains(n.Name)).Select(n => Fault("node-lost", n.Name)));
+        faults.AddRange(NodeFaults.Of(fresh).Select(OfNode));
         faults.AddRange(fresh
             .SelectMany(r =>
             r.Peers.Where(p => p.Up).SelectMany(p => p.Paths).Where(p => p.State is PathState.Down or PathState.ReceiveOnly)
@@ -73,6 +74,9 @@ public static class AlertConditions
         var unfit = plan.Candidates.Where(IsUnfit).Select(c => c.Node).ToList();
         return unfit.Count > 0 ? Fault("no-standby", group, ("nodes", Names(unfit))) : null;
     }
+
+    private static ClusterAlert OfNode(NodeFault fault) =>
+        Fault(NodeFaults.Reason, fault.Node, ("fault", fault.Code), ("warning", fault.Warning)) with { Kind = fault.Code };
 
     private static string Names(IEnumerable<string> nodes) => string.Join(", ", nodes.Distinct(StringComparer.Ordinal));
 

@@ -33,6 +33,8 @@ public static class AlertRecovery
             "node-lost" => !status.Nodes.Any(n => n.Enrolled && n.Name == subject)
                 || fresh.Exists(r => r.Membership.Quorate && r.Membership.Partition.Contains(subject, StringComparer.Ordinal)),
             "path-down" => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, status, fresh),
+            var kind when NodeFaults.IsFault(kind) =>
+                !status.Nodes.Any(n => n.Enrolled && n.Name == subject) || fresh.Exists(r => r.Node == subject),
             _ => true,
         };
     }

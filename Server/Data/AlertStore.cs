@@ -50,7 +50,9 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
             At = now,
             Kind = open ? EventKind.AlertOpened : EventKind.AlertResolved,
             Severity = open ? EventSeverity.Error : EventSeverity.Info,
-            Data = open ? alert.Data : alert.Data.Where(d => d.Key is "reason" or "subject").ToDictionary(StringComparer.Ordinal),
+            Data = open
+                ? alert.Data
+                : alert.Data.Where(d => d.Key is "reason" or "subject" or "fault").ToDictionary(StringComparer.Ordinal),
         };
         var stored = await events.AddAsync(
             (NpgsqlTransaction)transaction.GetDbTransaction(), (cluster.Id, cluster.Name), agent: null,

@@ -72,9 +72,11 @@ public static class ClusterJudge
             ?? Silence(status, fresh)
             ?? Observing(fresh)
             ?? Addressing(status, fresh)
+            ?? Fault(fresh, "bad")
             ?? Outages(status, fresh)
             ?? LostServers(status, fresh)
             ?? FailingCondition(status, fresh)
+            ?? (QuorateMembers(fresh).Count >= status.Nodes.Count(n => !HasNoAgent(n)) ? Fault(fresh, "warn") : null)
             ?? Membership(status, fresh)
             ?? Shortcomings(status, fresh, now)
             ?? MissingAgents(status)
@@ -103,6 +105,11 @@ public static class ClusterJudge
             data["reason"] = "not-balanced";
         return verdict.Grade == "good" ? new Verdict("warn", "not-balanced", data) : verdict with { Data = data };
     }
+
+    private static Verdict? Fault(List<NodeReport> fresh, string grade) =>
+        NodeFaults.Of(fresh).FirstOrDefault(f => f.Grade == grade) is { } fault
+            ? Of(grade, "degraded", ("reason", NodeFaults.Reason), ("nodes", fault.Node), ("fault", fault.Code), ("warning", fault.Warning))
+            : null;
 
     private static Verdict? LostServers(ClusterStatus status, List<NodeReport> fresh)
     {

@@ -41,7 +41,8 @@ internal static class Wording
 
     private static string Say(string key, string? variant, IReadOnlyDictionary<string, string> data) =>
         (Find($"{key}_{variant}") ?? Find(key)) is { } text
-            ? Words.Fill(text, data) : string.Join(' ', data.Select(d => $"{d.Key}={d.Value}"));
+            ? Words.Fill(text, data.ToDictionary(d => d.Key, d => d.Key == "warning" ? Warning(d.Value) : d.Value, StringComparer.Ordinal))
+            : string.Join(' ', data.Select(d => $"{d.Key}={d.Value}"));
 
     private static string? Find(string key) => Strings.GetString(key, CultureInfo.InvariantCulture);
 }

@@ -47,6 +47,17 @@ public sealed class AlertConditionTests
     }
 
     [Fact]
+    public void A_warning_that_risks_the_next_failover_changes_the_verdict_and_stays_open_while_its_node_is_silent()
+    {
+        var sick = Healthy.With("lb2", r => r with { Warnings = [NodeWarning.LoopLate, NodeWarning.DiskRefuses] });
+        var verdict = Shared.Status.ClusterJudge.Verdict(sick with { Topology = sick.Topology with { Groups = [] } }, Pictures.Now);
+        Assert.Equal(("warn", "lb2", "disk-refuses"), (verdict.Grade, verdict.Data["nodes"], verdict.Data["fault"]));
+        Assert.Equal(["disk-refuses lb2"], Faults(sick));
+        Assert.False(Resolves("disk-refuses", "lb2", Healthy.WithNode("lb2", n => n with { Connected = false })));
+        Assert.True(Resolves("disk-refuses", "lb2", Healthy));
+    }
+
+    [Fact]
     public void A_dead_path_to_a_live_peer_is_lost_redundancy() => Assert.Equal(["path-down lan"], Faults(Healthy.With("lb1",
         r => r with { Peers = [new() { Node = "lb2", Up = true, Paths = [new() { Path = "lan", State = PathState.Down }] }] })));
 
