@@ -38,6 +38,15 @@ public static class NodeWarning
 
     public const string DiskRefuses = "disk-refuses";
 
+    /// <summary>(directory: what is left)</summary>
+    public const string DiskLow = "disk-low";
+
+    /// <summary>(the system's error) The protocol state cannot be written, not even into the space that is reserved for it.</summary>
+    public const string StateUnwritable = "state-unwritable";
+
+    /// <summary>(the system's error)</summary>
+    public const string StandbyNotStored = "standby-not-stored";
+
     /// <summary>(file: why)</summary>
     public const string StateDamaged = "state-damaged";
 

@@ -42,11 +42,12 @@ public sealed class AgentDaemonTests : IDisposable
     {
         var state = State();
         await using var daemon = Daemon(state);
-        Directory.CreateDirectory(_folder["a/keyring.json.new/full"]); // nothing can be written in its place
+        File.Delete(_folder["a/keyring.json.spare"]);
+        Directory.CreateDirectory(_folder["a/keyring.json.spare/full"]); // nothing can be written in its place
         var (first, second) = (Samples.Keys(), Samples.Keys());
         daemon.Duties.Revisions.ApplyKeys(first);
         Assert.Equal(first, daemon.Memory.Keys);
-        Directory.Delete(_folder["a/keyring.json.new"], recursive: true);
+        Directory.Delete(_folder["a/keyring.json.spare"], recursive: true);
         daemon.Duties.Revisions.ApplyKeys(first);
         Assert.Equal(first.Keys, state.ReadKeyRing()?.Keys);
         daemon.Duties.Revisions.ApplyKeys(second);

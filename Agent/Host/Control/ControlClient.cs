@@ -9,8 +9,6 @@ namespace ClusterPortal.Agent.Host.Control;
 /// <summary>Asks the agent that runs on this state directory.</summary>
 public static class ControlClient
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-
     /// <summary>A step of a cut-over, answered as the portal's command would be; null: no agent answers.</summary>
     public static CommandResult? CutOver(string stateDirectory, AgentCommand command)
     {
@@ -32,11 +30,7 @@ public static class ControlClient
         var path = Path.Combine(Path.GetFullPath(stateDirectory), "control.sock");
         try
         {
-            if (!File.Exists(path))
-                throw new IOException("there is no such socket");
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            socket.ReceiveTimeout = socket.SendTimeout = (int)Timeout.TotalMilliseconds;
-            socket.Connect(new UnixDomainSocketEndPoint(path));
+            using var socket = ControlPaths.Connect(path);
             using var stream = new NetworkStream(socket);
             stream.Write(JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest));
             stream.Write("\n"u8);

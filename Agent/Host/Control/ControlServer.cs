@@ -25,9 +25,16 @@ public sealed class ControlServer : IDisposable
             throw new AgentException($"The control socket's path {path} is longer than 107 bytes. Choose a shorter --state-dir.");
         if (Answers(path))
             throw new AgentException($"Another agent already runs on the state directory {Path.GetDirectoryName(path)}. Stop it first, or give another --state-dir.");
-        File.Delete(path);
-        _listener.Bind(new UnixDomainSocketEndPoint(path));
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        try
+        {
+            Bind(path);
+        }
+        catch (Exception e) when (e is IOException or SocketException { SocketErrorCode: not SocketError.AddressAlreadyInUse })
+        {
+            Bind(_path = ControlPaths.FallbackOf(path));
+        }
+
+        File.SetUnixFileMode(_path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         _listener.Listen(8);
         new Thread(Serve) { Name = "control", IsBackground = true }.Start();
     }
@@ -37,18 +44,30 @@ public sealed class ControlServer : IDisposable
         if (Interlocked.Exchange(ref _disposed, 1) != 0)
             return; // the path may be another process's by now
         _listener.Dispose();
-        File.Delete(_path);
+        try
+        {
+            File.Delete(_path);
+        }
+        catch (IOException)
+        {
+            // The disk has become read-only. Nobody listens there any more, which the next agent finds out.
+        }
+    }
+
+    private void Bind(string path)
+    {
+        File.Delete(path);
+        _listener.Bind(new UnixDomainSocketEndPoint(path));
     }
 
     private static bool Answers(string path)
     {
         try
         {
-            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            socket.Connect(new UnixDomainSocketEndPoint(path));
+            ControlPaths.Connect(path).Dispose();
             return true;
         }
-        catch (SocketException)
+        catch (Exception e) when (e is IOException or SocketException)
         {
             return false;
         }

@@ -31,6 +31,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly LeaseClock _lease = new();
     private readonly Worker _disk = new("disk");
     private readonly Worker _relayWork = new("relay");
+    private readonly CoreStateWriter _coreState;
+    private readonly DiskWatch _diskWatch;
     private readonly RelayClient _relayClient;
     private readonly RelayServer _relayServer;
     private readonly AddressKeeper _keeper;
@@ -55,6 +57,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var log = loggers.CreateLogger<AgentDaemon>();
         Events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
         Memory = new AgentMemory(state, parts.Identity, Events);
+        _coreState = new CoreStateWriter(state, _disk, log);
+        _diskWatch = new DiskWatch(state, Memory, _coreState, _disk);
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new AddressGate(_inheritance, _lease, Events);
@@ -83,15 +87,18 @@ internal sealed class AgentDaemon : IAsyncDisposable
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events);
 
-        _loop = new LoopLifecycle(parts, ComposeLoop(parts, log), Memory, _conditions, _duplicates);
+        _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates);
         _observer = new Observer(parts, Memory, _inheritance, _director, _programs, Events);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
         var status = new StatusReporter(parts.IncarnationText, Memory, _loop, _board, _counters,
             new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events),
-            new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems),
+            new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
+            {
+                Disk = _diskWatch,
+            },
             time);
-        Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, log);
+        Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, _diskWatch, log);
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
         _relayClient = new RelayClient(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
         var cluster = new ClusterCommands(status, commands, _relayClient);
@@ -122,6 +129,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _revisions.Start(handover);
         _machine.Start();
+        _diskWatch.Start();
         Events.Open();
     }
 
@@ -183,7 +191,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         return cutOver;
     }
 
-    private LoopParts ComposeLoop(DaemonParts parts, ILogger log) => new()
+    private LoopParts ComposeLoop(DaemonParts parts) => new()
     {
         Kernel = parts.Kernel,
         Packets = new PacketGate(parts.Identity.ClusterId, Events.Clock, _counters),
@@ -196,7 +204,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Programs = _programs,
         Fencing = _fencing.Runner,
         Lease = _lease,
-        Persist = new CoreStateWriter(parts.State, _disk, log).Persist,
+        Persist = _coreState.Persist,
         PortalIsAway = parts.PortalIsAway,
         RevisionReceived = parcel => _revisions.TakeFromMember(parcel),
         Relayed = (message, now) =>

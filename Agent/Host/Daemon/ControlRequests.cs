@@ -38,7 +38,7 @@ internal sealed class ControlRequests(
             case "standby" or "online":
                 var answer = commands.SetStandby(request.Verb == "standby", "command line");
                 var now = request.Verb == "standby" ? "standby: its groups move to other nodes" : "online";
-                return new ControlResponse(answer.Ok, answer.Ok ? $"{identity.Node} is {now}.\n" : null, answer.Error);
+                return new ControlResponse(answer.Ok, answer.Ok ? $"{identity.Node} is {now}.\n" : null, answer.Error, answer.Findings?[0]);
             case "move":
                 return cluster.Move(command);
             case "cleanup":

@@ -11,6 +11,10 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(1);
 
     private volatile StatePersisted? _newestState;
+    private volatile string? _refusal;
+
+    /// <value>Why the last write failed; null: it succeeded.</value>
+    public string? Refusal => _refusal;
 
     public void Persist(StatePersisted state, Action done)
     {
@@ -30,11 +34,14 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
             {
                 LastLives = state.LastLives is [] ? null : state.LastLives,
             });
+            _refusal = null;
             done();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            LogDisk(e.Message);
+            if (_refusal != e.Message)
+                LogDisk(e.Message);
+            _refusal = e.Message;
             disk.PostAt(LeaseClock.Now + DiskRetry, () => Write(state, done));
         }
     }

@@ -46,17 +46,11 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
 
     public CommandResult SetStandby(bool standby, string by)
     {
-        try
-        {
-            memory.SetStandby(standby);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return CommandResult.Refused($"{Node} cannot write its state directory: {e.Message}");
-        }
-
+        memory.SetStandby(standby);
         loop.Current?.Post(new StandbyChanged(standby, by));
-        return new CommandResult(true);
+        return new CommandResult(true, Findings: memory.StandbyRefusal is { } reason
+            ? [Sentence.Text($"{Node} cannot store this, so a restart of its agent undoes it: {reason}")]
+            : null);
     }
 
     /// <summary>Also one way only: a node whose heartbeats arrive is not off.</summary>

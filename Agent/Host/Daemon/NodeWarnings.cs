@@ -13,6 +13,8 @@ internal sealed class NodeWarnings(
     StateDirectory state, AgentMemory memory, EventLog events, LoopLifecycle loop, NodeCommands commands,
     Director director, AddressGate gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, Func<IReadOnlyList<string>> settingsProblems)
 {
+    public required DiskWatch Disk { get; init; }
+
     public List<string> Collect()
     {
         List<string> warnings = [.. director.Warnings, .. duplicates.Warnings];
@@ -36,6 +38,7 @@ internal sealed class NodeWarnings(
                 warnings.Add(NodeWarning.Of(NodeWarning.Drill, $"{string.Join(", ", peers)}"));
         }
 
+        warnings.AddRange(Disk.Warnings);
         if (events.DiskRefuses)
             warnings.Add(NodeWarning.DiskRefuses);
         foreach (var damage in state.Damage)

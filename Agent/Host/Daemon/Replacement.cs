@@ -16,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
 internal sealed partial class Replacement(
     string stateDirectory, string incarnation, LoopLifecycle loop, RevisionFollower revisions, ReportBoard board,
-    AddressKeeper keeper, AddressGate gate, EventLog events, ILogger log)
+    AddressKeeper keeper, AddressGate gate, EventLog events, DiskWatch disk, ILogger log)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
@@ -70,9 +70,9 @@ internal sealed partial class Replacement(
     {
         if (_stopping)
             return Stopping;
-        if (events.DiskRefuses)
+        if (disk.Obstacle is { } reason)
             return new ControlResponse(false,
-                Error: "The state directory is not writable, so the new process could not resume. Free some disk space first.");
+                Error: $"The state directory is not writable, so the new process could not resume. Repair the disk first: {reason}");
         Volatile.Write(ref _replaceableUntil, (LeaseClock.Now + LongestStart).Ticks);
         StandIn.Start();
         return new ControlResponse(true, incarnation);

@@ -60,7 +60,7 @@ public sealed class DirectorMemory(string? path)
         var bytes = JsonSerializer.SerializeToUtf8Bytes(Notes, DirectorJson.Default.DirectorNotes);
         if (path is null || bytes.AsSpan().SequenceEqual(_written))
             return;
-        AtomicFile.Write(path, bytes);
+        ReservedFile.Write(path, bytes);
         _written = bytes;
     }
 }

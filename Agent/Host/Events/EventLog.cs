@@ -127,31 +127,30 @@ public sealed partial class EventLog : IEventSink, IDisposable
         _durable.Dispose();
     }
 
+    // Events that the disk refuses stay in the batch. Later ones are logged all the same, and join them.
     private void Write()
     {
         var batch = new List<NodeEvent>();
-        while (Take(batch))
+        var lost = 0L;
+        for (var ending = false; !ending;)
         {
-            foreach (var one in batch)
+            var waiting = batch.Count;
+            ending = !Take(batch, ref lost);
+            foreach (var one in batch.Skip(waiting))
                 Log(one);
-            while (!TryAppend(batch) && Pause())
+            if (batch.Count == 0)
+                continue;
+            if (!TryAppend(batch))
             {
+                var excess = Math.Max(0, batch.Count - LongestQueue);
+                batch.RemoveRange(batch.Count - excess, excess);
+                lost += excess;
+                continue;
             }
 
             batch.Clear();
             if (_durable.CurrentCount == 0)
                 _durable.Release();
-        }
-    }
-
-    /// <summary>Before the next try; false at the end.</summary>
-    private bool Pause()
-    {
-        lock (_queue)
-        {
-            if (!_ending)
-                Monitor.Wait(_queue, DiskRetry);
-            return !_ending;
         }
     }
 
@@ -164,21 +163,24 @@ public sealed partial class EventLog : IEventSink, IDisposable
         LogEvent(level, one.Kind, data);
     }
 
-    private bool Take(List<NodeEvent> batch)
+    /// <summary>Waits for new events, or for the next attempt with those in the batch. False: these are the last.</summary>
+    private bool Take(List<NodeEvent> batch, ref long lost)
     {
         lock (_queue)
         {
-            while (_queue.Count == 0 && !_ending)
-                Monitor.Wait(_queue);
+            var retrying = batch.Count > 0;
+            if (_queue.Count == 0 && !_ending && (retrying || lost == 0))
+                Monitor.Wait(_queue, retrying ? DiskRetry : Timeout.InfiniteTimeSpan);
             while (_queue.TryDequeue(out var one))
                 batch.Add(one);
-            if (_overflowed > 0)
+            (lost, _overflowed) = (lost + _overflowed, 0);
+            if (lost > 0 && !retrying)
             {
-                batch.Add(Lost(_overflowed));
-                _overflowed = 0;
+                batch.Add(Lost(lost));
+                lost = 0;
             }
 
-            return batch.Count > 0;
+            return !_ending;
         }
     }
 

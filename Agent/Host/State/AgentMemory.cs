@@ -39,6 +39,9 @@ public sealed class AgentMemory
 
     public bool Standby { get; private set; }
 
+    /// <summary>Why the disk does not have the current <see cref="Standby"/>; null: it has.</summary>
+    public string? StandbyRefusal { get; private set; }
+
     /// <summary>The first eight bytes of a revision's hash, as packets carry it.</summary>
     public static ulong ShortHash(string hash) =>
         ulong.TryParse(hash.AsSpan(0, Math.Min(16, hash.Length)), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var value) ? value : 0;
@@ -111,12 +114,37 @@ public sealed class AgentMemory
         }
     }
 
+    /// <summary>It takes effect even if the disk refuses, because a node with a bad disk must be able to give its groups up.</summary>
     public void SetStandby(bool standby)
     {
         lock (_lock)
         {
-            _state.WriteStandby(standby);
             Standby = standby;
+            StoreStandby();
+        }
+    }
+
+    /// <summary>Stores what the disk refused earlier, and renews the reserved space. On the thread that writes core.json.</summary>
+    public void Maintain()
+    {
+        lock (_lock)
+        {
+            if (StandbyRefusal is not null)
+                StoreStandby();
+            _state.Reserve();
+        }
+    }
+
+    private void StoreStandby()
+    {
+        try
+        {
+            _state.WriteStandby(Standby);
+            StandbyRefusal = null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            StandbyRefusal = _state.ReadStandby() == Standby ? null : e.Message;
         }
     }
 

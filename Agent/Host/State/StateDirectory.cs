@@ -84,13 +84,28 @@ public sealed class StateDirectory
 
     public bool ReadStandby() => File.Exists(StandbyFile);
 
-    public void WriteIdentity(AgentIdentity identity) => AtomicFile.WriteJson(IdentityFile, identity, StateJson.Default.AgentIdentity);
+    public void WriteIdentity(AgentIdentity identity)
+    {
+        AtomicFile.WriteJson(IdentityFile, identity, StateJson.Default.AgentIdentity);
+        Reserve(); // the disk may be full by the agent's first start
+    }
 
-    public void WriteKeyRing(KeyRing keys) => AtomicFile.WriteJson(KeyRingFile, keys, ContractJson.Default.KeyRing);
+    public void WriteKeyRing(KeyRing keys) => ReservedFile.WriteJson(KeyRingFile, keys, ContractJson.Default.KeyRing);
 
-    public void WriteRevision(RevisionEnvelope revision) => AtomicFile.WriteJson(RevisionFile, revision, ContractJson.Default.RevisionEnvelope);
+    public void WriteRevision(RevisionEnvelope revision) =>
+        ReservedFile.WriteJson(RevisionFile, revision, ContractJson.Default.RevisionEnvelope);
 
-    public void WriteCore(CoreState core) => AtomicFile.WriteJson(CoreFile, core, StateJson.Default.CoreState);
+    public void WriteCore(CoreState core) => ReservedFile.WriteJson(CoreFile, core, StateJson.Default.CoreState);
+
+    /// <summary>Sets space aside for the files that must stay writable on a full disk. Not while one of them is being written.</summary>
+    public void Reserve()
+    {
+        foreach (var file in (string[])[CoreFile, KeyRingFile, RevisionFile])
+            ReservedFile.Reserve(file);
+    }
+
+    /// <exception cref="IOException">core.json cannot be written.</exception>
+    public void CheckWritable() => ReservedFile.CheckWritable(CoreFile);
 
     /// <summary>An agent has run here, but not yet one that records which resources it starts.</summary>
     public bool PredatesStartRecords() => File.Exists(CoreFile) && !File.Exists(RecordsFile);
@@ -103,7 +118,7 @@ public sealed class StateDirectory
         try
         {
             if (!File.Exists(RecordsFile))
-                AtomicFile.Write(RecordsFile, "1\n"u8);
+                AtomicFile.Write(RecordsFile, []);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -115,7 +130,7 @@ public sealed class StateDirectory
     {
         if (standby)
         {
-            AtomicFile.Write(StandbyFile, "standby\n"u8);
+            AtomicFile.Write(StandbyFile, []); // an empty file needs no block
             return;
         }
 

@@ -18,7 +18,6 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _held = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _inDoubt = new(StringComparer.Ordinal);
-    private readonly Lock _installing = new();
 
     /// <value>Called before the action that changed a score ends, so that the core has the score before the action's result.</value>
     public Action? ScoreChanged { get; set; }
@@ -68,8 +67,7 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
             var before = Score(clone);
             try
             {
-                lock (_installing)
-                    PromotionTool.Install(toolFolder);
+                PromotionTool.Install(toolFolder);
                 Directory.CreateDirectory(scoreFolder);
                 return action();
             }

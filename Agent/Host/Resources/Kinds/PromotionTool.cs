@@ -49,9 +49,12 @@ internal static class PromotionTool
 
         """;
 
+    private static readonly Lock Installing = new();
+
     /// <summary>Writes only what differs, so a full disk does not keep an installed tool from working.</summary>
     public static void Install(string folder)
     {
+        using var installing = Installing.EnterScope();
         Directory.CreateDirectory(folder);
         foreach (var path in ((string[])["crm_master", "crm_attribute"]).Select(name => Path.Combine(folder, name)))
         {
