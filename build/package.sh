@@ -124,6 +124,7 @@ stage_cli() {
 stage_agent() {
   install "$built/$name" "$1/usr/sbin/"
   install -D -m 0644 -t "$1/usr/lib/systemd/system" "$built"/*.service
+  install -D -m 0644 "$packaging/agent/needrestart.conf" "$1/etc/needrestart/conf.d/$name.conf"
 }
 
 stage_server() {
