@@ -119,6 +119,7 @@ internal static partial class RunCommand
 
         SystemdNotify.Stopping();
         var left = await daemon.Shutdown.HandOverAsync(() => SystemdNotify.ExtendTimeout(StopExtension));
+        SystemdNotify.ExtendTimeout(StopExtension); // for the notify hooks
         daemon.SayStopped(left is null ? "stopped" : "stop-failed");
         await FarewellAsync(daemon, link, time);
         await end.CancelAsync();

@@ -85,7 +85,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             Access = _fencing.Unfencing.Look,
         };
         copies.ScoreChanged = _conditions.LookNow;
-        _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events);
+        _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
 
         _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates);
         _observer = new Observer(parts, Memory, _inheritance, _director, _programs, Events);

@@ -16,6 +16,10 @@ internal static class ProcessGroup
             .Select(id => Status(id) is { } status && status[Group] == wanted ? $"{id}@{status[StartTime]}" : null).OfType<string>()];
     }
 
+    /// <summary>One process, named as in <see cref="Members"/>; null once it has ended.</summary>
+    public static string? Identify(int id) =>
+        Status(id.ToString(CultureInfo.InvariantCulture)) is { } status ? $"{id}@{status[StartTime]}" : null;
+
     /// <summary>The id of one of <see cref="Members"/>; null once it has ended.</summary>
     public static string? IdIfAlive(string member) =>
         member.Split('@') is [var id, var started] && Status(id)?[StartTime] == started ? id : null;

@@ -17,6 +17,9 @@ public sealed record ProgramCall(params IReadOnlyList<string> Arguments)
     /// <value>It may leave a daemon behind that holds its output open for ever: nobody waits long for the output's end.</value>
     public bool LeavesDaemon { get; init; }
 
+    /// <value>Gets the id of its process, which also names its process group.</value>
+    public Action<int>? Started { get; init; }
+
     public override string ToString() => string.Join(' ', InlineSecrets.Hide(Arguments));
 }
 

@@ -35,6 +35,7 @@ public static class ProgramRun
             using var process = Process.Start(Describe(program, call))!;
             var output = new ProgramOutput(process.StandardOutput);
             var errors = new ProgramOutput(process.StandardError);
+            call.Started?.Invoke(process.Id);
             Feed(process, call.Input);
             using var cancelled = cancellation.Register(() => ProcessSignal.SendToGroup(process.Id, Signal.Terminate));
             var ended = process.WaitForExit(longest) && !cancellation.IsCancellationRequested;

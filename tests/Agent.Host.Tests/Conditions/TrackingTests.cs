@@ -40,7 +40,7 @@ public sealed class TrackingTests
             Notify = [.. Enum.GetValues<NotifyEvent>().Select(on => new NotifyHook
             {
                 On = on,
-                Command = ["sh", "-c", $"echo $CLUSTERPORTAL_EVENT >>{hosts.Here}/roles; sleep 600"],
+                Command = ["sh", "-c", $"echo $CLUSTERPORTAL_EVENT >>{hosts.Here}/roles; [ $CLUSTERPORTAL_EVENT != fault ] || sleep 600"],
                 TimeoutMs = 600_000,
             })],
         }));
