@@ -16,7 +16,19 @@ public static class FenceParameters
         parameters.Any(p => NamesAction(p.Key) && Plain(p.Value) is not ("reboot" or ""));
 
     /// <summary>Whether the agent is known to cut a node off its storage or network, so that <c>on</c> would undo the fencing.</summary>
-    internal static bool IsFabric(string agent) => Fabric.Contains(agent, StringComparer.Ordinal);
+    internal static bool IsFabric(FenceDevice device) => Fabric.Contains(device.Agent, StringComparer.Ordinal) || BlocksNetwork(device);
+
+    /// <summary>
+    /// Whether the device reports off once the node's network is blocked, while the node may still run. The metadata of these agents is
+    /// that of a power switch.
+    /// </summary>
+    public static bool BlocksNetwork(FenceDevice device) => Path.GetFileName(device.Agent) switch
+    {
+        "fence_aws_vpc_net" => true,
+        "fence_azure_arm" => device.Parameters.Any(p =>
+            Plain(p.Key) is "network_fencing" or "network-fencing" && Plain(p.Value) is "1" or "yes" or "on" or "true"),
+        _ => false,
+    };
 
     /// <summary>Whether the agent keeps out every node that has not registered a key with the disk.</summary>
     internal static bool NeedsUnfencing(string agent) => agent is "fence_scsi" or "fence_mpath";

@@ -16,7 +16,20 @@ internal sealed class FenceAbilities(FenceDevice device, AgentMetadata? metadata
     public bool EndsTheNode => !IsFabric && !FenceParameters.OnlyDecides(device.Agent) && (ListsActions || WantsReboot);
 
     /// <value>Whether <c>on</c> restarts the node. With a fabric agent, or an unknown one, it might reconnect a running node.</value>
-    public bool SwitchesOn => metadata is not null && EndsTheNode && Has("on") && SingleAction is null;
+    public bool SwitchesOn =>
+        metadata is not null && EndsTheNode && Has("on") && SingleAction is null && !FenceParameters.BlocksNetwork(device);
+
+    /// <value>
+    /// Whether a node that is off is started with <c>reboot</c>. For a power switch that is the same as <c>on</c>. But an agent that only
+    /// isolates a node may look like one: it then takes <c>reboot</c> for <c>off</c>, whereas <c>on</c> would undo the fencing. The reboot
+    /// of fence_virt leaves a stopped guest alone.
+    /// </value>
+    public bool StartsByReboot =>
+        ListsActions && Has("reboot") && Has("status") && Path.GetFileName(device.Agent) is not ("fence_virt" or "fence_xvm");
+
+    /// <value>Whether <c>reboot</c> can be made to switch off and on. Its other method, a power cycle, does not start a node that is off.</value>
+    public bool HasOnOffMethod =>
+        metadata?.Parameters.Any(p => p.Name == "method" && p.Choices.Contains("onoff", StringComparer.Ordinal)) == true;
 
     public bool WantsReboot => device.Action is FenceAction.Reboot && !FenceParameters.AskToStayOff(device.Parameters);
 

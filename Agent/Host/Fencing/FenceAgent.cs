@@ -14,6 +14,9 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     private const int StatusOn = 0;
     private const int StatusOff = 2;
 
+    /// <summary>The limits of the agents' library, as short as 3 s. It ignores them under Pacemaker, so devices rely on that.</summary>
+    private static readonly string[] OwnTimeouts = ["power_timeout", "login_timeout", "shell_timeout"];
+
     private readonly TimeSpan _longest = TimeSpan.FromMilliseconds(device.TimeoutMs);
 
     public FenceDevice Device => device;
@@ -38,6 +41,22 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
             : Sentence.Text($"the fence agent reported success, but the status is still on");
     }
 
+    /// <summary>Starts a node that this device has switched off. Null, or why it stays off.</summary>
+    public string? Restart(string node)
+    {
+        if (!Abilities.StartsByReboot)
+            return Do("on", node);
+        // Another power supply may have started it already, and reboot would interrupt that.
+        if (IsOn(node, out var refusal) != false)
+            return refusal;
+        var end = Run("reboot", node, Abilities.HasOnOffMethod ? "onoff" : null);
+        if (!end.Ok)
+            return Sentence.Text($"{"reboot"}: {Words(end)}");
+        return IsOn(node, out refusal) == false
+            ? Sentence.Text($"the fence agent reported success, but the status is still off")
+            : refusal;
+    }
+
     /// <summary>What the device says of the node; null, with the reason, if it does not answer.</summary>
     public bool? IsOn(string node, out string? refusal)
     {
@@ -55,7 +74,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         return refusal;
     }
 
-    private ProgramEnd Run(string action, string node)
+    private ProgramEnd Run(string action, string node, string? method = null)
     {
         var input = new StringBuilder();
         foreach (var (name, value) in Parameters(node))
@@ -68,6 +87,8 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         }
 
         // The last line of a name wins.
+        if (method is not null)
+            input.Append("method=").Append(method).Append('\n');
         input.Append("action=").Append(action).Append('\n');
         return ProgramRun.Run(new ProgramCall(device.Agent) { Input = input.ToString() }, _longest, cancellation);
     }
@@ -82,6 +103,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
                 parameters[name.Trim().Replace('-', '_')] = value;
         }
 
+        DisableOwnTimeouts(parameters);
         AddPlug(parameters, node);
         // As under Pacemaker, it goes to every agent, except that fence_pve takes it for the name of the hypervisor.
         if (!Abilities.Lists("node_name"))
@@ -91,6 +113,21 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         }
 
         return parameters.Where(p => p.Key == "nodename" || Abilities.Accepts(p.Key));
+    }
+
+    /// <summary>Leaves the device's timeoutMs, and the limits that its parameters set. disable_timeout would override those too.</summary>
+    private void DisableOwnTimeouts(Dictionary<string, string> parameters)
+    {
+        if (!Abilities.Lists("disable_timeout") || parameters.ContainsKey("disable_timeout"))
+            return;
+        if (!Array.Exists(OwnTimeouts, parameters.ContainsKey))
+        {
+            parameters["disable_timeout"] = "true";
+            return;
+        }
+
+        foreach (var name in OwnTimeouts)
+            parameters.TryAdd(name, "0");
     }
 
     private void AddPlug(Dictionary<string, string> parameters, string node)

@@ -120,7 +120,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     {
         foreach (var agent in off.DistinctBy(a => a.Device.Name, StringComparer.Ordinal))
         {
-            if (agent.Abilities is { SwitchesOn: true, WantsReboot: true } && Attempt(agent, () => agent.Do("on", node)) is { } refusal)
+            if (agent.Abilities is { SwitchesOn: true, WantsReboot: true } && Attempt(agent, () => agent.Restart(node)) is { } refusal)
                 LogStaysOff(node, agent.Device.Name, refusal);
         }
     }

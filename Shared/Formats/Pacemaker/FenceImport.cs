@@ -134,7 +134,7 @@ internal sealed class FenceImport(ImportContext context, ClusterOptions options,
             : FenceParameters.AskToStayOff(asked) ? "off" : "reboot";
         var off = FenceParameters.Plain(values["pcmk_off_action"] ?? "off");
         values.Accept("pcmk_on_action", "on");
-        var staysOff = _clusterWantsOff || unfence || FenceParameters.IsFabric(device.Agent) || reboot is not "reboot";
+        var staysOff = _clusterWantsOff || unfence || FenceParameters.IsFabric(device) || reboot is not "reboot";
         foreach (var name in asked.Keys)
             values.Pair(name)!.Translated(
                 $"{name} is not sent to the fence agent. The device's action is {(staysOff ? "off" : "reboot")}.");
@@ -146,7 +146,9 @@ internal sealed class FenceImport(ImportContext context, ClusterOptions options,
             special = null;
         }
 
-        if (FenceParameters.IsFabric(device.Agent) && !unfence)
+        if (FenceParameters.BlocksNetwork(device))
+            primitive.Element.Translated($"{primitive.Id} blocks the network of a node that may still run, so its action is off.");
+        else if (FenceParameters.IsFabric(device) && !unfence)
             primitive.Element.Translated($"A fenced node stays fenced until an operator runs the fence agent's on action.");
         return device with
         {

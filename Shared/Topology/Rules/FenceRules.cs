@@ -39,7 +39,7 @@ internal static class FenceRules
                 $"The parameter {name} is never sent to the fence agent, because it would replace the action. "
                     + $"Remove it and set the device's action.");
         }
-        if (device.Action is FenceAction.Reboot && FenceParameters.IsFabric(device.Agent))
+        if (device.Action is FenceAction.Reboot && FenceParameters.IsFabric(device))
             findings.Warning(at + "/action", "fence-cannot-reboot",
                 $"{device.Agent} cannot reboot a node, so a fenced node stays fenced. Set action to off.");
         // Parameters travel to the agent as lines.

@@ -41,7 +41,7 @@ public sealed class FenceActionTests : IDisposable
             """);
         var device = Device(script) with { Plugs = new Dictionary<string, string> { ["b"] = "7" }, PlugParameter = plugParameter };
         Assert.Null(await Fencer.FenceAsync([device]));
-        Assert.Equal(sent, File.ReadLines(script + ".log").First());
+        Assert.Equal(sent, File.ReadLines(script + ".log").First().Replace("disable_timeout=true ", "", StringComparison.Ordinal));
     }
 
     [RootFact]
@@ -52,6 +52,38 @@ public sealed class FenceActionTests : IDisposable
             """);
         Assert.Null(await Fencer.FenceAsync([Device("fence_sbd", ("sbd_path", sbd), ("devices", ReservedDisk.BlockNode(_folder)))]));
         Assert.Equal(["b reset"], File.ReadAllLines(sbd + ".log"));
+    }
+
+    /// <summary>The agent is the real one, but for its default power_timeout: 1 s instead of 30 s.</summary>
+    [RootFact]
+    public async Task Sbd_may_outlast_the_agents_own_timeout_unless_the_device_sets_it()
+    {
+        var agent = _folder.Script("fence_sbd", """
+            exec /usr/bin/python3 -c 'exec(open("/usr/sbin/fence_sbd").read().replace("= \"30\"", "= \"1\""))'
+            """);
+        var sbd = _folder.Script("sbd", """
+            case $3 in list) printf '0\tb\tclear\n';; dump) echo 'Timeout (msgwait)  : 2';; message) sleep $(cat $0.wait);; esac
+            """);
+        (string, string)[] disk = [("sbd_path", sbd), ("devices", ReservedDisk.BlockNode(_folder))];
+        await File.WriteAllTextAsync(sbd + ".wait", "1.5");
+        Assert.All(
+            await Task.WhenAll(
+                Fencer.FenceAsync([Device(agent, disk)]), Fencer.FenceAsync([Device(agent, [.. disk, ("login_timeout", "9")])])),
+            Assert.Null);
+
+        await File.WriteAllTextAsync(sbd + ".wait", "20");
+        var refusals = await Task.WhenAll(
+            Fencer.FenceAsync([Device(agent, [.. disk, ("power-timeout", "1")])]),
+            Fencer.FenceAsync([Device(agent, [.. disk, ("disable_timeout", "false")])]));
+        Assert.All(refusals, refusal => Assert.Contains("Connection timed out", refusal, StringComparison.Ordinal));
+    }
+
+    [FoundFact(StandInDevice.Library)]
+    public async Task A_switch_that_reboots_by_a_power_cycle_starts_the_node_again()
+    {
+        var device = new StandInDevice(_folder, trait: "method");
+        Assert.Null(await Fencer.FenceAsync([device.With(("method", "cycle"))]));
+        Assert.Equal(["off b", "on b"], device.Switched);
     }
 
     [RootFact]

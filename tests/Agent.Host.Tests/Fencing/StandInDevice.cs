@@ -40,7 +40,7 @@ internal sealed class StandInDevice
             atexit.register(atexit_handler)
             options = check_input(known, process_input(known))
             show_docs(options, {"shortdesc": "stand-in", "longdesc": "stand-in", "vendorurl": ""})
-            sys.exit(fence_action(None, options, put, get, plugs))
+            sys.exit(fence_action(None, options, put, get, plugs, reboot_cycle_fn=lambda _, o: True))
 
             """);
     }

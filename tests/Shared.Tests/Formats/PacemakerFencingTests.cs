@@ -26,6 +26,14 @@ public class PacemakerFencingTests
         Assert.Equal(["ip"], device.Parameters.Keys);
     }
 
+    [Theory]
+    [InlineData("fence_azure_arm", "network_fencing=true", FenceAction.Off)]
+    [InlineData("fence_azure_arm", "network-fencing=On action=reboot pcmk_reboot_action=reboot", FenceAction.Off)]
+    [InlineData("fence_azure_arm", "", FenceAction.Reboot)]
+    [InlineData("fence_aws_vpc_net", "action=reboot", FenceAction.Off)]
+    public void A_node_whose_network_is_blocked_stays_fenced(string agent, string rest, FenceAction expected) => Assert.Equal(
+        expected, Assert.Single(Import($"primitive f stonith:{agent} params pcmk_host_list=a {rest}").Topology!.FenceDevices).Action);
+
     [Fact]
     public void Pacemakers_parameters_become_the_devices_fields()
     {
