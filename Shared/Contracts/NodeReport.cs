@@ -116,6 +116,9 @@ public static class PreflightCheck
     /// <summary>No predecessor runs beside the agent.</summary>
     public const string Daemons = "daemons";
 
+    /// <summary>Nodes with a watchdog alone: systemd leaves that device to the agent.</summary>
+    public const string Watchdog = "watchdog";
+
     /// <summary>The scripts, units and agents of the resources that it may run are installed.</summary>
     public const string Resources = "resources";
 }

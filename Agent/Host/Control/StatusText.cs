@@ -35,8 +35,9 @@ internal static class StatusText
             Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
         foreach (var ping in report.Pings)
             Line(text, "ping", $"{ping.Group} {(ping.Reachable ? "answers" : "DOES NOT ANSWER")}");
-        foreach (var finding in report.Preflight.Where(f => f is { Check: PreflightCheck.Kernel, Grade: not "good" }))
-            Line(text, "kernel", finding.Detail);
+        foreach (var finding in report.Preflight
+            .Where(f => f is { Check: PreflightCheck.Kernel or PreflightCheck.Watchdog, Grade: not "good" }))
+            Line(text, finding.Check, finding.Detail);
         foreach (var warning in report.Warnings)
             Line(text, "warning", warning);
         return text.ToString();

@@ -76,7 +76,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         };
         _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
         var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
-        _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed);
+        _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
         var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable);
         _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop)

@@ -97,6 +97,13 @@ internal sealed class LoopLifecycle(
         _loop = null;
     }
 
+    /// <summary>Leaves the watchdog armed for the process that replaces this one.</summary>
+    public void PassWatchdogOn()
+    {
+        _watchdog?.PassOn();
+        _watchdog = null;
+    }
+
     /// <summary>Stops feeding the watchdog and leaves it armed.</summary>
     public void ReleaseWatchdog()
     {

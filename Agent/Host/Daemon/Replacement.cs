@@ -110,7 +110,7 @@ internal sealed partial class Replacement(
             gate.Remove();
         else if (!replacesFilter)
             LogFilterStays();
-        loop.ReleaseWatchdog(); // the next process feeds it
+        loop.PassWatchdogOn();
         events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced"));
         events.Dispose();
         var given = new AgentHandover(Environment.ProcessId, revisions.GiveUp(), handover);

@@ -18,15 +18,18 @@ public sealed partial class WatchdogKeeper : IDisposable
     private readonly WatchdogDevice _device;
     private readonly ILogger _log;
     private readonly Worker _worker = new("watchdog", realTime: true);
+    private readonly Worker _holding = new("watchdog-holder");
     private readonly TimeSpan _interval;
+    private string? _holderRefusal;
     private long _mayUntil = Instant.Past.Ticks;
 
     private WatchdogKeeper(WatchdogDevice device, ILogger log)
     {
         _device = device;
         _log = log;
-        _interval = device.Timeout / 8;
+        _interval = (device.Timeout - device.Pretimeout) / 8;
         _worker.Post(Feed);
+        _holding.Post(Hold);
     }
 
     /// <value>How long after it was fed last the machine is reset for certain.</value>
@@ -41,6 +44,8 @@ public sealed partial class WatchdogKeeper : IDisposable
         {
             var device = WatchdogDevice.Arm(path, timeout);
             LogArmed(log, path, device.Timeout.TotalSeconds);
+            if (device.Pretimeout > TimeSpan.Zero)
+                LogPretimeout(log, path, device.Pretimeout.TotalSeconds);
             return new WatchdogKeeper(device, log);
         }
         catch (KernelException e)
@@ -55,17 +60,35 @@ public sealed partial class WatchdogKeeper : IDisposable
     public void MayFeedUntil(Instant end) => Volatile.Write(ref _mayUntil, end.Ticks);
 
     /// <summary>A clean end: nothing runs here that needs watching.</summary>
-    public void Disarm()
+    public void Disarm() => End(_device.Disarm);
+
+    /// <summary>A restart in place: the next process opens and feeds it.</summary>
+    public void PassOn() => End(_device.PassOn);
+
+    /// <summary>Any other end leaves it armed, open and unfed, until the reset or the next agent.</summary>
+    public void Dispose() => End(_device.Dispose);
+
+    private void End(Action close)
     {
         _worker.Dispose();
-        _device.Disarm();
+        _holding.Dispose();
+        close();
     }
 
-    /// <summary>Any other end leaves it armed.</summary>
-    public void Dispose()
+    private void Hold()
     {
-        _worker.Dispose();
-        _device.Dispose();
+        try
+        {
+            _device.EnsureHolder();
+            _holderRefusal = null;
+        }
+        catch (KernelException e)
+        {
+            if (_holderRefusal != e.Message)
+                LogNotHeld(_log, _holderRefusal = e.Message);
+        }
+
+        _holding.PostAt(LeaseClock.Now + _interval, Hold);
     }
 
     private void Feed()
@@ -85,6 +108,12 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     [LoggerMessage(LogLevel.Information, "the watchdog {Path} is armed: it resets this machine if it is not fed for {Seconds} s")]
     private static partial void LogArmed(ILogger log, string path, double seconds);
+
+    [LoggerMessage(LogLevel.Warning, "the driver of {Path} keeps a pretimeout: the kernel may panic {Seconds} s before the reset")]
+    private static partial void LogPretimeout(ILogger log, string path, double seconds);
+
+    [LoggerMessage(LogLevel.Error, "no process keeps the watchdog open, so its reset may come late if this agent is killed: {Reason}")]
+    private static partial void LogNotHeld(ILogger log, string reason);
 
     [LoggerMessage(LogLevel.Error, "no watchdog: {Reason}")]
     private static partial void LogRefused(ILogger log, string reason);

@@ -13,6 +13,9 @@ internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names
     private readonly Worker _worker = new("machine");
     private IReadOnlyList<PreflightFinding> _findings = [];
 
+    /// <value>The agent's watchdog device; null: it uses none.</value>
+    public string? Watchdog { get; init; }
+
     /// <summary>Readable from any thread.</summary>
     public IReadOnlyList<PreflightFinding> Findings => names?.Finding is { } resolution ? [.. Volatile.Read(ref _findings), resolution] : Volatile.Read(ref _findings);
 
@@ -36,6 +39,8 @@ internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names
         var found = Preflight.Of(MachineFacts.Read(kernel), node, declared);
         if (declared is not null && MissingResources.Of(declared, node) is { } resources)
             found = [.. found, resources];
+        if (Watchdog is not null && SystemdWatchdog.Check(Watchdog) is { } watchdog)
+            found = [.. found, watchdog];
         if (!found.SequenceEqual(_findings))
         {
             Volatile.Write(ref _findings, found);
