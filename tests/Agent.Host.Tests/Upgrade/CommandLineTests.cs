@@ -1,87 +1,29 @@
-using System.CommandLine;
-using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Host.Cli;
+using ClusterPortal.Agent.Host.Settings;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>Units and scripts written for the release still run.</summary>
-public sealed partial class CommandLineTests
+/// <summary>Units, scripts and settings written for the release still run.</summary>
+public abstract class CommandLineTests(Release release)
 {
     [Fact]
-    public void No_command_argument_flag_or_default_has_gone_and_no_flag_has_become_required()
-    {
-        var root = AgentCommandLine.Build(TimeProvider.System);
-        var pages = ("\n" + Release.Text("help.txt")).Split("\n$")[1..];
-        Assert.NotEmpty(pages);
-        foreach (var page in pages)
-        {
-            var words = page[..page.IndexOf('\n', StringComparison.Ordinal)];
-            var command = words.Split(' ', StringSplitOptions.RemoveEmptyEntries).Aggregate((Command)root, Subcommand);
-            Release.AssertNoneGone(Released(page).Select(fact => $"{words}: {fact}"), Today(command).Select(fact => $"{words}: {fact}"));
-            Assert.All(command.Options.Where(o => o.Required), o => Assert.Matches($@"{o.Name} \S+ \(REQUIRED\)", page));
-        }
-    }
+    public void No_command_argument_flag_or_default_has_gone_and_no_flag_has_become_required() =>
+        ReleasedHelp.AssertStillOffered(release.Text("help.txt"), AgentCommandLine.Build(TimeProvider.System));
 
     [Fact]
     public void The_agent_still_names_every_environment_variable()
     {
         var program = File.ReadAllBytes(typeof(AgentCommandLine).Assembly.Location);
-        var names = File.ReadAllLines(Release.PathOf("environment.txt"));
+        var names = File.ReadAllLines(release.PathOf("environment.txt"));
         Release.AssertNoneGone(names, names.Where(name => program.AsSpan().IndexOf(Encoding.Unicode.GetBytes(name)) >= 0));
     }
 
-    private static Command Subcommand(Command parent, string name) =>
-        parent.Subcommands.FirstOrDefault(c => c.Name == name || c.Aliases.Contains(name))
-        ?? throw new InvalidOperationException($"The command {parent.Name} {name} has gone.");
+    public sealed class FirstRelease() : CommandLineTests(Release.First);
 
-    private static IEnumerable<string> Released(string page)
+    public sealed class SecondRelease() : CommandLineTests(Release.Second)
     {
-        var usage = page.Split("Usage:\n")[1].Split('\n')[0];
-        foreach (var (i, argument) in ArgumentName().Matches(usage).Index())
-            yield return $"argument {i} {argument.Groups["name"]}";
-        foreach (var flag in Flag().Matches(page.Split("Usage:")[0]).Select(match => match.Value))
-            yield return flag; // ipvsadm's flags are passed through, and only the description lists them
-        foreach (var option in OptionLine().Matches(page.Split("Options:")[1]).Select(match => match.Groups))
-        {
-            var names = option["names"].Value.Split(", ");
-            foreach (var name in names)
-                yield return name;
-            var value = option["default"].Value.Replace("HOSTNAME", Environment.MachineName, StringComparison.Ordinal);
-            if (option["default"].Success)
-                yield return $"{names[^1]} = {value}";
-        }
+        [Fact]
+        public void Every_setting_is_still_read() => Assert.Empty(AgentSettings.Read(Release.Second.PathOf("agent.conf")).Problems);
     }
-
-    private static IEnumerable<string> Today(Command command)
-    {
-        foreach (var (i, argument) in command.Arguments.Index())
-            yield return $"argument {i} {argument.HelpName ?? argument.Name}";
-        if (!command.TreatUnmatchedTokensAsErrors)
-            yield return $"argument {command.Arguments.Count} additional arguments";
-        foreach (var flag in Flag().Matches(command.Description ?? "").Select(match => match.Value))
-            yield return flag;
-        foreach (var option in command.Options.Concat(Inherited(command)))
-        {
-            foreach (var name in option.Aliases.Append(option.Name))
-            {
-                yield return name;
-                if (option.HasDefaultValue)
-                    yield return string.Create(CultureInfo.InvariantCulture, $"{name} = {option.GetDefaultValue()}");
-            }
-        }
-    }
-
-    private static IEnumerable<Option> Inherited(Command command) =>
-        command.Parents.OfType<Command>().SelectMany(parent => parent.Options.Where(o => o.Recursive).Concat(Inherited(parent)));
-
-    [GeneratedRegex(@"(?<![\w-])--?\w[\w-]*", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Flag();
-
-    [GeneratedRegex("<(?<name>[^>]+)>", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex ArgumentName();
-
-    [GeneratedRegex(@"^  (?<names>-[^\s,]+(?:, -[^\s,]+)*).*?(?:\[default: (?<default>.*)\])?$", RegexOptions.Multiline, 60_000)]
-    private static partial Regex OptionLine();
 }

@@ -3,18 +3,26 @@ using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
 /// <summary>Today's agent reads what the release sent, and sends the same bytes for it.</summary>
-public sealed class PacketTests
+public abstract class PacketTests(Release release)
 {
-    private readonly KeyRing _ring = JsonSerializer.Deserialize(Release.Text("keys.json"), ContractJson.Default.KeyRing)!;
-    private readonly PacketGate _gate = new(Release.Cluster, new HybridClock(TimeProvider.System), new AgentCounters());
+    private readonly KeyRing _ring = JsonSerializer.Deserialize(release.Text("keys.json"), ContractJson.Default.KeyRing)!;
 
-    public PacketTests() => _gate.Use(_ring);
+    private PacketGate Gate
+    {
+        get
+        {
+            var gate = new PacketGate(release.Cluster, new HybridClock(TimeProvider.System), new AgentCounters());
+            gate.Use(_ring);
+            return gate;
+        }
+    }
 
     [Fact]
     public void Heartbeats_authenticate_decode_whole_and_encode_to_the_same_bytes()
@@ -25,7 +33,7 @@ public sealed class PacketTests
         Assert.NotEmpty(heartbeats);
         foreach (var (datagram, reading) in heartbeats)
         {
-            var packet = _gate.Open(datagram, roster, out _);
+            var packet = Gate.Open(datagram, roster, out _);
             Assert.NotNull(packet);
             Assert.Equal(reading, PacketText.Of(packet));
             Assert.Equal(datagram, SealLike(datagram, body.AsSpan(0, HeartbeatCodec.Encode(packet, roster, body))));
@@ -37,35 +45,35 @@ public sealed class PacketTests
     {
         var (questions, pieces) = (0, new SortedDictionary<int, byte[]>());
         var body = new byte[RevisionMessage.LongestBody];
-        foreach (var (datagram, _) in Packets().Where(p => p.Reading is null))
+        foreach (var (datagram, _) in Packets().Where(p => RevisionMessage.IsKind(p.Datagram[PacketSeal.HeaderLength])))
         {
-            _gate.Open(datagram, PacketText.Nodes(), out var other);
+            Gate.Open(datagram, PacketText.Nodes(), out var other);
             Assert.True(RevisionMessage.TryRead(other, out var message));
             Assert.Equal(datagram, SealLike(datagram, body.AsSpan(0, message.Write(body))));
             if (message.Kind == RevisionMessage.Ask)
                 questions++;
-            else if (message.Number == Release.Revision.Number)
+            else if (message.Number == release.Revision.Number)
                 pieces[message.Offset] = message.Content.ToArray();
         }
 
         Assert.NotEqual(0, questions);
-        Assert.Equal(Release.Revision, RevisionParcel.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
+        Assert.Equal(release.Revision, RevisionParcel.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
     }
 
     [Fact]
     public void A_serial_frame_holds_a_heartbeat_and_is_written_the_same_way()
     {
-        var frame = Convert.FromHexString(Release.Text("serial.hex").Trim());
+        var frame = Convert.FromHexString(release.Text("serial.hex").Trim());
         var (reader, datagram, length) = (new SerialFrame.Reader(), new byte[PacketGate.BufferLength], 0);
         foreach (var one in frame)
             length = reader.Take(one, datagram);
 
-        Assert.NotNull(_gate.Open(datagram.AsSpan(0, length), PacketText.Nodes(), out _));
+        Assert.NotNull(Gate.Open(datagram.AsSpan(0, length), PacketText.Nodes(), out _));
         var written = new byte[SerialFrame.LongestOf(length)];
         Assert.Equal(frame, written.AsSpan(0, SerialFrame.Write(datagram.AsSpan(0, length), written)).ToArray());
     }
 
-    private static IEnumerable<(byte[] Datagram, string? Reading)> Packets() => File.ReadLines(Release.PathOf("packets.jsonl"))
+    private IEnumerable<(byte[] Datagram, string? Reading)> Packets() => File.ReadLines(release.PathOf("packets.jsonl"))
         .Select(line => JsonNode.Parse(line)!)
         .Select(packet => (Convert.FromHexString((string)packet["datagram"]!), (string?)packet["reading"]));
 
@@ -73,9 +81,43 @@ public sealed class PacketTests
     private byte[] SealLike(byte[] datagram, ReadOnlySpan<byte> body)
     {
         var keys = _ring.Keys.Select(k => new SealKey(k.Id, Convert.FromBase64String(k.Secret))).ToArray();
-        Assert.True(PacketSeal.Open(datagram, Release.Cluster, keys, out var opened, out var refusal), refusal);
+        Assert.True(PacketSeal.Open(datagram, release.Cluster, keys, out var opened, out var refusal), refusal);
         var (id, again) = (opened.KeyId, new byte[body.Length + PacketSeal.Overhead]);
-        PacketSeal.Seal(body, Release.Cluster, keys.Single(k => k.Id == id), opened.Path, opened.Order, again);
+        var path = (byte)(opened.Path | (opened.ReadsPieces ? PacketSeal.ReadsPieces : 0));
+        PacketSeal.Seal(body, release.Cluster, keys.Single(k => k.Id == id), path, opened.Order, again);
         return again;
+    }
+
+    private List<byte[]> OfKind(byte kind) => [.. Packets().Select(p => p.Datagram).Where(d => d[PacketSeal.HeaderLength] == kind)];
+
+    public sealed class FirstRelease() : PacketTests(Release.First);
+
+    public sealed class SecondRelease() : PacketTests(Release.Second)
+    {
+        [Fact]
+        public void The_pieces_of_a_long_heartbeat_are_joined()
+        {
+            var (gate, roster) = (Gate, PacketText.Nodes());
+            var joined = OfKind(HeartbeatPiece.Kind).ConvertAll(piece => gate.Open(piece, roster, out _));
+            Assert.True(Assert.Single(joined, packet => packet is not null)!.Groups.Length > 20);
+        }
+
+        [Fact]
+        public void Relayed_commands_and_their_answers_open()
+        {
+            List<RelayMessage> messages = [];
+            foreach (var datagram in OfKind(RelayMessage.Kind))
+            {
+                Gate.Open(datagram, PacketText.Nodes(), out var body);
+                messages.Add(RelayMessage.Read(body)!);
+                Assert.Equal(datagram, SealLike(datagram, messages[^1].ToBytes()));
+            }
+
+            var request = messages.Last(m => m.Node.Length > 0 && !m.Content.IsEmpty);
+            Assert.Equal("report", RelayAnswer.Seal.Unpack(request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
+            var pieces = messages.Where(m => m.Id == request.Id && m.Node.Length == 0).OrderBy(m => m.Offset);
+            byte[] answer = [.. pieces.SelectMany(m => m.Content.ToArray())];
+            Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
+        }
     }
 }

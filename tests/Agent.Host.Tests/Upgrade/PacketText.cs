@@ -41,6 +41,8 @@ public static class PacketText
             .. p.Echoes.Select(e => Word("echo", e.Peer, e.Incarnation, e.Sequence, e.Supported, e.Held.Ticks, e.Paths)),
             .. p.Promises.Select(e => Word("promise", e.Node, e.Remaining.Ticks)),
             .. p.Groups.Select(g => Word("group", g.Group, g.State, g.ObeyedTerm, g.ObeyedNumber, g.FailCount, g.Holds)),
+            .. p.Groups.Where(g => g.Eligibility != default)
+                .Select(g => Word("conditions", g.Group, (int)g.Eligibility.State, g.Eligibility.Weight, g.Eligibility.Cause)),
             .. p.Orders.Select(o => Word("order", o.Group, o.Number, o.Target, o.Holds)),
             .. p.Moves.Select(m => Word("move", m.Group, m.Number, m.Target)),
             .. p.Fenced.Select(f => Word("fenced", f.Node, f.Life, f.Off, f.Since.Ticks)),

@@ -5,21 +5,25 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>What agents of the release 2fee6c7 wrote. record.py says how it was recorded.</summary>
-internal static class Release
+/// <summary>What agents of a release wrote. record.py says how it was recorded.</summary>
+public sealed record Release(string Commit)
 {
-    public static Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
+    public static Release First { get; } = new("2fee6c7");
 
-    public static RevisionEnvelope Revision =>
+    public static Release Second { get; } = new("de3be97");
+
+    public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
+
+    public RevisionEnvelope Revision =>
         JsonSerializer.Deserialize(Text("state/a/revision.json"), ContractJson.Default.RevisionEnvelope)!;
 
-    public static string PathOf(string name) => Path.Combine(Folder(), "2fee6c7", name);
+    public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
-    public static string Text(string name) => File.ReadAllText(PathOf(name));
+    public string Text(string name) => File.ReadAllText(PathOf(name));
 
-    public static JsonNode Json(string name) => JsonNode.Parse(Text(name))!;
+    public JsonNode Json(string name) => JsonNode.Parse(Text(name))!;
 
-    public static void CopyState(string node, string to)
+    public void CopyState(string node, string to)
     {
         var from = PathOf("state/" + node);
         foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))

@@ -4,30 +4,38 @@ using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Portal;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Monitoring;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
 /// <summary>Today's agent goes on from what the release left on disk.</summary>
-public sealed class StateDirectoryUpgradeTests : IDisposable
+public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifetime
 {
     /// <summary>Counters appear with their first count, and these depend on the order in which agents start and on the load.</summary>
     private static readonly string[] Incidental = ["/counters/replayed", "/counters/unproven", "/counters/late-steps"];
 
     private readonly TemporaryFolder _folder = new();
 
-    public StateDirectoryUpgradeTests()
+    public Task InitializeAsync()
     {
-        Release.CopyState("a", _folder["a"]);
-        Release.CopyState("b", _folder["b"]);
+        release.CopyState("a", _folder["a"]);
+        release.CopyState("b", _folder["b"]);
+        return Task.CompletedTask;
     }
 
-    public void Dispose() => _folder.Dispose();
+    public Task DisposeAsync()
+    {
+        _folder.Dispose();
+        return Task.CompletedTask;
+    }
 
     [RootFact]
     public async Task Two_agents_start_on_it_hold_the_vip_and_deliver_the_old_events()
@@ -44,13 +52,13 @@ public sealed class StateDirectoryUpgradeTests : IDisposable
         {
             LabCluster.Wait(() => !Missing(node).Any(), () => $"the status of {node} lacks {string.Join(", ", Missing(node))}");
             var status = Status(node).Deserialize(ContractJson.Default.NodeReport)!;
-            Assert.Equal((Release.Revision.Number, Release.Revision.Hash), (status.RevisionNumber, status.RevisionHash));
+            Assert.Equal((release.Revision.Number, release.Revision.Hash), (status.RevisionNumber, status.RevisionHash));
             Assert.Equal(node == "b", status.Membership.Standby);
-            Assert.True(status.Membership.ViewTerm > (long)Release.Json($"state/{node}/core.json")["termCeiling"]!);
+            Assert.True(status.Membership.ViewTerm > (long)release.Json($"state/{node}/core.json")["termCeiling"]!);
             Assert.DoesNotContain(status.Warnings, w => w.StartsWith(NodeWarning.StateDamaged, StringComparison.Ordinal));
         }
 
-        var written = Directory.GetFiles(Release.PathOf("state/a/events"), "*.jsonl").Order().SelectMany(File.ReadLines).ToList();
+        var written = Directory.GetFiles(release.PathOf("state/a/events"), "*.jsonl").Order().SelectMany(File.ReadLines).ToList();
         List<JsonNode?> delivered = [];
         while (delivered.Count <= written.Count && portal.Events.TryTake(out var batch, TimeSpan.FromMinutes(2)))
             delivered.AddRange(batch.AsArray());
@@ -66,17 +74,17 @@ public sealed class StateDirectoryUpgradeTests : IDisposable
         AssertWhole("state/a/core.json", JsonSerializer.Serialize(state.ReadCore(), StateJson.Default.CoreState));
         AssertWhole("state/a/director.json",
             JsonSerializer.Serialize(new DirectorMemory(state.DirectorFile).Notes, DirectorJson.Default.DirectorNotes));
-        Assert.Equal(Release.Text("state/a/ipvs.rules"), IpvsadmText.Save(new TableMemory(state.TableFile).Read()!, thresholds: true));
+        Assert.Equal(release.Text("state/a/ipvs.rules"), IpvsadmText.Save(new TableMemory(state.TableFile).Read()!, thresholds: true));
     }
 
     [Theory]
     [InlineData("status-a.json")]
     [InlineData("status-b.json")]
     public void A_status_of_the_release_is_read_whole(string file) => AssertWhole(file,
-        JsonSerializer.Serialize(Release.Json(file).Deserialize(ContractJson.Default.NodeReport), ContractJson.Default.NodeReport));
+        JsonSerializer.Serialize(release.Json(file).Deserialize(ContractJson.Default.NodeReport), ContractJson.Default.NodeReport));
 
-    private static void AssertWhole(string file, string today) =>
-        Release.AssertNoneGone(Release.Values(Release.Json(file)), Release.Values(JsonNode.Parse(today)));
+    private void AssertWhole(string file, string today) =>
+        Release.AssertNoneGone(Release.Values(release.Json(file)), Release.Values(JsonNode.Parse(today)));
 
     private static IEnumerable<string> EventValues(JsonNode? one) => Release.Values(one, $"event {one!["sequence"]}");
 
@@ -88,7 +96,7 @@ public sealed class StateDirectoryUpgradeTests : IDisposable
     };
 
     private IEnumerable<string> Missing(string node) =>
-        Fields(Release.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)));
+        Fields(release.Json($"status-{node}.json")).Except(Incidental).Except(Fields(Status(node)));
 
     /// <summary>What <c>status --json</c> prints; null while the agent starts.</summary>
     private JsonNode? Status(string node)
@@ -109,15 +117,44 @@ public sealed class StateDirectoryUpgradeTests : IDisposable
         var state = StateDirectory.Open(_folder["a"]);
         var (identity, keys) = (state.ReadIdentity()!, state.ReadKeyRing()!);
         using var key = ECDsa.Create();
-        key.ImportPkcs8PrivateKey(File.ReadAllBytes(Release.PathOf("state/a/agent.key")), out _);
+        key.ImportPkcs8PrivateKey(File.ReadAllBytes(release.PathOf("state/a/agent.key")), out _);
         var portal = new FakePortal(_folder["portal"])
         {
             AgentKey = Convert.ToBase64String(key.ExportSubjectPublicKeyInfo()),
             Enrolled = new EnrollResponse(identity.AgentId, identity.ClusterId, "lab", "a", identity.PortalKey, keys),
             Welcome = new AgentWelcome("lab", "a", keys, null, 0),
         };
-        var text = Release.Text("state/a/identity.json").Replace(identity.Portal!, portal.Address, StringComparison.Ordinal);
+        var text = release.Text("state/a/identity.json").Replace(identity.Portal!, portal.Address, StringComparison.Ordinal);
         File.WriteAllText(_folder["a/identity.json"], text);
         return portal;
+    }
+
+    public sealed class FirstRelease() : StateDirectoryUpgradeTests(Release.First);
+
+    public sealed class SecondRelease() : StateDirectoryUpgradeTests(Release.Second)
+    {
+        [Fact]
+        public void The_record_of_started_resources_is_read_whole()
+        {
+            var group = Assert.Single(new StartedResources(Release.Second.PathOf("started")).Read());
+            var file = Path.GetFileName(Assert.Single(Directory.GetFiles(Release.Second.PathOf("started"))));
+            AssertWhole("started/" + file, JsonSerializer.Serialize(group, ContractJson.Default.Group));
+        }
+
+        [Fact]
+        public void The_pinned_key_of_the_portal_is_read() =>
+            Assert.Equal(Release.Second.Text("state/b/portal.fingerprint").Trim(), StateDirectory.Open(_folder["b"]).ReadFingerprint());
+
+        [Fact]
+        public void No_metric_of_the_agent_has_gone() => Release.AssertNoneGone(
+            File.ReadLines(Release.Second.PathOf("metrics.txt")).Where(line => line is not ['#', ..]).Select(line => line.Split('{')[0]),
+            Scrape().SelectMany(text => text.Split('\n')).Select(line => line.Split('{')[0]));
+
+        private static IEnumerable<string> Scrape()
+        {
+            var report = Release.Second.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
+            var topology = Shared.Topology.CanonicalJson.Parse(Release.Second.Revision.Document).Topology;
+            return new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1).Lines();
+        }
     }
 }

@@ -9,13 +9,17 @@ OUTPUT  a new folder beside this script, named after the release's commit
 
 Three agents enrol at the portal and run in network namespaces, with the addresses of Namespaces/Lab.cs. Needs fence-agents.
   state/          the state directories of a (holds the VIP) and b (standby). The portal stopped first: events are undelivered.
+  started/        what a had recorded under /run about the resources that it started
   packets.jsonl   one datagram of each kind that they sent, with the release's own reading of it; keys.json opens them
   serial.hex      one frame from a serial path
   status-*.json   "status --json" after a start on these directories
   help.txt        "--help" of every command
   environment.txt the environment variables that the release reads
-No packet has the watchdog field, which needs a device; Agent.Core.Tests/Wire/vectors.txt covers it.
+  agent.conf      every setting, as the release accepts it
+  metrics.txt     what a serves on its metrics port
+No packet has a watchdog or a migration, which need a device and libvirt; Agent.Core.Tests/Wire/vectors.txt covers them.
 Every key in the output was made for this recording and protects nothing.
+This script uses the features of the newest release; its history has the versions that recorded the earlier ones.
 The data of a release is never recorded again or edited: a failing upgrade test means that the product has to change.
 """
 import json, os, re, shutil, socket, subprocess, sys, tempfile, threading, time, tty, urllib.error, urllib.request
@@ -25,6 +29,14 @@ binaries, portal, out = (Path(a).resolve() for a in sys.argv[1:])
 work = Path(tempfile.mkdtemp(prefix="record"))
 agent = ["dotnet", binaries / "clusterportal-agent.dll"]
 URL, LAB, NODES = "http://10.88.0.254:5080", "/api/v1/clusters/lab", "abc"
+TLS_URL, METRICS = "https://10.88.0.254:5443", "10.88.0.1:9469"
+SETTINGS = f"""portal = {TLS_URL}
+ca-file = /etc/clusterportal/ca.pem
+proxy = http://user:password@192.0.2.1:3128
+metrics = {METRICS}
+watchdog = /dev/watchdog
+watchdog-seconds = 30
+"""
 processes, namespaces, agents, datagrams, keys = [], [], {}, {}, {}
 
 
@@ -75,7 +87,9 @@ def ask(node, *words):
 
 
 def start_agent(node):
-    agents[node] = start("ip", "netns", "exec", f"{work.name}-{node}", *agent, "run", "--state-dir", work / node)
+    settings = ["--config", work / "a.conf"] if node == "a" else []
+    agents[node] = start("ip", "netns", "exec", f"{work.name}-{node}", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1",
+                         *agent, "run", "--state-dir", work / node, *settings)
 
 
 def stop(process):
@@ -91,7 +105,12 @@ def topology(deadtime=3000, groups=(), paths=(), **more):
         "paths": [{"name": "direct", "kind": "unicast", "interface": "eth1"}, {"name": "all", "kind": "broadcast", "interface": "eth1"},
                   *paths],
         "groups": [{"name": "vip", "preferences": [{"node": "b", "score": 1000}, {"node": "a", "score": 500}],
-                    "resources": [{"kind": "ip", "name": "ip", "address": "10.88.0.50"}, {"kind": "director", "name": "table"}]}, *groups],
+                    "resources": [{"kind": "ip", "name": "ip", "address": "10.88.0.50"}, {"kind": "director", "name": "table"},
+                                  {"kind": "route", "name": "route", "destination": "default", "via": "10.88.0.4", "table": 7, "metric": 5},
+                                  {"kind": "rule", "name": "rule", "priority": 100, "from": "10.88.0.50", "table": 7}],
+                    "conditions": [{"kind": "interface", "name": "link", "interface": "eth1", "weight": 20},
+                                   {"kind": "script", "name": "never", "command": ["/bin/false"], "nodes": ["c"], "weight": -5}],
+                    "notify": [{"on": "start", "command": ["/bin/false"]}]}, *groups],
         "virtualServices": [{"name": "http", "group": "vip", "address": "10.88.0.50", "port": 80,
                              "realServers": [{"address": "10.88.0.4", "forwarding": "masq"}]}],
         "pingGroups": [{"name": "router", "addresses": ["10.88.0.4"]}], "failback": {"mode": "on"}, **more}
@@ -156,6 +175,9 @@ def disturb():
     (out / "serial.hex").write_text(re.search(rb"\x7eCPHB[^\x7e]+\x7e", os.read(master, 4096))[0].hex() + "\n")
     revise(topology(quorum={"policy": "ping", "pingGroup": "router", "acceptSplitRisk": True}))
 
+    barred = {**job("barred"), "conditions": [{"kind": "script", "name": "never", "command": ["/bin/false"]}]}
+    revise(topology(groups=[barred, *(job(f"a-name-so-long-that-heartbeats-need-pieces-{i}") for i in range(24))]))
+    ask("a", "status")  # asks the other members
     power = [{"name": "power", "agent": "fence_dummy", "nodes": list(NODES), "parameters": {"status_file": "/dev/shm/" + work.name}}]
     may_stop = work / "may-stop"
     jobs = [job("stuck", stop=["/usr/bin/test", "-e", str(may_stop)]), job("broken", start=["/bin/false"])]
@@ -171,6 +193,10 @@ def disturb():
     time.sleep(5)
 
 
+def started(node):
+    return Path("/run/clusterportal-started", json.loads((work / node / "identity.json").read_text())["agentId"].replace("-", ""))
+
+
 def record_state(server):
     revise(topology(), "ab")
     stop(server)
@@ -180,17 +206,22 @@ def record_state(server):
     ask("b", "standby")
     until(lambda: runs("a") and not runs("b"))
     time.sleep(3)
+    stop(agents["c"])  # the others remember that it shut down
+    until(lambda: settled("ab"))
+    time.sleep(3)
+    shutil.copytree(started("a"), out / "started")
     agents["a"].kill()  # as a crash leaves it: with what it changed on the node still on record
     for node in NODES:
         stop(agents[node])
     for node in "ab":
-        shutil.copytree(work / node, out / "state" / node, ignore=shutil.ignore_patterns("control.sock"))
+        shutil.copytree(work / node, out / "state" / node, ignore=shutil.ignore_patterns("control.sock", "bin"))
     for node in NODES:
         start_agent(node)
     until(lambda: settled() and runs("a"))
     time.sleep(5)
     for node in "ab":
         (out / f"status-{node}.json").write_text(ask(node, "status", "--json"))
+    (out / "metrics.txt").write_bytes(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{METRICS}/metrics").read())
 
 
 def read_with_release(bodies):
@@ -210,8 +241,13 @@ def read_with_release(bodies):
 
 def record_packets():
     exchange = {d[34:-32]: d for d in list(datagrams) if d[34] in b"?="}
-    beats = [d for d in list(datagrams) if d[34] not in b"?="]
-    kept, seen = [{"datagram": d.hex()} for d in exchange.values()], set()
+    relayed = {d[34:-32]: d for d in list(datagrams) if d[34] in b"!"}
+    pieces = {d[34:-32]: d for d in list(datagrams) if d[34] in b"#"}
+    asked = list(relayed)[-1][1:9]
+    digest = list(pieces)[len(pieces) // 2][1:17]
+    beats = [d for d in list(datagrams) if d[34] not in b"?=!#"]
+    others = [*exchange.values(), *(d for body, d in relayed.items() if body[1:9] == asked), *(d for body, d in pieces.items() if body[1:17] == digest)]
+    kept, seen = [{"datagram": d.hex()} for d in others], set()
     for datagram, reading in zip(beats, read_with_release(d[34:-32] for d in beats)):
         kinds = {datagram[21:26], *re.sub(r"\[\w+\]", "set", re.sub(r"[1-9]\d*", "N", reading)).split()}  # key, path and each field's form
         if not kinds <= seen:
@@ -231,15 +267,18 @@ def record():
     work.chmod(0o755)  # PostgreSQL runs as another user
     out.mkdir()
     socket.sethostname("HOSTNAME")  # the default of --node
+    (work / "a.conf").write_text(f"metrics = {METRICS}\n")
+    (out / "agent.conf").write_text(SETTINGS)
     build_network()
     threading.Thread(target=capture, daemon=True).start()
-    server = start("dotnet", portal / "ClusterPortal.Server.dll", "--DataDirectory", work / "data", "--urls", URL,
-                   "--Bootstrap:TokenFile", work / "token")
+    server = start("dotnet", portal / "ClusterPortal.Server.dll", "--DataDirectory", work / "data", "--urls", f"{URL};{TLS_URL}",
+                   "--PublicUrl", TLS_URL, "--Bootstrap:TokenFile", work / "token")
     until(lambda: "Sign in:" in (work / "log").read_text())
     call("POST", "/api/v1/clusters", topology())
     for node in NODES:
-        token = call("POST", "/api/v1/enrollment-tokens", {"cluster": "lab", "node": node})[0]["secret"]
-        ask(node, "enroll", "--portal", URL, "--token", token, "--node", node)
+        token = call("POST", "/api/v1/enrollment-tokens", {"cluster": "lab", "node": node})[0]
+        address = [TLS_URL, "--fingerprint", re.search(r"sha256//[\w+/=]+", json.dumps(token))[0]] if node == "b" else [URL]
+        ask(node, "enroll", "--portal", *address, "--token", token["secret"], "--node", node)
         start_agent(node)
     disturb()
     record_state(server)
@@ -260,5 +299,7 @@ finally:
         for pid in run("ip", "netns", "pids", host).split():
             subprocess.run(["kill", "-KILL", pid])
         run("ip", "netns", "delete", host)
+    for node in agents:
+        shutil.rmtree(started(node), ignore_errors=True)
     Path("/dev/shm", work.name).unlink(missing_ok=True)
     shutil.rmtree(work)

@@ -29,6 +29,10 @@ public sealed partial class MessageTests
     private static readonly Dictionary<string, string> Released =
         MessageCatalog.Read(typeof(ReleasedMessages), CultureInfo.InvariantCulture);
 
+    /// <summary>Records and agents of 0.2.0 carry these keys.</summary>
+    private static readonly Dictionary<string, string> Keyed =
+        System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(Upgrade.Release.Second.Text("messages.json"))!;
+
     [Fact]
     public void Every_message_has_a_key_and_every_key_a_message()
     {
@@ -52,12 +56,12 @@ public sealed partial class MessageTests
     [Fact]
     public void Every_key_has_Chinese() =>
         None($"Add these keys to {ChineseFile}. A released key stays there when its message is deleted, because old records use it.",
-            English.Keys.Union(Released.Keys, StringComparer.Ordinal).Where(k => !Chinese.ContainsKey(k)));
+            English.Keys.Union(Released.Keys.Concat(Keyed.Keys), StringComparer.Ordinal).Where(k => !Chinese.ContainsKey(k)));
 
     [Fact]
     public void No_Chinese_is_left_without_a_key() =>
         None($"Remove these keys from {ChineseFile}, or add them to {CatalogFile}.",
-            Chinese.Keys.Where(k => !English.ContainsKey(k) && !Released.ContainsKey(k)));
+            Chinese.Keys.Where(k => !English.ContainsKey(k) && !Released.ContainsKey(k) && !Keyed.ContainsKey(k)));
 
     [Fact]
     public void All_wordings_of_a_key_have_the_same_arguments()
@@ -65,7 +69,7 @@ public sealed partial class MessageTests
         None($"In {CatalogFile}, use {{0}}, {{1}} and so on exactly once each, in any order.",
             English.Where(e => !MessageCatalog.Placeholders(e.Value).Order().Index().All(p => p.Index == p.Item)).Select(e => e.Key));
         None("The English, the Chinese and the released wording must use the same arguments. Other arguments need a new key.",
-            English.Concat(Released).Where(e => Chinese.TryGetValue(e.Key, out var chinese)
+            English.Concat(Released).Concat(Keyed).Where(e => Chinese.TryGetValue(e.Key, out var chinese)
                 && !MessageCatalog.Placeholders(chinese).ToHashSet().SetEquals(MessageCatalog.Placeholders(e.Value))).Select(e => e.Key));
     }
 

@@ -1,28 +1,30 @@
+using System.CommandLine;
 using System.Net.Http.Json;
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Host.Tests.Upgrade;
 using ClusterPortal.Client;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Tests.Upgrade;
 
 /// <summary>Nothing that the release offered to other programs has gone. Additions are allowed.</summary>
-[Collection(RestoredCollection.Name)]
-public sealed class InterfaceTests(UpgradedPortal.FromBackup portal)
+public abstract class InterfaceTests(UpgradedPortal portal)
 {
     private static readonly string[] Prose = ["description", "summary", "example", "examples"];
 
     [Fact]
     public void The_backup_of_the_release_restores_whole() =>
-        Release.AssertNoneGone(Release.Lines(Release.Json("answers.json")), Release.Lines(portal.Answers));
+        Release.AssertNoneGone(Release.Lines(portal.Release.Json("answers.json")), Release.Lines(portal.Answers));
 
     [Fact]
     public async Task No_route_parameter_field_or_enum_value_has_gone_and_none_has_become_required()
     {
-        using var admin = portal.With(Release.Token("admin"));
+        using var admin = portal.With(portal.Release.Token("admin"));
         var today = Contract(await admin.GetFromJsonAsync<JsonObject>("/swagger/v1/swagger.json"), "").ToList();
-        var released = Contract(Release.Json("openapi.json"), "").ToHashSet(StringComparer.Ordinal);
+        var released = Contract(portal.Release.Json("openapi.json"), "").ToHashSet(StringComparer.Ordinal);
         Release.AssertNoneGone(released, today);
 
         // What declares a requirement is a schema, a request body, or an operation through one of its parameters.
@@ -34,8 +36,8 @@ public sealed class InterfaceTests(UpgradedPortal.FromBackup portal)
     [Fact]
     public async Task Routes_outside_the_OpenAPI_document_answer_as_before()
     {
-        using var admin = portal.With(Release.Token("admin"));
-        var (released, today) = (Release.Json("routes.json"), new JsonObject());
+        using var admin = portal.With(portal.Release.Token("admin"));
+        var (released, today) = (portal.Release.Json("routes.json"), new JsonObject());
         foreach (var (route, _) in released)
         {
             using var request = new HttpRequestMessage(HttpMethod.Parse(route.Split(' ')[0]), route.Split(' ')[1]);
@@ -63,15 +65,15 @@ public sealed class InterfaceTests(UpgradedPortal.FromBackup portal)
         var program = File.ReadAllBytes(typeof(Program).Assembly.Location);
         // ECMA-335 II.24.2.4: the length in bytes, the UTF-16 text and a flag byte.
         bool IsLiteral(string name) => program.AsSpan().IndexOf([(byte)((2 * name.Length) + 1), .. Encoding.Unicode.GetBytes(name)]) >= 0;
-        var released = File.ReadAllLines(Release.PathOf("settings.txt"));
+        var released = File.ReadAllLines(portal.Release.PathOf("settings.txt"));
         Release.AssertNoneGone(released, released.Where(IsLiteral));
     }
 
-    private static void AssertListed(string file, IDictionary<string, string[]> today)
+    private void AssertListed(string file, IDictionary<string, string[]> today)
     {
         static IEnumerable<string> Lines(IDictionary<string, string[]> listing) =>
             listing.SelectMany(type => type.Value.Select(member => $"{type.Key}: {member}").Prepend(type.Key));
-        Release.AssertNoneGone(Lines(Release.Json(file).Deserialize<Dictionary<string, string[]>>()!), Lines(today));
+        Release.AssertNoneGone(Lines(portal.Release.Json(file).Deserialize<Dictionary<string, string[]>>()!), Lines(today));
     }
 
     /// <summary>The document without its prose, as lines that do not depend on the order of lists.</summary>
@@ -83,10 +85,21 @@ public sealed class InterfaceTests(UpgradedPortal.FromBackup portal)
         JsonArray items => items.SelectMany(i => Contract(i, i is JsonObject named ? $"{path}/{named["name"]}" : path)),
         _ => [$"{path} = {node?.ToJsonString()}"],
     };
-}
 
-[CollectionDefinition(Name)]
-public sealed class RestoredCollection : ICollectionFixture<UpgradedPortal.FromBackup>
-{
-    public const string Name = "restored";
+    [Collection(nameof(FirstBackup))]
+    public sealed class FirstRelease(FirstBackup restored) : InterfaceTests(restored);
+
+    [Collection(nameof(SecondBackup))]
+    public sealed class SecondRelease(SecondBackup restored) : InterfaceTests(restored)
+    {
+        /// <summary>By reflection, because the tests only build the CLI and do not reference it.</summary>
+        [Fact]
+        public void No_command_argument_flag_or_default_of_the_CLI_has_gone()
+        {
+            var file = GetType().Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "Cli").Value!;
+            var build = Assembly.LoadFrom(file).GetType("ClusterPortal.Client.Cli.Commands.CommandLine", throwOnError: true)!
+                .GetMethod("Build", BindingFlags.NonPublic | BindingFlags.Static)!;
+            ReleasedHelp.AssertStillOffered(Release.Second.Text("help.txt"), (Command)build.Invoke(null, null)!);
+        }
+    }
 }

@@ -8,25 +8,25 @@ using Microsoft.AspNetCore.SignalR.Client;
 namespace ClusterPortal.Server.Tests.Upgrade;
 
 /// <summary>Dashboards and alert rules that were written for the release's <c>/metrics</c> keep working.</summary>
-[Collection(RestoredCollection.Name)]
-public sealed partial class MetricsTests(UpgradedPortal.FromBackup portal)
+public abstract partial class MetricsTests(UpgradedPortal portal)
 {
     /// <summary>These appear only after something that a test cannot bring about in seconds: idle memory, a failed SQL command.</summary>
     private static readonly string[] Occasional = ["aspnetcore_memory_pool_evicted_bytes_total", "db_client_operation_failed_total"];
 
-    private static NodeReport ReleasedReport =>
-        Release.Json("status.json")["nodes"]![0]!["report"].Deserialize(ContractJson.Default.NodeReport)!;
+    private NodeReport ReleasedReport =>
+        portal.Release.Json("status.json")["nodes"]![0]!["report"].Deserialize(ContractJson.Default.NodeReport)!;
 
     [Fact]
     public Task Every_metric_keeps_its_name_type_labels_and_buckets() => portal.AsAgentAsync(async hub =>
     {
         using var browser = portal.With(token: null);
         await browser.GetAsync("/api/v1/me");
-        await browser.PostAsJsonAsync("/api/v1/sign-in", new { name = "ada", password = Release.Json("credentials.json")["password"] });
+        var password = portal.Release.Json("credentials.json")["password"];
+        await browser.PostAsJsonAsync("/api/v1/sign-in", new { name = "ada", password });
         using (var closed = portal.With(token: null))
             await closed.GetAsync("/sign-in");
 
-        var released = Release.Text("metrics.txt").Split('\n')
+        var released = portal.Release.Text("metrics.txt").Split('\n')
             .Where(line => !Occasional.Any(name => line.Contains(name, StringComparison.Ordinal))).ToList();
         // Only the agent of node a is connected. The values of the framework's labels depend on the traffic.
         var expected = Shape(released).Where(line => !OtherNodes().IsMatch(line)).ToList();
@@ -39,7 +39,7 @@ public sealed partial class MetricsTests(UpgradedPortal.FromBackup portal)
     public async Task Series_of_a_deleted_cluster_disappear()
     {
         static bool HasIt(string[] lines) => lines.Any(line => line.Contains("cluster=\"brief\"", StringComparison.Ordinal));
-        using var admin = portal.With(Release.Token("admin"));
+        using var admin = portal.With(portal.Release.Token("admin"));
         (await admin.PostAsync("/api/v1/clusters", PortalFixture.Json(Samples.Topology("brief")))).EnsureSuccessStatusCode();
         await portal.UntilAsync(async () => HasIt(await ScrapeAsync()));
         (await PortalFixture.DeleteAsync(admin, "/api/v1/clusters/brief")).EnsureSuccessStatusCode();
@@ -107,4 +107,10 @@ public sealed partial class MetricsTests(UpgradedPortal.FromBackup portal)
         Assert.Equal("text/plain", answer.EnsureSuccessStatusCode().Content.Headers.ContentType?.MediaType);
         return (await answer.Content.ReadAsStringAsync()).Split('\n');
     }
+
+    [Collection(nameof(FirstBackup))]
+    public sealed class FirstRelease(FirstBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(SecondBackup))]
+    public sealed class SecondRelease(SecondBackup restored) : MetricsTests(restored);
 }

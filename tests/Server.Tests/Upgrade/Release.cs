@@ -3,16 +3,20 @@ using System.Text.Json.Nodes;
 
 namespace ClusterPortal.Server.Tests.Upgrade;
 
-/// <summary>What the release 2fee6c7 wrote and answered. record.py says how it was recorded.</summary>
-internal static class Release
+/// <summary>What a release wrote and answered. record.py says how it was recorded.</summary>
+public sealed record Release(string Commit, string Version)
 {
-    public static string PathOf(string name) => Path.Combine(Folder(), "2fee6c7", name);
+    public static Release First { get; } = new("2fee6c7", "0.1.0");
 
-    public static string Text(string name) => File.ReadAllText(PathOf(name));
+    public static Release Second { get; } = new("de3be97", "0.2.0");
 
-    public static JsonObject Json(string name) => JsonNode.Parse(Text(name))!.AsObject();
+    public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
-    public static string Token(string name) => (string)Json("credentials.json")["tokens"]![name]!;
+    public string Text(string name) => File.ReadAllText(PathOf(name));
+
+    public JsonObject Json(string name) => JsonNode.Parse(Text(name))!.AsObject();
+
+    public string Token(string name) => (string)Json("credentials.json")["tokens"]![name]!;
 
     public static void AssertNoneGone(IEnumerable<string> released, IEnumerable<string> today)
     {
@@ -25,7 +29,7 @@ internal static class Release
     /// <summary>Each value of a document on a line of its own, after its path. Added members only add lines.</summary>
     public static IEnumerable<string> Lines(JsonNode? node, string path = "") => node switch
     {
-        JsonValue url when path.Contains("/alerts/webhooks/", StringComparison.Ordinal) => // the release showed their secrets
+        JsonValue url when path.Contains("/alerts/webhooks/", StringComparison.Ordinal) => // 0.1.0 showed their secrets
             [$"{path} = {Shared.Topology.Secrets.HideWebhook(url.ToString())}"],
         JsonObject members => members.SelectMany(m => Lines(m.Value, $"{path}/{m.Key}")),
         JsonArray items => items.SelectMany((item, i) => Lines(item, $"{path}/{i}")).Append($"{path} has {items.Count} items"),

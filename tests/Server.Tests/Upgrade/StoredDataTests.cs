@@ -8,11 +8,11 @@ using Microsoft.AspNetCore.SignalR.Client;
 namespace ClusterPortal.Server.Tests.Upgrade;
 
 /// <summary>A database that the release wrote is migrated, opens whole and can be used further.</summary>
-public sealed class StoredDataTests(UpgradedPortal.FromDatabase portal) : IClassFixture<UpgradedPortal.FromDatabase>
+public abstract class StoredDataTests(UpgradedPortal portal)
 {
     [Fact]
     public void Clusters_revisions_events_operations_history_users_and_audit_entries_are_the_same() =>
-        Release.AssertNoneGone(Release.Lines(Release.Json("answers.json")), Release.Lines(portal.Answers));
+        Release.AssertNoneGone(Release.Lines(portal.Release.Json("answers.json")), Release.Lines(portal.Answers));
 
     [Theory]
     [InlineData("ada", Roles.Admin)]
@@ -25,31 +25,34 @@ public sealed class StoredDataTests(UpgradedPortal.FromDatabase portal) : IClass
         signedIn.EnsureSuccessStatusCode();
         Assert.Equal(new PortalUser(user, role), await browser.GetFromJsonAsync<PortalUser>("/api/v1/me"));
 
-        using var program = portal.With(Release.Token(role));
+        using var program = portal.With(portal.Release.Token(role));
         Assert.Equal(role, (await program.GetFromJsonAsync<PortalUser>("/api/v1/me"))!.Role);
     }
 
     [Fact]
     public async Task A_revoked_token_and_a_deleted_user_stay_out()
     {
-        using var program = portal.With(Release.Token("revoked"));
+        using var program = portal.With(portal.Release.Token("revoked"));
         Assert.Equal(HttpStatusCode.Unauthorized, (await program.GetAsync("/api/v1/me")).StatusCode);
         using var browser = portal.With(token: null);
         Assert.Equal(HttpStatusCode.Unauthorized, (await browser.PostAsJsonAsync("/api/v1/sign-in", Credentials("gone"))).StatusCode);
     }
 
-    [Theory]
-    [InlineData("lvs-dr-pair")]
-    [InlineData("keepalived-pair")]
-    [InlineData("pacemaker-partition")]
-    public Task An_imported_cluster_can_still_be_changed(string cluster) => ChangeAsync(cluster);
+    [Fact]
+    public async Task Every_stored_cluster_can_still_be_changed()
+    {
+        var clusters = portal.Answers.Select(a => a.Key.Split('/')).Where(path => path is [.., not "web", "topology"]).ToList();
+        Assert.NotEmpty(clusters);
+        foreach (var path in clusters)
+            await ChangeAsync(path[^2]);
+    }
 
     [Fact]
     public Task An_enrolled_agent_connects_keeps_its_keys_and_can_verify_the_next_revision() => portal.AsAgentAsync(async hub =>
     {
-        var state = Release.Json("agent.json");
+        var state = portal.Release.Json("agent.json");
         var held = state["revision"].Deserialize(ContractJson.Default.RevisionEnvelope)!;
-        var hello = new AgentHello("0.1.0", "0", held.Number, held.Hash);
+        var hello = new AgentHello(portal.Release.Version, "0", held.Number, held.Hash);
         var welcome = await hub.InvokeAsync<AgentWelcome>(nameof(IAgentHub.Hello), hello);
         Assert.Null(welcome.Revision);
         Assert.Equal(state["keyring"].Deserialize(ContractJson.Default.KeyRing)!.Keys, welcome.Keys.Keys);
@@ -64,7 +67,7 @@ public sealed class StoredDataTests(UpgradedPortal.FromDatabase portal) : IClass
     [Fact]
     public async Task The_audit_chain_verifies_across_old_and_new_entries()
     {
-        using var admin = portal.With(Release.Token("admin"));
+        using var admin = portal.With(portal.Release.Token("admin"));
         (await admin.PostAsJsonAsync("/api/v1/tokens", new { name = "new", role = Roles.Viewer })).EnsureSuccessStatusCode();
         Assert.Contains("The audit log is intact.", await portal.RunAsync("verify-audit"), StringComparison.Ordinal);
     }
@@ -79,19 +82,40 @@ public sealed class StoredDataTests(UpgradedPortal.FromDatabase portal) : IClass
         Assert.StartsWith("PGDMP", await File.ReadAllTextAsync(backup), StringComparison.Ordinal);
     }
 
-    private static object Credentials(string name) => new { name, password = (string)Release.Json("credentials.json")["password"]! };
+    private object Credentials(string name) =>
+        new { name, password = (string)portal.Release.Json("credentials.json")["password"]! };
 
     /// <summary>With the ETag that the release gave out.</summary>
     private async Task ChangeAsync(string cluster)
     {
         var path = $"/api/v1/clusters/{cluster}";
-        var answers = Release.Json("answers.json");
+        var answers = portal.Release.Json("answers.json");
         var topology = answers[path + "/topology"]!;
         topology["alerts"] = JsonSerializer.SerializeToNode(new { mail = (string[])["new@example.invalid"] });
         using var request = new HttpRequestMessage(HttpMethod.Put, path + "/topology") { Content = JsonContent.Create(topology) };
         request.Headers.Add("If-Match", answers[path].Deserialize<ClusterInfo>(JsonSerializerOptions.Web)!.ETag);
-        using var admin = portal.With(Release.Token("admin"));
+        using var admin = portal.With(portal.Release.Token("admin"));
         using var answer = await admin.SendAsync(request);
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+
+    public sealed class FirstRelease(FirstDatabase stored) : StoredDataTests(stored), IClassFixture<FirstDatabase>;
+
+    public sealed class SecondRelease(SecondDatabase stored) : StoredDataTests(stored), IClassFixture<SecondDatabase>
+    {
+        private readonly SecondDatabase _portal = stored;
+
+        [Fact]
+        public async Task A_limited_user_and_token_stay_limited()
+        {
+            using var browser = _portal.With(token: null);
+            (await browser.PostAsJsonAsync("/api/v1/sign-in", Credentials("lim"))).EnsureSuccessStatusCode();
+            using var program = _portal.With(Release.Second.Token("limited"));
+            foreach (var client in (HttpClient[])[browser, program])
+            {
+                Assert.Equal(HttpStatusCode.OK, (await client.GetAsync("/api/v1/clusters/web")).StatusCode);
+                Assert.False((await client.GetAsync("/api/v1/clusters/rare")).IsSuccessStatusCode);
+            }
+        }
     }
 }

@@ -12,7 +12,7 @@ using Npgsql;
 namespace ClusterPortal.Server.Tests.Upgrade;
 
 /// <summary>Today's portal as a process, started with the release's flags on the release's data.</summary>
-public abstract class UpgradedPortal : IAsyncLifetime
+public abstract class UpgradedPortal(Release release) : IAsyncLifetime
 {
     public const string ScrapeToken = "a-scrape-token-of-some-length";
 
@@ -24,6 +24,8 @@ public abstract class UpgradedPortal : IAsyncLifetime
 
     /// <value>The recorded requests, asked again before any test could add to the data.</value>
     public JsonObject Answers { get; } = [];
+
+    public Release Release => release;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("cpu").FullName;
 
@@ -115,7 +117,7 @@ public abstract class UpgradedPortal : IAsyncLifetime
     }
 
     /// <summary>The release's backup, restored into a new data directory.</summary>
-    public sealed class FromBackup : UpgradedPortal
+    public abstract class FromBackup(Release release) : UpgradedPortal(release)
     {
         protected override string[] Flags => ["--DataDirectory", Folder, "--DataDirectory:Volatile", "true"];
 
@@ -123,7 +125,7 @@ public abstract class UpgradedPortal : IAsyncLifetime
     }
 
     /// <summary>The release's database, on a server that the portal does not run itself.</summary>
-    public sealed class FromDatabase : UpgradedPortal
+    public abstract class FromDatabase(Release release) : UpgradedPortal(release)
     {
         private readonly string _database = Directory.CreateTempSubdirectory("cpu").FullName;
         private PrivatePostgres? _postgres;

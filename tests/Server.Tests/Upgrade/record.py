@@ -3,25 +3,28 @@
 
     sudo unshare --net ./record.py CHECKOUT PORTAL OUTPUT
 
-CHECKOUT  the release's source, after: dotnet build Agent/Host -c Release
+CHECKOUT  the release's source, after: dotnet build Agent/Host -c Release; dotnet build Client/Cli -c Release
 PORTAL    the folder written there by: dotnet publish Server -c Release -o PORTAL
 OUTPUT    a new folder beside this script, named after the release's commit
 
 The portal runs with its own PostgreSQL and is filled over REST. Three real agents run in network namespaces.
 Every key, token and password in the output was made for this recording and protects nothing.
+This script uses the features of the newest release; its history has the versions that recorded the earlier ones.
 The data of a release is never recorded again or edited: a failing upgrade test means that the product has to change.
 """
 import base64, glob, json, os, re, shutil, subprocess, sys, tempfile, time, urllib.error, urllib.request
 from pathlib import Path
+from xml.etree import ElementTree
 
 checkout, portal, out = (Path(a).resolve() for a in sys.argv[1:])
 work = Path(tempfile.mkdtemp(prefix="record"))
 server = ["dotnet", portal / "ClusterPortal.Server.dll"]
 agent = ["dotnet", checkout / "Agent/Host/bin/Release/net10.0/clusterportal-agent.dll"]
+cli = ["dotnet", checkout / "Client/Cli/bin/Release/net10.0/clusterportal.dll"]
 URL, PASSWORD, NODES, WEB = "http://127.0.0.1:5080", "a password of the release", ["a", "b", "c"], "/api/v1/clusters/web"
 UNDOCUMENTED = ["GET /healthz", "GET /readyz", "GET /metrics", "POST /metrics", "GET /swagger/index.html", "GET /sign-in",
                 "GET /culture/en", "POST /account/sign-in", "POST /account/once", "POST /account/sign-out",
-                "POST /hubs/live/negotiate", "GET /_framework/blazor.web.js"]
+                "POST /hubs/live/negotiate", "GET /_framework/blazor.web.js", "GET /install/node.sh", "GET /install/fingerprint"]
 processes, namespaces, admin = [], [], None
 
 
@@ -40,7 +43,8 @@ def save(name, value):
 
 def send(method, path, body=None, headers=None):
     headers = {"Authorization": f"Bearer {admin}", "Content-Type": "application/json", **(headers or {})}
-    request = urllib.request.Request(URL + path, None if body is None else json.dumps(body).encode(), headers, method=method)
+    content = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    request = urllib.request.Request(URL + path, content, headers, method=method)
     try:
         answer = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request)
     except urllib.error.HTTPError as refused:
@@ -67,7 +71,7 @@ def until(condition):
 
 
 def owner():
-    return re.findall(r'vip_owner\{cluster="web",node="(\w)"', call("GET", "/metrics"))
+    return re.findall(r'vip_owner\{cluster="web",[^}]*node="(\w)"', call("GET", "/metrics"))
 
 
 def settled():
@@ -86,6 +90,9 @@ def add_access():
     change("DELETE", "/api/v1/users/gone")
     tokens = {name: call("POST", "/api/v1/tokens", {"name": name, "role": name.replace("revoked", "admin"), "days": 0})["secret"]
               for name in ("admin", "operator", "viewer", "revoked")}
+    limit = {"role": "operator", "clusters": ["web"]}
+    call("PUT", "/api/v1/users/lim", {**limit, "password": PASSWORD}, {"If-None-Match": "*"})
+    tokens["limited"] = call("POST", "/api/v1/tokens", {**limit, "name": "limited", "days": 0})["secret"]
     change("DELETE", "/api/v1/tokens/" + next(t["id"] for t in call("GET", "/api/v1/tokens") if t["name"] == "revoked"))
     for password in PASSWORD, "a wrong password":
         send("POST", "/api/v1/sign-in", {"name": "ada", "password": password})
@@ -104,6 +111,46 @@ def add_imports():
     call("POST", "/api/v1/clusters/lvs-dr-pair/revisions/1/rollback", None, {"If-Match": etag})
 
 
+def add_examples():
+    for example in sorted((checkout / "examples").glob("*.yaml")):
+        call("POST", "/api/v1/clusters", example.read_bytes(), {"Content-Type": "application/yaml"})
+    call("POST", "/api/v1/clusters", rare_fields())
+
+
+def rare_fields():
+    """What no example has."""
+    nodes = [{"name": n, "roles": ["director"], "interfaces": {"eth0": "ens3"}} for n in NODES]
+    conditions = [{"kind": "script", "name": "script", "command": ["/bin/true", "--token", "a token"], "user": "nobody", "weight": -5},
+                  {"kind": "process", "name": "process", "process": "sshd", "arguments": ["-D"], "match": "partial", "maximum": 9},
+                  {"kind": "systemd", "name": "unit", "unit": "ssh.service", "rise": 2, "fall": 3, "initFail": True},
+                  {"kind": "interface", "name": "link", "interface": "eth0", "nodes": ["a"]},
+                  {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True}]
+    routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100"}, {"kind": "director", "name": "table", "conntrack": True},
+               {"kind": "route", "name": "route", "destination": "default", "via": "192.0.2.254", "table": 7, "metric": 5, "prepend": True},
+               {"kind": "route", "name": "hole", "destination": "198.51.100.0/24", "type": "blackhole"},
+               {"kind": "rule", "name": "rule", "priority": 100, "from": "192.0.2.100", "fwmark": 3, "table": 7}]
+    services = [{"kind": "filesystem", "name": "share", "device": "//192.0.2.9/share", "directory": "/srv/share", "fsType": "cifs",
+                 "options": "username=share,password=of-the-share", "mustAnswer": True},
+                {"kind": "lsb", "name": "init", "script": "legacy", "statusWords": True},
+                {"kind": "ocf", "name": "ocf", "type": "Dummy", "parameters": {"fake": "two\nlines"}, "secretParameters": ["fake"],
+                 "disabled": True}]
+    check = {"type": "negotiate", "service": "http", "request": "/", "statuses": "200-299 302", "redirects": 2, "retryIntervalMs": 500,
+             "login": "check", "password": "of the check"}
+    return {
+        "name": "rare", "nodes": nodes, "paths": [{"name": "lan", "kind": "broadcast", "network": "192.0.2.0"}],
+        "groups": [{"name": "vip", "resources": routing, "conditions": conditions,
+                    "notify": [{"on": "start", "command": ["/bin/true", "{score}"], "user": "nobody", "timeoutMs": 5000}]},
+                   {"name": "services", "resources": services, "takeover": "timeout", "unmanaged": True,
+                    "constraints": [{"kind": "after", "group": "vip", "optional": True}]}],
+        "virtualServices": [{"name": "http", "group": "vip", "address": "192.0.2.100", "port": 80, "check": check,
+                             "realServers": [{"address": "192.0.2.3"}]}],
+        "fenceDevices": [{"name": "power", "agent": "fence_ipmilan", "nodes": NODES, "parameters": {"password": "of the device"},
+                          "nodeDelaysMs": {"a": 5000}, "randomDelayMs": 1000, "plugParameter": "none"},
+                         {"name": "disk", "agent": "fence_scsi", "nodes": NODES, "action": "off", "unfence": True}],
+        "fenceLevels": [{"name": "both", "nodes": NODES, "devices": ["disk", "power"]}],
+        "alerts": {"webhooks": [URL + "/no-receiver?token=of-the-webhook"]}}
+
+
 def start_agent(node):
     return start("ip", "netns", "exec", f"{work.name}-{node}", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1",
                  *agent, "run", "--state-dir", work / node)
@@ -116,7 +163,9 @@ def add_running_cluster():
                   for i, n in enumerate(NODES)],
         "paths": [{"name": "lan", "kind": "unicast", "interface": "eth0"}],
         "groups": [{"name": "vip", "preferences": [{"node": "a", "score": 100}, {"node": "b", "score": 50}],
-                    "resources": [{"kind": "ip", "name": "ip", "address": "192.0.2.100"}, {"kind": "director", "name": "table"}]}],
+                    "resources": [{"kind": "ip", "name": "ip", "address": "192.0.2.100"}, {"kind": "director", "name": "table"}],
+                    "conditions": [{"kind": "file", "name": "drain", "file": "/run/no-such-file"}],
+                    "notify": [{"on": "start", "command": ["/bin/false"]}]}],
         "virtualServices": [{"name": "http", "group": "vip", "address": "192.0.2.100", "port": 80,
                              "realServers": [{"address": "192.0.2.3"}]}],
         "alerts": {"mail": ["ops@example.invalid"], "webhooks": [URL + "/no-receiver"]}})
@@ -152,7 +201,25 @@ def stored_answers(moment):
         cluster = "/api/v1/clusters/" + name
         paths += [cluster + p for p in ("", "/topology", "/revisions", "/revisions/2/diff", "/operations", "/events?limit=500")]
         paths += [f"{cluster}/revisions/{r['number']}" for r in call("GET", cluster + "/revisions")]
+    for name in "rare", *sorted(example.stem for example in (checkout / "examples").glob("*.yaml")):
+        paths += [f"/api/v1/clusters/{name}", f"/api/v1/clusters/{name}/topology"]
     return {path: call("GET", path) for path in paths}
+
+
+def help_of(*command):
+    text = run(*cli, *command, "--help")
+    below = re.findall(r"^  ([a-z][\w-]*)", text.partition("Commands:")[2], re.M)
+    return " ".join(["$", *command]) + "\n" + text + "".join(help_of(*command, word) for word in below)
+
+
+def record_source():
+    source = "".join(Path(f).read_text() for f in glob.glob(f"{checkout}/Server/*/*.cs"))
+    reads = r'onfiguration(?:\[|, |\.Get(?:Value|Section|ConnectionString)\()|GetEnvironmentVariable\(|string (?:Setting|Own) = '
+    names = re.findall(f'(?:{reads})"([^"]+)"', source)
+    names += re.findall(r'(?:Text|GetSection)\("(\w+)"', (checkout / "Server/Access/OidcSettings.cs").read_text())
+    save("settings.txt", "".join(name + "\n" for name in sorted(set(names))))
+    catalog = ElementTree.parse(checkout / "Shared/Contracts/MessageCatalog.resx")
+    save("messages.json", {row.get("name"): row.findtext("value") for row in catalog.findall("data")})
 
 
 def record_reflection():
@@ -183,6 +250,7 @@ def record():
     admin = (work / "token").read_text().strip()
     tokens = add_access()
     add_imports()
+    add_examples()
     agents = add_running_cluster()
     moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     save("status.json", call("GET", WEB + "/status"))
@@ -207,9 +275,9 @@ def record():
     dump = run("pg_dump", "--inserts", "--no-owner", "-h", work / "data/pg", "-U", "portal", "postgres",
                env={**os.environ, "PGPASSWORD": password})
     save("portal.sql", re.sub(r"^\\(un)?restrict .*\n", "", dump, flags=re.M))  # psql's own commands are not SQL
-    source = "".join(Path(f).read_text() for f in glob.glob(f"{checkout}/Server/*/*.cs"))
-    names = re.findall(r'(?:onfiguration\[|onfiguration\.GetValue\(|GetEnvironmentVariable\()"([^"]+)"', source)
-    save("settings.txt", "".join(name + "\n" for name in sorted(set(names))))
+    save("help.txt", help_of())
+    save(".gitattributes", "* -text linguist-generated\n")
+    record_source()
     record_reflection()
 
 

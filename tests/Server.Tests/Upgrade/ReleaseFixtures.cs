@@ -1,0 +1,15 @@
+namespace ClusterPortal.Server.Tests.Upgrade;
+
+public sealed class FirstBackup() : UpgradedPortal.FromBackup(Release.First);
+
+public sealed class SecondBackup() : UpgradedPortal.FromBackup(Release.Second);
+
+public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
+
+public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
+
+[CollectionDefinition(nameof(FirstBackup))]
+public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
+
+[CollectionDefinition(nameof(SecondBackup))]
+public sealed class SecondBackupCollection : ICollectionFixture<SecondBackup>;
