@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using System.Text;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Topology;
@@ -9,27 +7,18 @@ namespace ClusterPortal.Shared.Topology;
 /// <summary>Removes a topology's secrets from what agents say: a failing program may print its command line or its parameters.</summary>
 public sealed class Redactor
 {
-    /// <summary>Shorter values, such as <c>1</c> for a parameter named passive, occur everywhere by chance.</summary>
-    private const int Shortest = 4;
-
-    /// <summary>Of a longer secret only the start is looked for, which keeps the search table small.</summary>
-    private const int Searched = 32;
-
     /// <summary>How many secrets of earlier revisions are remembered.</summary>
     private const int MostFormer = 1_000;
 
     private static readonly ConditionalWeakTable<ClusterTopology, Redactor> Known = [];
 
     private readonly string[] _newestFirst;
-    private readonly string[] _longestFirst;
-    private readonly SearchValues<string> _starts;
+    private readonly SecretSearch _search;
 
     private Redactor(IEnumerable<string> secrets)
     {
-        _newestFirst = [.. secrets.Where(value => value.Length >= Shortest).Distinct(StringComparer.Ordinal)];
-        _longestFirst = [.. _newestFirst.OrderByDescending(value => value.Length)];
-        _starts =
-            SearchValues.Create([.. _longestFirst.Select(value => value[..Math.Min(value.Length, Searched)])], StringComparison.Ordinal);
+        _newestFirst = [.. secrets.Where(value => value.Length >= SecretSearch.Shortest).Distinct(StringComparer.Ordinal)];
+        _search = new(_newestFirst);
     }
 
     public static Redactor Of(ClusterTopology topology) =>
@@ -45,20 +34,13 @@ public sealed class Redactor
 
     /// <summary>The same instance if it holds no secret, so that it keeps its message key.</summary>
     [return: NotNullIfNotNull(nameof(text))]
-    public string? Clean(string? text)
-    {
-        if (text is null || !text.AsSpan().ContainsAny(_starts))
-            return text;
-        var clean = new StringBuilder(text);
-        foreach (var secret in _longestFirst.Where(secret => text.Contains(secret, StringComparison.Ordinal)))
-            clean.Replace(secret, TopologyDiff.Blot);
-        return KeyedText.OrVerbatim(clean.ToString());
-    }
+    public string? Clean(string? text) =>
+        text is not null && _search.Hide(text) is var clean && !ReferenceEquals(clean, text) ? KeyedText.OrVerbatim(clean) : text;
 
     public NodeReport Clean(NodeReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        return _longestFirst.Length == 0 ? report : report with
+        return _newestFirst.Length == 0 ? report : report with
         {
             Groups = report.Groups.Changed((g, _) => Holds(g.Error) ? g with { Error = Clean(g.Error) } : g),
             Resources = report.Resources.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
@@ -80,7 +62,7 @@ public sealed class Redactor
         {
             Data = happened.Data.ToDictionary(
                 d => d.Key,
-                d => d.Key is "reason" or "detail" || d.Value.Contains(' ', StringComparison.Ordinal) ? Clean(d.Value) : d.Value,
+                d => d.Key is "reason" or "detail" or "error" or "result" || d.Value.AsSpan().ContainsAny(' ', '…') ? Clean(d.Value) : d.Value,
                 StringComparer.Ordinal),
         };
     }
@@ -91,5 +73,5 @@ public sealed class Redactor
         return result with { Error = Clean(result.Error), Findings = result.Findings?.Changed((finding, _) => Clean(finding)) };
     }
 
-    private bool Holds(string? text) => text.AsSpan().ContainsAny(_starts);
+    private bool Holds(string? text) => !ReferenceEquals(Clean(text), text);
 }

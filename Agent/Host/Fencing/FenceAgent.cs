@@ -153,6 +153,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     private string Words(ProgramEnd end)
     {
         var said = end.Trouble is { } trouble ? trouble : end.Said.Length > 0 ? end.Said : Sentence.Text($"exit code {end.ExitCode}");
+        said = Redactor.Of(new ClusterTopology { Name = "", FenceDevices = [device] }).Clean(said); // the loop adds the shortest ones
         foreach (var (name, value) in device.Parameters)
         {
             if ((Secrets.IsSecret(name) || device.SecretParameters?.Contains(name, StringComparer.Ordinal) == true) && value.Length > 0)

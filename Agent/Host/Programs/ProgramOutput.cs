@@ -50,7 +50,7 @@ internal sealed class ProgramOutput
         {
             _text.Append(read);
             if (_text.Length > Longest)
-                _text.Remove(0, _text.Length - Longest);
+                _text.Remove(0, _text.Length - Longest)[0] = '…'; // the portal's redactor looks for the rest of a secret after this mark
         }
     }
 }

@@ -25,7 +25,10 @@ public readonly record struct CheckOutcome(bool Ok, string Detail, TimeSpan Took
     /// <summary>Text of a stranger as people may see it: its beginning, on one line, without control characters.</summary>
     public static string Readable(ReadOnlySpan<char> text)
     {
-        text = text[..Math.Min(text.Length, Longest)].Trim();
+        // The mark lets the portal's redactor find the start of a secret that the cut has split.
+        text = text.Length > Longest && !text[Longest..].IsWhiteSpace()
+            ? string.Concat(text[..(Longest - 1)].Trim(), "…")
+            : text[..Math.Min(text.Length, Longest)].Trim();
         return string.Create(text.Length, text, static (readable, source) =>
         {
             for (var i = 0; i < source.Length; i++)
