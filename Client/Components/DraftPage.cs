@@ -24,7 +24,7 @@ public abstract class DraftPage : ClusterPage
     }
 
     protected override async Task OnClusterAsync() => Draft = Past is null
-        ? await Drafts.OpenAsync(Cluster, RendererInfo.IsInteractive)
+        ? await Drafts.OpenAsync(Cluster, RendererInfo.IsInteractive && MayEdit)
         : new TopologyDraft(new TopologyDocument(CanonicalJson.WriteIndented(Status!.Topology), Status.Cluster.ETag, Status.Cluster.Revision));
 
     // Someone else's revision shows without a reload, and never over what is being typed.

@@ -15,6 +15,8 @@ public sealed partial class Access
     private CreatedEnrollmentToken? _enrolment;
     private CreatedToken? _token;
     private ConfirmDialog? _deleteDialog;
+    private ConfirmDialog? _editDialog;
+    private UserEdit _edit = new("", "");
     private UserInfo? _deleting;
     private PortalError? _error;
     private bool _admin;
@@ -37,6 +39,9 @@ public sealed partial class Access
 
     [Inject]
     private IPortal Portal { get; set; } = null!;
+
+    /// <summary>The user who already has the name in the form for new users.</summary>
+    private UserInfo? Existing => _users.FirstOrDefault(u => string.Equals(u.Name, _userName.Trim(), StringComparison.OrdinalIgnoreCase));
 
     protected override async Task OnInitializedAsync()
     {
@@ -64,15 +69,29 @@ public sealed partial class Access
         return answer.Error;
     });
 
-    private Task SaveUserAsync() => Do(async () =>
+    private Task AddUserAsync() => Do(async () =>
     {
-        var name = _userName.Trim();
-        var known = _users.FirstOrDefault(u => string.Equals(u.Name, name, StringComparison.OrdinalIgnoreCase));
-        var answer = await Portal.SaveUser(name, GrantOf(_userRole, _userClusters), _password.Length == 0 ? null : _password, known?.ETag);
+        var password = _password.Length == 0 ? null : _password;
+        var answer = await Portal.SaveUser(_userName.Trim(), GrantOf(_userRole, _userClusters), password, etag: null);
         if (answer.Ok)
             (_userName, _password, _userClusters) = ("", "", "");
         return answer.Error;
     });
+
+    private void AskEdit(UserInfo user)
+    {
+        _edit = new(user.Name, user.ETag) { Role = user.Role, Clusters = string.Join(", ", user.Clusters ?? []) };
+        _editDialog?.Show();
+    }
+
+    private async Task<PortalError?> SaveEditAsync()
+    {
+        var grant = GrantOf(_edit.Role, string.IsNullOrWhiteSpace(_edit.Clusters) ? Grant.AllClusters : _edit.Clusters);
+        var error = (await Portal.SaveUser(_edit.Name, grant, _edit.Password.Length == 0 ? null : _edit.Password, _edit.ETag)).Error;
+        await LoadAsync();
+        StateHasChanged();
+        return error;
+    }
 
     private Task CreateTokenAsync() => Do(async () =>
     {
@@ -107,5 +126,14 @@ public sealed partial class Access
         _error = await work();
         await LoadAsync();
         _busy = false;
+    }
+
+    private sealed record UserEdit(string Name, string ETag)
+    {
+        public string Role { get; set; } = Roles.Viewer;
+
+        public string Clusters { get; set; } = "";
+
+        public string Password { get; set; } = "";
     }
 }

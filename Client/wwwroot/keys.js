@@ -47,6 +47,14 @@
     }
   });
 
+  const dropDrafts = storage => {
+    try {
+      for (const key of Object.keys(window[storage])) if (key.startsWith('draft:')) window[storage].removeItem(key);
+    } catch { /* private window */ }
+  };
+  dropDrafts('localStorage'); // portals before 0.3.0 kept drafts there, with their secrets, for every user of the browser
+  document.addEventListener('submit', event => { if (event.target.matches('[data-signs-out]')) dropDrafts('sessionStorage'); });
+
   Object.assign(window.clusterPortal, {
     answer: () => {},
     paths: input => [...input.files].map(file => file.webkitRelativePath || file.name),
@@ -57,7 +65,9 @@
       URL.revokeObjectURL(link.href);
     },
     close: dialog => { if (dialog.open) dialog.close(); },
-    keep: (key, text) => { try { if (text) localStorage.setItem(key, text); else localStorage.removeItem(key); } catch { /* private window, or full */ } },
-    kept: key => { try { return localStorage.getItem(key); } catch { return null; } },
+    keep: (key, text) => {
+      try { if (text) sessionStorage.setItem(key, text); else sessionStorage.removeItem(key); } catch { /* private window, or full */ }
+    },
+    kept: key => { try { return sessionStorage.getItem(key); } catch { return null; } },
   });
 })();

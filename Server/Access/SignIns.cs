@@ -27,6 +27,32 @@ public sealed class SignIns(AccessStore store, AccessCache cache, SignInGuard gu
         return SignInOutcome.SignedIn;
     }
 
+    /// <summary>
+    /// Ends all of the user's sessions and starts a new one for this browser. A wrong current password counts as a failed sign-in, so
+    /// that an open session is no way to guess it.
+    /// </summary>
+    public async Task<SignInOutcome> ChangePasswordAsync(HttpContext http, string current, string password)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        if (Sessions.IdOf(http.User) is null || http.User.Identity?.Name is not { } name)
+            return SignInOutcome.Wrong; // an API token, which may have a user's name
+        if (!guard.MayTry(name, Callers.AddressOf(http)))
+        {
+            guard.Failed();
+            return SignInOutcome.TooManyTries;
+        }
+
+        if (await store.ChangePasswordAsync(name, current, password, http.RequestAborted) is not { } account)
+        {
+            await RefuseAsync(name, $"with a password");
+            return SignInOutcome.Wrong;
+        }
+
+        cache.Forget();
+        await Sessions.StartAsync(http, account);
+        return SignInOutcome.SignedIn;
+    }
+
     public async Task<bool> WithLinkAsync(HttpContext http, string secret)
     {
         ArgumentNullException.ThrowIfNull(http);

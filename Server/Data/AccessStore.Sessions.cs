@@ -42,6 +42,23 @@ public sealed partial class AccessStore
         return Known(account);
     }
 
+    /// <summary>A user's own change, which leaves their rights alone. Null: the current password is wrong, or they have none.</summary>
+    public async Task<KnownAccount?> ChangePasswordAsync(string name, string current, string password, CancellationToken cancellationToken)
+    {
+        if (await CheckPasswordAsync(name, current, cancellationToken) is not { } known)
+            return null;
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        await using var transaction = await LockAccountsAsync(db, cancellationToken);
+        var account = await db.Users.SingleOrDefaultAsync(u => u.Id == known.Id && u.SecurityStamp == known.Stamp, cancellationToken);
+        if (account is null)
+            return null; // an admin has changed or deleted the user since the check
+        await SetPasswordAsync(db, account, password, cancellationToken);
+        var described = Describe(name, known.Rights);
+        await audit.AppendAsync(db, name, AuditAction.ChangeUser, null, $"{described}, with a new password", "ok", cancellationToken);
+        await CommitAsync(db, cancellationToken);
+        return Known(account);
+    }
+
     /// <summary>A link's secret. Whoever shows it first is signed in as that user, who is created with these rights if need be.</summary>
     public async Task<string> CreateLinkAsync(
         string by, string name, Rights rights, TimeSpan lifetime, CancellationToken cancellationToken)

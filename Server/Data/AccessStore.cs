@@ -58,12 +58,10 @@ public sealed partial class AccessStore(
             return Answers.Not<UserInfo>(Codes.Invalid, $"A new user needs a password.",
                 [ValidationProblem.Of("/password", "missing", $"A new user needs a password.")]);
         var what = account is null ? AuditAction.CreateUser : AuditAction.ChangeUser;
-        if (account is not null && password is not null)
-            await db.SignInLinks.Where(l => EF.Functions.ILike(l.Name, Literal(name), "\\")).ExecuteDeleteAsync(cancellationToken);
         account ??= AddAccount(db, name, rights);
         await SetRightsAsync(db, account, rights, cancellationToken);
         if (password is not null)
-            (account.PasswordHash, account.SecurityStamp) = (passwords.HashPassword(account, password), NewStamp());
+            await SetPasswordAsync(db, account, password, cancellationToken);
         var described = Describe(name, rights);
         await audit.AppendAsync(
             db, by, what, null, password is null ? (Sentence)$"{described}" : $"{described}, with a new password", "ok",
@@ -96,6 +94,15 @@ public sealed partial class AccessStore(
             .ExecuteDeleteAsync(cancellationToken);
         await audit.AppendAsync(db, by, AuditAction.DeleteUser, null, $"{name}", "ok", cancellationToken);
         await CommitAsync(db, cancellationToken);
+    }
+
+    /// <summary>A new password ends the sessions of an existing user, and voids the sign-in links for them.</summary>
+    private async Task SetPasswordAsync(PortalDb db, Account account, string password, CancellationToken cancellationToken)
+    {
+        var pattern = Literal(account.UserName!);
+        if (db.Entry(account).State != EntityState.Added)
+            await db.SignInLinks.Where(l => EF.Functions.ILike(l.Name, pattern, "\\")).ExecuteDeleteAsync(cancellationToken);
+        (account.PasswordHash, account.SecurityStamp) = (passwords.HashPassword(account, password), NewStamp());
     }
 
     /// <summary>Other rights end the user's sessions and void the links that they made. False: nothing changes.</summary>

@@ -16,6 +16,7 @@ public static class AccountPages
         account.MapPost("/once", Once).AllowAnonymous();
         account.MapGet("/sso", ToProvider).AllowAnonymous();
         account.MapPost("/sign-out", SignOut).WithMetadata(new FiltersClusters());
+        account.MapPost("/password", ChangePassword).WithMetadata(new FiltersClusters());
         app.MapGet("/culture/{name}", Culture).AllowAnonymous().ExcludeFromDescription();
     }
 
@@ -38,6 +39,20 @@ public static class AccountPages
     {
         await signIns.SignOutAsync(http);
         return To(returnTo ?? "/sign-in");
+    }
+
+    private static async Task<IResult> ChangePassword(
+        [FromForm] string? current, [FromForm] string? password, [FromForm] string? again, HttpContext http, SignIns signIns)
+    {
+        var result = password != again ? "differs"
+            : !AccountNames.IsGoodPassword(password) ? "length"
+            : await signIns.ChangePasswordAsync(http, current ?? "", password!) switch
+            {
+                SignInOutcome.SignedIn => "changed",
+                SignInOutcome.TooManyTries => "locked",
+                _ => "wrong",
+            };
+        return To("/password?result=" + result);
     }
 
     private static RedirectHttpResult Culture(string name, string? returnTo, HttpContext http)

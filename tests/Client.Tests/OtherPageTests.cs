@@ -112,10 +112,26 @@ public sealed class OtherPageTests : Circuit
     public void Access_is_changed_as_it_was_read()
     {
         var page = Render<Access>();
-        page.FindAll("section")[1].QuerySelector("input")!.Input("li");
-        page.FindAll("section")[1].QuerySelector("button")!.Click();
+        page.FindAll("button").Single(b => b.TextContent == "Edit li…").Click();
+        page.Find("dialog select").Change(Roles.Operator);
+        page.Find("dialog input[name=clusters]").Change("web");
+        page.Find("dialog button.primary").Click();
         page.FindAll("section")[2].QuerySelector("td button")!.Click();
-        Assert.Equal(["user li viewer \"b2\"", $"revoke {Guid.Empty} \"d4\""], Portal.Calls);
+        Assert.Equal(["user li operator web \"b2\"", $"revoke {Guid.Empty} \"d4\""], Portal.Calls);
+    }
+
+    [Fact]
+    public void A_new_password_leaves_the_role_alone()
+    {
+        var page = Render<Access>();
+        page.FindAll("section")[1].QuerySelector("input")!.Input("ADA");
+        Assert.True(page.FindAll("section")[1].QuerySelector("button")!.HasAttribute("disabled"));
+        Assert.Contains("ada already exists", page.Markup);
+
+        page.FindAll("button").Single(b => b.TextContent == "Edit ada…").Click();
+        page.Find("dialog input[type=password]").Change("a long enough password");
+        page.Find("dialog button.primary").Click();
+        Assert.Equal(["user ada admin * \"a1\""], Portal.Calls);
     }
 
     [Fact]

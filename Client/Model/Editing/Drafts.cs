@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -7,37 +6,55 @@ using Microsoft.JSInterop;
 namespace ClusterPortal.Client.Model.Editing;
 
 /// <summary>
-/// A person's unsaved topologies, one for each cluster, shared by all pages that edit. The browser keeps a copy of each, so
-/// that neither a reload nor a restart of the portal takes anything away.
+/// A user's unsaved topologies, one for each cluster, shared by all pages that edit. The browser tab keeps a copy without secrets
+/// under the user's name, so that a draft survives a reload and a restart of the portal.
 /// </summary>
 public sealed class Drafts(IPortal portal, IJSRuntime script)
 {
     private readonly Dictionary<string, TopologyDraft> _open = new(StringComparer.Ordinal);
 
-    /// <param name="interactive">The browser can be asked: not while a page is prerendered.</param>
-    public async Task<TopologyDraft> OpenAsync(string cluster, bool interactive)
+    /// <param name="restore">False while a page is prerendered, when there is no browser to ask, and for a user who may not edit.</param>
+    public async Task<TopologyDraft> OpenAsync(string cluster, bool restore)
     {
         if (_open.TryGetValue(cluster, out var open))
             return open;
         var newest = await portal.Topology(cluster);
-        var draft = interactive && await KeptAsync(cluster) is { } kept ? await RestoredAsync(cluster, kept, newest) : new TopologyDraft(newest);
-        return _open[cluster] = draft;
+        if (!restore || await KeptAsync(cluster) is not { Text: not null } kept)
+            return _open[cluster] = new TopologyDraft(newest);
+        var draft = _open[cluster] = await RestoredAsync(cluster, kept, newest);
+        draft.MissingSecrets = kept.Secrets ?? [];
+        if (!draft.Dirty)
+            await KeepAsync(cluster);
+        return draft;
     }
 
-    /// <summary>Lets the browser have the draft as it is now; one without changes is forgotten.</summary>
+    /// <summary>
+    /// Updates the browser's copy; a draft without changes is forgotten. While the text is no topology, its secrets cannot be found,
+    /// so the previous copy stays.
+    /// </summary>
     public async Task KeepAsync(string cluster)
     {
-        if (!_open.TryGetValue(cluster, out var draft))
+        if (!_open.TryGetValue(cluster, out var draft) || await KeyAsync(cluster) is not { } key)
             return;
-        var text = draft.Dirty ? JsonSerializer.Serialize(new Kept(draft.Base.Revision, draft.Base.ETag, draft.Text)) : null;
-        await script.InvokeVoidAsync("clusterPortal.keep", Key(cluster), text);
+        if (!draft.Dirty)
+        {
+            await script.InvokeVoidAsync("clusterPortal.keep", key, null);
+        }
+        else if (DraftSecrets.Remove(draft.Text, draft.Base.Json) is var (text, places))
+        {
+            draft.MissingSecrets = [.. draft.MissingSecrets.Except(places, StringComparer.Ordinal)];
+            var kept = new Kept(draft.Base.Revision, draft.Base.ETag, text, [.. draft.MissingSecrets, .. places]);
+            await script.InvokeVoidAsync("clusterPortal.keep", key, JsonSerializer.Serialize(kept));
+        }
     }
 
     private async Task<Kept?> KeptAsync(string cluster)
     {
         try
         {
-            return await script.InvokeAsync<string?>("clusterPortal.kept", Key(cluster)) is { Length: > 0 } text ? JsonSerializer.Deserialize<Kept>(text) : null;
+            return await KeyAsync(cluster) is { } key && await script.InvokeAsync<string?>("clusterPortal.kept", key) is [_, ..] text
+                ? JsonSerializer.Deserialize<Kept>(text)
+                : null;
         }
         catch (JsonException)
         {
@@ -57,7 +74,9 @@ public sealed class Drafts(IPortal portal, IJSRuntime script)
         return draft;
     }
 
-    private static string Key(string cluster) => string.Create(CultureInfo.InvariantCulture, $"draft:{cluster}");
+    /// <summary>Null: nobody is signed in. A cluster's name has no colon, so no two users share a key.</summary>
+    private async Task<string?> KeyAsync(string cluster) => await portal.WhoAmI() is { } user ? $"draft:{cluster}:{user.Name}" : null;
 
-    private sealed record Kept(long Revision, string ETag, string Text);
+    /// <param name="Secrets">The places of the secrets that were typed and are not in the text.</param>
+    private sealed record Kept(long Revision, string ETag, string Text, IReadOnlyList<string>? Secrets);
 }

@@ -22,6 +22,9 @@ public sealed class TopologyDraft(TopologyDocument start)
     /// <summary>Why the change is made; kept with the text.</summary>
     public string Why { get; set; } = "";
 
+    /// <summary>The places of secrets that were typed before a reload and have to be entered again.</summary>
+    public IReadOnlyList<string> MissingSecrets { get; set; } = [];
+
     public bool Dirty => Text != Base.Json;
 
     /// <summary>Something was thrown away that can be had back.</summary>
@@ -66,7 +69,7 @@ public sealed class TopologyDraft(TopologyDocument start)
     public void Discard()
     {
         if (Dirty)
-            (_discarded, Text) = (Text, Base.Json);
+            (_discarded, Text, MissingSecrets) = (Text, Base.Json, []);
     }
 
     public void Restore()
@@ -75,5 +78,6 @@ public sealed class TopologyDraft(TopologyDocument start)
             (_discarded, Text) = (null, text);
     }
 
-    public void Saved(TopologyDocument now) => (Base, Text, Theirs, _discarded, Why) = (now, now.Json, null, null, "");
+    public void Saved(TopologyDocument now) =>
+        (Base, Text, Theirs, _discarded, Why, MissingSecrets) = (now, now.Json, null, null, "", []);
 }

@@ -54,6 +54,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("import", "/import"),
         new("access", "/access"),
+        new("access-edit", "/access", page => page.Locator("section:has(#users) td button").First.ClickAsync()),
+        new("password", "/password?result=wrong"),
         new("audit", "/audit"),
         new("help", "/help"),
         new("not-found", "/clusters/nowhere/map"),

@@ -50,7 +50,7 @@ public sealed class Tour(Uri portal, string folder)
             if (message.Type == "error" && !message.Text.Contains("onnection", StringComparison.Ordinal))
                 found.Add($"{session.Page.Url}: console: {message.Text}");
         };
-        await session.Page.AddInitScriptAsync("try { localStorage.clear(); } catch { }"); // no page sees another's draft
+        await session.Page.AddInitScriptAsync("try { localStorage.clear(); sessionStorage.clear(); } catch { }"); // no draft is left
         foreach (var stop in stops)
         {
             try

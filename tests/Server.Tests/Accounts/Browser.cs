@@ -49,12 +49,14 @@ public sealed partial class Browser : IDisposable
     public Task<string> UseLinkAsync(string link) =>
         SubmitAsync("sign-in", "account/once", "once", link[(link.IndexOf('=', StringComparison.Ordinal) + 1)..]);
 
-    public async Task<string> SubmitAsync(string page, string action, string field, string value)
+    public Task<string> SubmitAsync(string page, string action, string field, string value) =>
+        SubmitAsync(page, action, new Dictionary<string, string>(StringComparer.Ordinal) { [field] = value });
+
+    public async Task<string> SubmitAsync(string page, string action, IDictionary<string, string> fields)
     {
-        using var form = new FormUrlEncodedContent(new Dictionary<string, string>(StringComparer.Ordinal)
+        using var form = new FormUrlEncodedContent(new Dictionary<string, string>(fields, StringComparer.Ordinal)
         {
             ["__RequestVerificationToken"] = FormToken().Match(await Http.GetStringAsync(page)).Groups["token"].Value,
-            [field] = value,
         });
         using var answer = await Http.PostAsync(action, form);
         Assert.Equal(HttpStatusCode.Redirect, answer.StatusCode);
