@@ -37,6 +37,27 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
         }
     }
 
+    internal AgentOrigin Origin { get; set; } = new("", Incarnation: null);
+
+    /// <value>It is, or was, its agent's connection. One that finds the identity in use has to claim it first.</value>
+    internal bool IsAdmitted { get; set; }
+
+    internal bool IsClosed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <value>Orders its admission and its end.</value>
+    internal Lock Admission { get; } = new();
+
+    /// <value>The timestamp of its latest report or sign of life.</value>
+    internal long ActiveAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <value>The machine that was last refused because this connection holds the identity.</value>
+    internal RefusedClone? Clone { get; set; }
+
+    /// <value>For <see cref="IdentityClaims.Recheck"/>: when no other replica had the agent, or that was last questioned.</value>
+    internal long UndisputedAt { get; set; }
+
+    internal Task Recheck { get; set; } = Task.CompletedTask;
+
     /// <value>What it was told last; null: it takes no pace.</value>
     public ReportPace? Pace { get; set; }
 
@@ -86,7 +107,7 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     }
 }
 
-/// <summary>The agents connected to this replica. A second connection of an agent ends the first.</summary>
+/// <summary>The agents connected to this replica. Adding a second connection of an agent ends the first.</summary>
 public sealed partial class AgentConnections(AgentDirectory agents, IHubContext<AgentHub, IAgentClient> hub, ILogger<AgentConnections> log)
 {
     private static readonly TimeSpan PushTimeout = TimeSpan.FromSeconds(5);
@@ -118,6 +139,8 @@ public sealed partial class AgentConnections(AgentDirectory agents, IHubContext<
         if (_connections.TryGetValue(agent, out var connection))
             connection.Context.Abort();
     }
+
+    public AgentConnection? Of(Guid agent) => _connections.GetValueOrDefault(agent);
 
     public AgentConnection? Of(Guid clusterId, string node) =>
         NodesOf(clusterId).FirstOrDefault(c => c.Agent.Node == node);

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
@@ -11,7 +12,7 @@ namespace ClusterPortal.Server.Agents;
 [Authorize(Policy = AgentAuthentication.SchemeName)]
 public sealed class AgentHub(
     AgentDirectory agents, AgentConnections connections, AgentReception reception, LiveClusters live, AgentEvents store,
-    PortalEvents portalEvents, Pacing pacing, TimeProvider time)
+    PortalEvents portalEvents, Pacing pacing, IdentityClaims claims, CloneArbiter arbiter, TimeProvider time)
     : Hub<IAgentClient>, IAgentHub
 {
     /// <summary>As <see cref="IAgentHub.Events"/> says.</summary>
@@ -19,7 +20,15 @@ public sealed class AgentHub(
 
     private const string Key = "agent";
 
-    private AgentConnection Me => (AgentConnection)Context.Items[Key]!;
+    private AgentConnection Connection => (AgentConnection)Context.Items[Key]!;
+
+    /// <summary>For every call but the hello. A clone's events would take the sequence numbers of the original's.</summary>
+    private AgentConnection Me => Connection switch
+    {
+        { IsAdmitted: true } admitted => admitted,
+        { Origin.Incarnation: null } withoutHello => Admit(withoutHello),
+        _ => throw new HubException("Another machine is connected with this identity."),
+    };
 
     public override Task OnConnectedAsync()
     {
@@ -30,21 +39,21 @@ public sealed class AgentHub(
             return Task.CompletedTask;
         }
 
-        var connection = new AgentConnection(agent, Context);
+        var origin = new AgentOrigin(Callers.AddressOf(Context.GetHttpContext()!), Incarnation: null);
+        var connection = new AgentConnection(agent, Context) { Origin = origin };
         Context.Items[Key] = connection;
-        connections.Add(connection);
-        if (agents.Find(id) is null)
-            Context.Abort();
-        live.Find(agent.ClusterId)?.Connected(agent.Node, connected: true);
-        connections.Changed.Give();
-        if (!IsTurnedAway(agent))
-            portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
+        if (!claims.IsHeld(agent))
+            Admit(connection);
         return Task.CompletedTask;
     }
 
     public override Task OnDisconnectedAsync(Exception? exception)
     {
-        if (Context.Items.TryGetValue(Key, out var me) && me is AgentConnection connection && connections.Remove(connection))
+        if (!Context.Items.TryGetValue(Key, out var me) || me is not AgentConnection connection)
+            return Task.CompletedTask;
+        lock (connection.Admission)
+            connection.IsClosed = true;
+        if (connections.Remove(connection))
         {
             live.Find(connection.Agent.ClusterId)?.Connected(connection.Agent.Node, connected: false);
             connections.Changed.Give();
@@ -59,6 +68,7 @@ public sealed class AgentHub(
     public async Task<AgentWelcome> Hello(AgentHello hello)
     {
         ArgumentNullException.ThrowIfNull(hello);
+        await ClaimAsync(Connection, hello);
         var agent = Me.Agent;
 
         // A probe is no member: it gets neither keys nor revisions.
@@ -77,10 +87,10 @@ public sealed class AgentHub(
     public Task Report(NodeReport report)
     {
         ArgumentNullException.ThrowIfNull(report);
-        var me = Me;
+        var me = Active();
         if (me.Agent.IsProbe || live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
-        var whole = cluster.Redactor.Clean(me.Joiner.Join(report) with { Node = me.Agent.Node });
+        var whole = arbiter.WithWarning(me, cluster.Redactor.Clean(me.Joiner.Join(report) with { Node = me.Agent.Node }));
         var now = time.GetUtcNow();
         var isNews = cluster.Reported(whole, now);
         me.Latest = (new(whole, now), me.Latest.Changes + (isNews ? 1 : 0), now);
@@ -94,7 +104,7 @@ public sealed class AgentHub(
 
     public Task Alive()
     {
-        var me = Me;
+        var me = Active();
         if (me.Latest is not ({ } heard, var changes, _) || live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
         var now = time.GetUtcNow();
@@ -106,7 +116,7 @@ public sealed class AgentHub(
     public Task Rows(ReportRows rows)
     {
         if (!Me.Agent.IsProbe)
-            Me.Joiner.Take(rows);
+            Active().Joiner.Take(rows);
         return Task.CompletedTask;
     }
 
@@ -116,6 +126,46 @@ public sealed class AgentHub(
         if (events.Count > MaxEvents)
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events);
+    }
+
+    private async Task ClaimAsync(AgentConnection me, AgentHello hello)
+    {
+        me.Origin = me.Origin with { Incarnation = hello.Incarnation };
+        if (!me.IsAdmitted && await claims.HolderAgainstAsync(me, Context.ConnectionAborted) is { } holder)
+        {
+            throw new HubException($"Two machines use the identity of {me.Agent.Node}: {holder} and this one, {me.Origin.Address}. "
+                + "The portal keeps the other. On the copy, stop the agent, or enrol it as a node of its own.");
+        }
+
+        Admit(me);
+    }
+
+    private AgentConnection Admit(AgentConnection connection)
+    {
+        var agent = connection.Agent;
+        lock (connection.Admission)
+        {
+            if (connection.IsAdmitted || connection.IsClosed)
+                return connection;
+            (connection.IsAdmitted, connection.UndisputedAt) = (true, time.GetTimestamp());
+            connections.Add(connection);
+            live.Find(agent.ClusterId)?.Connected(agent.Node, connected: true);
+        }
+
+        if (agents.Find(agent.Id) is null)
+            Context.Abort(); // revoked meanwhile
+        connections.Changed.Give();
+        if (!IsTurnedAway(agent))
+            portalEvents.Say(agent.ClusterId, EventKind.AgentConnected, EventSeverity.Info, ("node", agent.Node));
+        return connection;
+    }
+
+    private AgentConnection Active()
+    {
+        var me = Me;
+        me.ActiveAt = time.GetTimestamp();
+        claims.Recheck(me);
+        return me;
     }
 
     private Task PaceAsync(AgentConnection me, LiveCluster cluster) =>

@@ -5,7 +5,8 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Commands for agents that are connected to another replica: left in the database, answered there.</summary>
-public sealed class ForwardedCommands(ReplicaStore store, AgentConnections connections, Replica self, TimeProvider time)
+public sealed class ForwardedCommands(
+    ReplicaStore store, AgentConnections connections, CloneArbiter arbiter, Replica self, TimeProvider time)
 {
     /// <summary>Longer than any command takes an agent; who asked gives up on its own.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
@@ -48,9 +49,12 @@ public sealed class ForwardedCommands(ReplicaStore store, AgentConnections conne
         {
             if (await store.TakeAsync(id, CancellationToken.None) is not { } taken)
                 return;
-            var result = connections.Of(taken.ClusterId, taken.Node) is { } connection
-                ? await connections.ExecuteAsync(connection, taken.Command, Longest, CancellationToken.None)
-                : new CommandResult(false, $"The agent of {taken.Node} has disconnected.");
+            var result = connections.Of(taken.ClusterId, taken.Node) switch
+            {
+                null => new CommandResult(false, $"The agent of {taken.Node} has disconnected."),
+                var holder when taken.Command.Verb == CloneArbiter.Verb => await arbiter.AnswerAsync(holder, taken.Command),
+                var connection => await connections.ExecuteAsync(connection, taken.Command, Longest, CancellationToken.None),
+            };
             if (result is not null)
                 await store.AnswerAsync(id, result, CancellationToken.None);
         }

@@ -76,6 +76,8 @@ public static class PortalServices
         services.AddSingleton<AgentDirectory>();
         services.AddSingleton<AgentConnections>();
         services.AddSingleton<RemoteAgents>();
+        services.AddSingleton<CloneArbiter>();
+        services.AddSingleton<IdentityClaims>();
         services.AddSingleton<Pacing>();
         services.AddSingleton<ForwardedCommands>();
         services.AddSingleton<AgentCommands>();

@@ -21,6 +21,9 @@ public static class NodeWarning
     public const string NoRevision = "no-revision";
     public const string NotInTopology = "not-in-topology";
 
+    /// <summary>Added by the portal (the address of the machine that it keeps, that of the one that it refuses)</summary>
+    public const string Cloned = "cloned";
+
     /// <summary>(path: why)</summary>
     public const string PathUnusable = "path-unusable";
 

@@ -16,6 +16,8 @@ public static class NodeFaults
         [NodeWarning.LeftOver] = "bad",
 
         [NodeWarning.WatchdogRefused] = "warn",
+
+        [NodeWarning.Cloned] = "warn",
     };
 
     /// <summary>Worst first, and one for each node and code.</summary>

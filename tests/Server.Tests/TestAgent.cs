@@ -57,6 +57,17 @@ public sealed class TestAgent : IAsyncDisposable
         return agent;
     }
 
+    /// <summary>Another connection with this identity.</summary>
+    public async Task<TestAgent> CopyAsync(PortalFixture portal)
+    {
+        var key = ECDsa.Create(_key.ExportParameters(includePrivateParameters: true));
+        var address = PortalAddress.Parse(portal.Address.ToString());
+        var signIn = new PortalSignIn(address, Identity.AgentId, key);
+        var copy = new TestAgent(key, Identity, PortalConnection.Create(address, signIn.TokenAsync, NullLoggerFactory.Instance));
+        await copy.Hub.StartAsync();
+        return copy;
+    }
+
     /// <summary>A credential for a connection of the test's own making.</summary>
     public ValueTask<string?> CredentialAsync(PortalFixture portal) =>
         new PortalSignIn(PortalAddress.Parse(portal.Address.ToString()), Identity.AgentId, _key).TokenAsync(CancellationToken.None);

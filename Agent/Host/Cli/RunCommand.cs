@@ -175,6 +175,7 @@ internal static partial class RunCommand
 
     private static string Describe(PortalAddress? portal, PortalLink? link) =>
         portal is null ? "none" : StandIn.Here ? $"{portal.Text} (not connected during a restart)"
+        : link?.Refusal is { } refusal ? $"{portal.Text} (refused: {refusal})"
         : $"{portal.Text} ({(link is null ? "the agent's key is missing: enrol again" : link.Connected ? "connected" : "not connected")})";
 
     // systemd's watchdog is fed as long as this thread and the pool live; the loop's own lateness is in its counters.

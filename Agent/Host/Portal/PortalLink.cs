@@ -29,6 +29,9 @@ public sealed partial class PortalLink(
 
     public bool Connected { get; private set; }
 
+    /// <value>The portal's reason, while it refuses this agent.</value>
+    public string? Refusal { get; private set; }
+
     /// <summary>Ends with the token alone.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -38,17 +41,21 @@ public sealed partial class PortalLink(
         {
             try
             {
-                await ConnectedAsync(() => { failures = 0; said = null; }, cancellationToken);
+                await ConnectedAsync(() => { failures = 0; said = Refusal = null; }, cancellationToken);
             }
             catch (Exception e) when (IsTrouble(e))
             {
                 if (cancellationToken.IsCancellationRequested)
                     return; // whatever failed: a restart closes the event log before it ends this link
-                var reason = portal.Trust.Refusal ?? e.Message;
+                // SignalR puts its own words before the portal's.
+                Refusal = e is HubException && e.Message.Split("HubException: ", 2) is [_, var why] ? why : null;
+                var reason = portal.Trust.Refusal ?? Refusal ?? e.Message;
                 if (await portal.Trust.FollowAsync(portal, identity.ClusterId, identity.PortalKey, cancellationToken))
                     LogNewKey(portal.Text, portal.Trust.Fingerprint ?? PortalFingerprint.None);
                 else if (said != reason && e is HttpRequestException { StatusCode: System.Net.HttpStatusCode.Unauthorized })
                     LogNotEnrolled(portal.Text, said = reason);
+                else if (said != reason && Refusal is not null)
+                    LogRefused(portal.Text, said = reason);
                 else if (said != reason)
                     LogAway(portal.Text, said = reason);
             }
@@ -171,6 +178,9 @@ public sealed partial class PortalLink(
     [LoggerMessage(LogLevel.Error, "{Portal}: {Reason} It was revoked, or the portal has lost it. The node must be enrolled again: run "
         + "\"clusterportal create node-command NODE\" and then its command here. Until then the node keeps running without the portal.")]
     private partial void LogNotEnrolled(string portal, string reason);
+
+    [LoggerMessage(LogLevel.Error, "the portal {Portal} refuses this agent: {Reason} Retrying.")]
+    private partial void LogRefused(string portal, string reason);
 
     [LoggerMessage(LogLevel.Warning, "the portal {Portal} is unreachable: {Reason} Retrying; the cluster keeps running without it.")]
     private partial void LogAway(string portal, string reason);
