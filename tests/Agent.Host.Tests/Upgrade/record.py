@@ -178,6 +178,7 @@ def disturb():
     barred = {**job("barred"), "conditions": [{"kind": "script", "name": "never", "command": ["/bin/false"]}]}
     revise(topology(groups=[barred, *(job(f"a-name-so-long-that-heartbeats-need-pieces-{i}") for i in range(24))]))
     ask("a", "status")  # asks the other members
+    Path("/dev/shm", work.name).write_text("on")  # a device that reports a running node as off is distrusted
     power = [{"name": "power", "agent": "fence_dummy", "nodes": list(NODES), "parameters": {"status_file": "/dev/shm/" + work.name}}]
     may_stop = work / "may-stop"
     jobs = [job("stuck", stop=["/usr/bin/test", "-e", str(may_stop)]), job("broken", start=["/bin/false"])]

@@ -10,8 +10,15 @@ namespace ClusterPortal.Server.Tests.Upgrade;
 /// <summary>Dashboards and alert rules that were written for the release's <c>/metrics</c> keep working.</summary>
 public abstract partial class MetricsTests(UpgradedPortal portal)
 {
-    /// <summary>These appear only after something that a test cannot bring about in seconds: idle memory, a failed SQL command.</summary>
-    private static readonly string[] Occasional = ["aspnetcore_memory_pool_evicted_bytes_total", "db_client_operation_failed_total"];
+    /// <summary>
+    /// These appear only after something that this test does not bring about: idle memory, a failed SQL command or request, and reports
+    /// from all nodes.
+    /// </summary>
+    private static readonly string[] Occasional =
+    [
+        "aspnetcore_memory_pool_evicted_bytes_total", "db_client_operation_failed_total", "aspnetcore_diagnostics_exceptions_total",
+        "clusterportal_failover_ready", "clusterportal_failover_risks",
+    ];
 
     private NodeReport ReleasedReport =>
         portal.Release.Json("status.json")["nodes"]![0]!["report"].Deserialize(ContractJson.Default.NodeReport)!;
@@ -73,7 +80,7 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
         if (line.Length == 0 || line[0] == '#')
             return line.StartsWith("# TYPE", StringComparison.Ordinal) ? [line] : [];
         var (name, labels) = (line.Split('{', ' ')[0], Label().Matches(line));
-        return name.StartsWith("clusterportal_", StringComparison.Ordinal)
+        return name.StartsWith("clusterportal_", StringComparison.Ordinal) && name != "clusterportal_build_info"
             ? [$"{name} {string.Join(',', labels.Select(l => l.Value).Order(StringComparer.Ordinal))}"]
             : labels.Select(l => l.Groups["name"].Value is "le" or "aspnetcore_routing_is_fallback" or "aspnetcore_user_is_authenticated"
                     ? l.Value : l.Groups["name"].Value)

@@ -214,8 +214,9 @@ def help_of(*command):
 
 def record_source():
     source = "".join(Path(f).read_text() for f in glob.glob(f"{checkout}/Server/*/*.cs"))
-    reads = r'onfiguration(?:\[|, |\.Get(?:Value|Section|ConnectionString)\()|GetEnvironmentVariable\(|string (?:Setting|Own) = '
-    names = re.findall(f'(?:{reads})"([^"]+)"', source)
+    reads = r'onfiguration(?:\[|, |\.Get(?:Value|Section|ConnectionString)\()|GetEnvironmentVariable\(|string Setting = '
+    names = re.findall(f'(?:{reads})"([^" ]+)"', source)
+    names += ["Kestrel:Certificates:Default" + key for key in re.findall(r'Own \+ "(:\w+)"', source)]
     names += re.findall(r'(?:Text|GetSection)\("(\w+)"', (checkout / "Server/Access/OidcSettings.cs").read_text())
     save("settings.txt", "".join(name + "\n" for name in sorted(set(names))))
     catalog = ElementTree.parse(checkout / "Shared/Contracts/MessageCatalog.resx")
@@ -270,6 +271,9 @@ def record():
     del state["identity"]["portal"]  # a temporary path
     save("agent.json", state)
     password = (work / "data/pg/password").read_text().strip()
+    run("psql", "-h", work / "data/pg", "-U", "portal", "postgres", "-c",  # the slot names this machine and a temporary file
+        "UPDATE api_tokens SET slot = 'portal /var/lib/clusterportal/token' WHERE slot IS NOT NULL",
+        env={**os.environ, "PGPASSWORD": password})
     run(*server, "backup", out / "portal.backup", "--ConnectionStrings:Portal",
         f"Host={work}/data/pg;Username=portal;Database=postgres;Password={password}")
     dump = run("pg_dump", "--inserts", "--no-owner", "-h", work / "data/pg", "-U", "portal", "postgres",
