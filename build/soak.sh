@@ -9,10 +9,11 @@ soak() {
     pacemaker) soak_pacemaker "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
+    starts) soak_starts "$@" ;;
     fuzz) soak_fuzz "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | fuzz; \"./portal help\" has their arguments." ;;
+    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 
@@ -102,6 +103,26 @@ soak_machines() {
   step "Soaking for $minutes minutes; each fault is a line in $ledger"
   CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" \
     soak "$minutes" "$ledger" "$root/tests/Benchmarks/bin/wallclock.so" "${scenes[@]}"
+}
+
+# The released agent, started again and again on one CPU: pinned on this machine, and in the lab, whose system calls are slow.
+soak_starts() { # count, host or lab
+  local count=${1:-200} where=${2:-both} soak
+  [[ $count =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$count\" is not a number of starts."
+  [[ $where =~ ^(host|lab|both)$ ]] || fail "\"$where\" is neither host nor lab."
+  is_root || fail "Network namespaces and real-time priority need root."
+  check_sdk
+  build_agent_and_probes
+  soak=(env "CLUSTERPORTAL_AGENT=$agent_program"
+    dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" starts "$count")
+  if [ "$where" != lab ]; then
+    step "$count starts, pinned to one CPU of this machine"
+    "${soak[@]}"
+  fi
+  if [ "$where" != host ]; then
+    step "$count starts in a guest with one CPU"
+    lab -t $((120 + count * 10)) "${soak[@]}"
+  fi
 }
 
 build_agent_and_probes() {

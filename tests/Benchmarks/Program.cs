@@ -42,6 +42,8 @@ switch (args)
         return 0;
     case ["soak", var minutes, var ledger, var clockLibrary, .. var scenes]:
         return new MachineSoak(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)), new Ledger(ledger), clockLibrary, Path.GetDirectoryName(ledger)!).Run(scenes);
+    case ["starts", var starts]:
+        return StartSoak.Run(int.Parse(starts, CultureInfo.InvariantCulture));
     case ["agent", .. var counts]:
         AgentBenchmark.Run([.. counts.Select(n => int.Parse(n, CultureInfo.InvariantCulture))]);
         return 0;
@@ -63,6 +65,7 @@ switch (args)
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| portal SERVER-DLL OPTION... | agent NODES... | ipvs BARE-LOOP | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
+            + "| portal SERVER-DLL OPTION... | agent NODES... | starts COUNT | ipvs BARE-LOOP "
+            + "| echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

@@ -11,6 +11,7 @@ internal static class SystemCall
     public static readonly nint Bpf = Number(x64: 321, arm64: 280);
     public static readonly nint Statx = Number(x64: 332, arm64: 291);
     public static readonly nint RenameAt2 = Number(x64: 316, arm64: 276);
+    public static readonly nint GetTid = Number(x64: 186, arm64: 178);
 
     private static nint Number(int x64, int arm64) => RuntimeInformation.ProcessArchitecture switch
     {
