@@ -35,6 +35,8 @@ public static class AlertConditions
             .Select(g => OfGroup(g.Name, fresh, hearsAllMembers || quorate.Count == 0)).OfType<ClusterAlert>());
         faults.AddRange(status.Nodes.Where(n => n.Enrolled && !members.Contains(n.Name)).Select(n => Fault("node-lost", n.Name)));
         faults.AddRange(NodeFaults.Of(fresh).Select(OfNode));
+        if (Coordination.HeldUpBy(status.Topology, fresh) is [_, ..] suspects)
+            faults.Add(Fault(Coordination.Missing, "", ("nodes", Names(suspects))));
         faults.AddRange(fresh
             .SelectMany(r =>
             r.Peers.Where(p => p.Up).SelectMany(p => p.Paths).Where(p => p.State is PathState.Down or PathState.ReceiveOnly)

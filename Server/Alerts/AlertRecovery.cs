@@ -30,6 +30,7 @@ public static class AlertRecovery
             "group-down" => runs,
             "group-blocked" => runs || plan is not null,
             "no-standby" => plan is not null && HasStandbyOrWantsNone(plan),
+            Coordination.Missing => fresh.Exists(r => r.Membership is { Quorate: true, Coordinator: not null }),
             "node-lost" => !status.Nodes.Any(n => n.Enrolled && n.Name == subject)
                 || fresh.Exists(r => r.Membership.Quorate && r.Membership.Partition.Contains(subject, StringComparer.Ordinal)),
             "path-down" => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, status, fresh),

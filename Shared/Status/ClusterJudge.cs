@@ -73,7 +73,9 @@ public static class ClusterJudge
             ?? Observing(fresh)
             ?? Addressing(status, fresh)
             ?? Fault(fresh, "bad")
+            ?? NoCoordinator(status, fresh)
             ?? Outages(status, fresh)
+            ?? Withdrawn(fresh)
             ?? LostServers(status, fresh)
             ?? FailingCondition(status, fresh)
             ?? (QuorateMembers(fresh).Count >= status.Nodes.Count(n => !HasNoAgent(n)) ? Fault(fresh, "warn") : null)
@@ -110,6 +112,13 @@ public static class ClusterJudge
         NodeFaults.Of(fresh).FirstOrDefault(f => f.Grade == grade) is { } fault
             ? Of(grade, "degraded", ("reason", NodeFaults.Reason), ("nodes", fault.Node), ("fault", fault.Code), ("warning", fault.Warning))
             : null;
+
+    private static Verdict? NoCoordinator(ClusterStatus status, List<NodeReport> fresh) =>
+        Coordination.HeldUpBy(status.Topology, fresh) is [_, ..] nodes
+            ? Of("bad", "degraded", ("reason", Coordination.Missing), ("nodes", string.Join(", ", nodes)))
+            : null;
+
+    private static Verdict? Withdrawn(List<NodeReport> fresh) => Fault(fresh.FindAll(Coordination.HasWithdrawn), "warn");
 
     private static Verdict? LostServers(ClusterStatus status, List<NodeReport> fresh)
     {
@@ -208,7 +217,7 @@ public static class ClusterJudge
         if (waiting is not null && status.Topology.Groups.Any(g => g.Name == waiting.Group && !g.Disabled))
             return Of("bad", "degraded", ("reason", "group-nowhere"), ("what", waiting.Group));
 
-        var cut = fresh.Where(r => !r.Membership.Quorate).Select(r => r.Node).ToList();
+        var cut = fresh.Where(r => !r.Membership.Quorate && !Coordination.HasWithdrawn(r)).Select(r => r.Node).ToList();
         return cut.Count > 0 ? Of("bad", "split", ("nodes", string.Join(", ", cut))) : null;
     }
 

@@ -12,6 +12,7 @@ public static class NodeFaults
     private static readonly Dictionary<string, string> Grades = new(StringComparer.Ordinal)
     {
         [NodeWarning.DiskRefuses] = "warn",
+        [NodeWarning.StateUnwritable] = "warn",
 
         [NodeWarning.LeftOver] = "bad",
 

@@ -57,6 +57,34 @@ public sealed class AlertConditionTests
         Assert.True(Resolves("disk-refuses", "lb2", Healthy));
     }
 
+    [Theory]
+    [InlineData("state-unwritable Read-only file system", 7, "lb2")]
+    [InlineData("loop-late", 6, "lb2")]
+    [InlineData("loop-late", 0, "lb1")]
+    public void A_quorum_without_a_coordinator_is_never_healthy_and_names_a_node(string warning, long term, string named)
+    {
+        var stuck = Healthy.Nodes.Aggregate(Healthy, (status, node) => status.With(node.Name,
+            r => r with { Membership = r.Membership with { Coordinator = null, ViewInstalled = false, ViewTerm = 7 } }));
+        stuck = stuck.With("lb2", r => r with { Warnings = [warning], Membership = r.Membership with { ViewTerm = term } });
+        var verdict = Shared.Status.ClusterJudge.Verdict(stuck with { Topology = stuck.Topology with { Groups = [] } }, Pictures.Now);
+        Assert.Equal(("bad", "no-coordinator", named), (verdict.Grade, verdict.Data["reason"], verdict.Data["nodes"]));
+        Assert.Equal(named, AlertConditions.Of(stuck, Pictures.Now, 60).Single(alert => alert.Kind == "no-coordinator").Data["nodes"]);
+        Assert.False(Resolves("no-coordinator", "", stuck));
+        Assert.True(Resolves("no-coordinator", "", Healthy));
+    }
+
+    [Fact]
+    public void A_node_that_left_because_of_its_disk_is_named_with_that_reason_and_not_as_a_partition()
+    {
+        var left = Healthy.With("lb2", r => r with
+        {
+            Warnings = ["state-unwritable Read-only file system"],
+            Membership = new() { Partition = ["lb2"], Standby = true },
+        });
+        var verdict = Shared.Status.ClusterJudge.Verdict(left with { Topology = left.Topology with { Groups = [] } }, Pictures.Now);
+        Assert.Equal(("warn", "lb2", "state-unwritable"), (verdict.Grade, verdict.Data["nodes"], verdict.Data["fault"]));
+    }
+
     [Fact]
     public void A_dead_path_to_a_live_peer_is_lost_redundancy() => Assert.Equal(["path-down lan"], Faults(Healthy.With("lb1",
         r => r with { Peers = [new() { Node = "lb2", Up = true, Paths = [new() { Path = "lan", State = PathState.Down }] }] })));
