@@ -49,7 +49,7 @@ public sealed partial class ClusterNode
             Votes = rule.Votes(partition),
             VotesNeeded = rule.Needed,
             VotesTotal = rule.Total,
-            Quorate = _node.Quorum.Quorate(partition),
+            Quorate = _node.Quorum.Quorate(partition) && !Withdrawn,
             Coordinator = installed ? _node.Name(accepted.Id.Proposer) : _node.Quorum.Quorate(partition) ? null : _node.Name(_node.First(partition)),
             ViewTerm = (long)accepted.Id.Term,
             ViewMembers = Roster.Names(accepted.Members),

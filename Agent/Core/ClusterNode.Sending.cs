@@ -28,7 +28,9 @@ public sealed partial class ClusterNode
         }
 
         _node.Changed = false;
-        _node.Effects.Add(new SendHeartbeat(Compose()));
+        var heartbeat = Compose();
+        if (!_withdrawal.Silent)
+            _node.Effects.Add(new SendHeartbeat(heartbeat));
         if (_departure.Done && !_toldHandover)
         {
             _toldHandover = true;
@@ -54,7 +56,7 @@ public sealed partial class ClusterNode
             HighestTerm = _views.Floor,
             Accepted = _views.Accepted,
             Proposed = _views.Proposed,
-            Up = _node.Up,
+            Up = Withdrawn ? NodeSet.None : _node.Up,
             Partition = _connectivity.Partition,
             Standby = _node.Standby,
             FenceMe = _groups.FenceMe,

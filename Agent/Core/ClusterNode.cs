@@ -27,6 +27,7 @@ public sealed partial class ClusterNode
     private readonly Coordinator _coordinator;
     private readonly LastLives _lastLives;
     private readonly Departure _departure;
+    private readonly Withdrawal _withdrawal;
     private readonly HeartbeatWatch _watch;
     private readonly Polls _polls;
     private readonly Counters _counters = new();
@@ -74,6 +75,7 @@ public sealed partial class ClusterNode
         _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
         _lastLives = new LastLives(_node, _support, _fencing, start.Persisted?.LastLives ?? []);
         _departure = new Departure(_node, _views, _groups, _coordinator);
+        _withdrawal = new Withdrawal(_node, _views, _groups, _departure);
         _watch = new HeartbeatWatch(_node);
         _polls = new Polls(_node);
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
@@ -104,6 +106,9 @@ public sealed partial class ClusterNode
 
     /// <summary>The packet is the newest that this node believes of its sender.</summary>
     public bool Believes(Heartbeat packet) => packet is not null && ReferenceEquals(_node.Peer(packet.Sender).Last, packet);
+
+    /// <summary>It has left the cluster because its disk fails. Only a new incarnation can return.</summary>
+    public bool Withdrawn => _withdrawal.Done;
 
     public long Revision { get; private set; }
 
@@ -181,6 +186,7 @@ public sealed partial class ClusterNode
             case ResourceEnded ended: _groups.Unblock(ended); break;
             case MigrationResult migration: _groups.Migrated(migration); break;
             case StatePersisted persisted: Persisted(persisted); break;
+            case DiskChanged disk: _withdrawal.DiskFails = disk.Fails; break;
             case GateLost: LoseLease("gate-lost"); break;
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: _coordinator.Moves.Ask(move.Group, move.Target is null ? -1 : Roster.IndexOf(move.Target)); break;
@@ -301,7 +307,15 @@ public sealed partial class ClusterNode
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
         _groups.Migrate(StartsUntil);
         _notifications.Work();
+        _withdrawal.Consider(_connectivity.Partition, _node.Standby || _node.Declared(_node.Self) is { Standby: true });
         _departure.Work();
+        if (_withdrawal.Finish())
+        {
+            // Without a view, the shutdown notice carries neither grants nor orders.
+            _support.Follow(_views.Accepted, _acceptedBy);
+            _coordinator.Work();
+        }
+
         if (_lastLives.Update(_views.Accepted.Members))
             Persist(wanted: true); // fencing has learnt something
         _settleSurelyAt = Deadline();
@@ -388,6 +402,7 @@ public sealed partial class ClusterNode
         next = Instant.Min(next, Instant.Min(_groups.NextDeadline, _clones.NextDeadline));
         next = Instant.Min(next, _support.NextRelease());
         next = Instant.Min(next, Instant.Min(_node.Quorum.NextDeadline, _departure.NextDeadline));
+        next = Instant.Min(next, _withdrawal.NextDeadline);
         if (_connectivity.Agreed != _toldPartition)
             next = Instant.Min(next, _tellPartitionAt);
         return next;

@@ -53,6 +53,9 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestPromise) 
     public IReadOnlyList<LastLife> LastLives { get; init; } = [];
 }
 
+/// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>
+public sealed record DiskChanged(bool Fails) : NodeInput;
+
 /// <summary>The kernel refused to renew: a gate had closed. The right to run is given up until a new order.</summary>
 public sealed record GateLost : NodeInput;
 

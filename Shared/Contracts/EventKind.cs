@@ -214,6 +214,9 @@ public static class EventKind
     /// <summary>(role, interface)</summary>
     public const string SyncDaemonStarted = "sync-daemon-started";
 
+    /// <summary>The node leaves the cluster, because the next view needs a write that its disk refuses.</summary>
+    public const string NodeWithdrawn = "node-withdrawn";
+
     /// <summary>(by)</summary>
     public const string StandbySet = "standby-set";
 

@@ -31,6 +31,7 @@ public sealed partial class AgentProcess
     private Instant _timerFor = Instant.Never;
     private bool _pumpPending;
     private long _diskFreeAt;
+    private StatePersisted? _refused;
     private (long Since, int Count) _ticks;
 
     public AgentProcess(Cluster cluster, Machine machine, NodeStart start)
@@ -380,10 +381,31 @@ public sealed partial class AgentProcess
     {
         var takes = _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(50), _cluster.Speed.DiskMax);
         _diskFreeAt = Math.Max(_diskFreeAt, _cluster.Scheduler.Now) + takes.Ticks;
-        _cluster.Scheduler.At(_diskFreeAt, () => Work(() =>
-        {
-            _machine.Write(persist.State);
-            Work(() => Enqueue(persist.State));
-        }));
+        _cluster.Scheduler.At(_diskFreeAt, () => Work(() => Store(persist.State)));
     }
+
+    /// <summary>While the disk refuses, the newest state is tried again.</summary>
+    private void Store(StatePersisted state)
+    {
+        var refused = _refused;
+        _refused = _machine.DiskFails ? state : null;
+        if (!_machine.DiskFails)
+        {
+            _machine.Write(state);
+            Work(() => Enqueue(state));
+        }
+        else if (refused is null)
+        {
+            RetryWrite();
+        }
+    }
+
+    private void RetryWrite() => _cluster.Scheduler.After(TimeSpan.FromSeconds(2), () => Guarded(() =>
+    {
+        if (_refused is { } state)
+            Store(state);
+        Enqueue(new DiskChanged(Fails: _refused is not null));
+        if (_refused is not null)
+            RetryWrite();
+    }));
 }

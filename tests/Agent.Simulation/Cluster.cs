@@ -169,7 +169,8 @@ public sealed class Cluster
                 .FirstOrDefault() is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 
-        process.Machine.EndAgent();
+        if (!process.Core.Withdrawn || process.Machine.Leaving)
+            process.Machine.EndAgent();
     }
 
     /// <summary>Who hears whom both ways, among machines whose agent runs.</summary>

@@ -46,6 +46,8 @@ internal sealed class DecisionChecker(AgentProcess process)
 
     private void Accepts(Heartbeat packet)
     {
+        if (packet.Accepted.Id.IsNone && process.Core.Withdrawn)
+            return;
         var (members, votes) = (packet.Accepted.Members, packet.Votes);
         if (!Expectation.Quorate(votes.Agreed, members) || !Expectation.Quorate(votes.Pending ?? votes.Agreed, members))
             throw Broken($"accepts the view {process.Core.Roster.Show(members)}, which has no quorum", 6);

@@ -19,6 +19,19 @@ public sealed partial class Machine
         && _backup.LastLives.SequenceEqual(_disk.LastLives)
         && _backup.Promised.SequenceEqual(_disk.Promised) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.Forgetful;
 
+    /// <value>It refuses every write.</value>
+    public bool DiskFails { get; private set; }
+
+    /// <summary>As on a real host, an agent that has withdrawn starts again when the disk works.</summary>
+    public void SetDisk(bool fails)
+    {
+        DiskFails = fails;
+        if (fails || Agent is not { Core.Withdrawn: true })
+            return;
+        EndAgent();
+        StartAgent();
+    }
+
     public void Write(StatePersisted state) => _disk = state;
 
     /// <summary>

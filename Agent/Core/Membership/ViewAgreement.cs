@@ -16,6 +16,7 @@ internal sealed class ViewAgreement
     private ulong _ceilingAsked;
     private ulong _highestHeard;
     private int _refusals;
+    private bool _resigned;
     private NodeSet _refusedMembers;
     private Instant _retryAt = Instant.Past;
     private NodeSet _toldInstalled;
@@ -93,6 +94,12 @@ internal sealed class ViewAgreement
         return wanted;
     }
 
+    /// <summary>The partition needs a new view, and this node may not accept its term before the disk has a higher ceiling.</summary>
+    public bool WaitsForDisk(NodeSet partition) => !(Installed && Accepted.Members == partition) && HighestTerm(partition) >= _ceiling;
+
+    /// <summary>This incarnation grants nothing and accepts no view any more.</summary>
+    public void Resign() => (Accepted, Proposed, _resigned) = (View.None, View.None, true);
+
     /// <summary>Accepts what may be accepted and proposes what should be; true when the accepted view changed.</summary>
     public bool Advance(NodeSet partition)
     {
@@ -120,7 +127,8 @@ internal sealed class ViewAgreement
     }
 
     private bool Acceptable(View view) =>
-        view.Id.Term > Floor
+        !_resigned
+        && view.Id.Term > Floor
         && view.Id.Term <= _ceiling
         && view.Members.Contains(_node.Self)
         && view.Members.Without(_node.Self).IsSubsetOf(_node.Up)

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Checks.Protocols;
 using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
@@ -12,11 +13,6 @@ namespace ClusterPortal.Agent.Host.Checks;
 /// </summary>
 public sealed class HealthMonitor : IAsyncDisposable
 {
-    /// <summary>Also when every server hangs, so many are found out within one timeout.</summary>
-    private const int SocketsAtOnce = 4_096;
-
-    private const int ProcessesAtOnce = 32;
-
     /// <summary>Multiples of it, modulo 1, are spread evenly however many there are.</summary>
     private const double GoldenRatio = 0.6180339887;
 
@@ -33,9 +29,10 @@ public sealed class HealthMonitor : IAsyncDisposable
     public HealthMonitor(EventLog events, Action<string> changed, TimeProvider time)
     {
         _changed = changed;
-        _around =
-            new CheckSurroundings(events, time, new SemaphoreSlim(SocketsAtOnce), new SemaphoreSlim(ProcessesAtOnce), Changed, HasOthers);
-        _rounds = new ConnectRounds(time, SocketsAtOnce);
+        var budget = CheckBudget.Within(ProcessLimits.CurrentOpenFiles);
+        _around = new CheckSurroundings(
+            events, time, new SemaphoreSlim(budget.Conversations), new SemaphoreSlim(budget.Programs), Changed, HasOthers);
+        _rounds = new ConnectRounds(time, budget.Connects);
     }
 
     /// <summary>What stays as it is goes on being checked as before; what is asked otherwise keeps its verdict until the next answer.</summary>

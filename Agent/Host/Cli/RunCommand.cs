@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Monitoring;
 using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Settings;
 using ClusterPortal.Agent.Host.State;
@@ -15,6 +16,7 @@ using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Agent.Linux.Processes;
+using ClusterPortal.Agent.Linux.Time;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -50,7 +52,12 @@ internal static partial class RunCommand
             AgentSettings Read() => SettingsOption.Read(parsed.GetValue(config), parsed.GetRequiredValue(directory)).With(
                 parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null);
             if (await RunAsync(parsed.GetRequiredValue(directory), Read, time, stop.Token) == End.Replaced && !StandIn.Here)
+            {
+                StandIn.WaitUntilItAnswers(parsed.GetRequiredValue(directory), FeedSystemd);
+                AgentLimits.RestoreOpenFiles();
                 ProcessImage.Renew();
+            }
+
             return ExitCodes.Ok;
         });
         return command;
@@ -73,8 +80,9 @@ internal static partial class RunCommand
         using var loggers = AgentLogging.Create(time);
         var log = loggers.CreateLogger("ClusterPortal.Agent.Host");
         LogStarting(log, AgentVersion.Text, identity.Node); // the first line is slow: not while the place changes hands
-        if (SystemdNotify.WatchdogInterval is not null)
-            SystemdNotify.Watchdog(); // after a restart in place, systemd has been counting since the previous program's last beat
+        if (!AgentLimits.Raise())
+            LogUnprotected(log);
+        FeedSystemd(); // after a restart in place, systemd has been counting since the previous program's last beat
         var settings = Prepare(read(), log);
         using var kernel = new LinuxKernel();
         var simulated = IpvsSupport.SimulationRequested ? new MemoryIpvs() : null;
@@ -161,11 +169,14 @@ internal static partial class RunCommand
     // The control socket keeps a second agent out, so it comes first; but who was given the place has a lease to renew.
     private static ControlServer Start(AgentDaemon daemon, StateDirectory state, Func<ControlRequest, ControlResponse> answer)
     {
-        if (StandIn.TakePlace(state) is { } handover)
+        var given = StandIn.TakePlace(state, FeedSystemd);
+        if (given is not null)
+            daemon.Start(given);
+        RealTime.Lower();
+        if (given is not null)
         {
-            daemon.Start(handover);
-            StandIn.Reap(handover.Process);
-            return new ControlServer(state.ControlSocket, answer);
+            StandIn.Reap(given.Process);
+            return new ControlServer(state.ControlSocket, answer, succeeds: true);
         }
 
         var control = new ControlServer(state.ControlSocket, answer);
@@ -184,9 +195,14 @@ internal static partial class RunCommand
         while (!stop.IsCancellationRequested && !replaced.IsCompleted)
         {
             await Task.WhenAny(Task.Delay(Beat, time, stop), replaced);
-            if (SystemdNotify.WatchdogInterval is not null)
-                SystemdNotify.Watchdog();
+            FeedSystemd();
         }
+    }
+
+    private static void FeedSystemd()
+    {
+        if (SystemdNotify.WatchdogInterval is not null)
+            SystemdNotify.Watchdog();
     }
 
     private static async Task FarewellAsync(AgentDaemon daemon, PortalLink? link, TimeProvider time)
@@ -195,6 +211,9 @@ internal static partial class RunCommand
         while (link is { Connected: true } && daemon.Events.Pending > 0 && !longest.IsCancellationRequested)
             await Task.Delay(TimeSpan.FromMilliseconds(10), time, longest.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    [LoggerMessage(LogLevel.Information, "the agent is not protected from the OOM killer; that needs CAP_SYS_RESOURCE")]
+    private static partial void LogUnprotected(ILogger log);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
     private static partial void LogBadSetting(ILogger log, string problem);

@@ -33,9 +33,16 @@ public static class SystemdNotify
         if (Environment.GetEnvironmentVariable("NOTIFY_SOCKET") is not { Length: > 1 } path)
             return false;
 
-        using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        var address = path[0] == '@' ? "\0" + path[1..] : path; // '@' is the abstract namespace
-        socket.SendTo(Encoding.UTF8.GetBytes(message), new UnixDomainSocketEndPoint(address));
-        return true;
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+            var address = path[0] == '@' ? "\0" + path[1..] : path; // '@' is the abstract namespace
+            socket.SendTo(Encoding.UTF8.GetBytes(message), new UnixDomainSocketEndPoint(address));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false; // a moment without a descriptor or memory must not end the agent
+        }
     }
 }

@@ -16,14 +16,15 @@ public sealed class ControlServer : IDisposable
     private int _disposed;
     private readonly Func<ControlRequest, ControlResponse> _answer;
 
+    /// <param name="succeeds">The agent that had the socket has handed its place to this one.</param>
     /// <exception cref="AgentException">Another agent has it, or the path is too long.</exception>
-    public ControlServer(string path, Func<ControlRequest, ControlResponse> answer)
+    public ControlServer(string path, Func<ControlRequest, ControlResponse> answer, bool succeeds = false)
     {
         _path = path;
         _answer = answer;
         if (Encoding.UTF8.GetByteCount(path) > 107) // sockaddr_un.sun_path, unix(7)
             throw new AgentException($"The control socket's path {path} is longer than 107 bytes. Choose a shorter --state-dir.");
-        if (Answers(path))
+        if (!succeeds && Answers(path))
             throw new AgentException($"Another agent already runs on the state directory {Path.GetDirectoryName(path)}. Stop it first, or give another --state-dir.");
         try
         {
@@ -57,7 +58,7 @@ public sealed class ControlServer : IDisposable
     private void Bind(string path)
     {
         File.Delete(path);
-        _listener.Bind(new UnixDomainSocketEndPoint(path));
+        _listener.Bind(new LastingEndPoint(path));
     }
 
     private static bool Answers(string path)
@@ -88,6 +89,10 @@ public sealed class ControlServer : IDisposable
             {
                 return;
             }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.TooManyOpenSockets)
+            {
+                Thread.Sleep(100); // the connection stays in the queue, so the next attempt would fail at once
+            }
             catch (Exception e) when (e is IOException or SocketException)
             {
                 // The person at the other end has gone.
@@ -97,8 +102,9 @@ public sealed class ControlServer : IDisposable
 
     private void Send(NetworkStream stream, ControlResponse answer)
     {
-        if (answer.Farewell is not null)
-            Dispose();
+        // The next process removes the socket's file. That may wait for the disk, and nobody renews the lease until the answer is there.
+        if (answer.Farewell is not null && Interlocked.Exchange(ref _disposed, 1) == 0)
+            _listener.Dispose();
         try
         {
             stream.Write([.. JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.ControlResponse), (byte)'\n']);

@@ -98,7 +98,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
                 Disk = _diskWatch,
             },
             time);
-        Replacement = new Replacement(state.Path, parts.IncarnationText, _loop, _revisions, _board, _keeper, _gate, Events, _diskWatch, log);
+        Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
+            new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _gate, Events, _diskWatch, log);
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
         _relayClient = new RelayClient(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
         var cluster = new ClusterCommands(status, commands, _relayClient);
@@ -129,8 +130,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         _revisions.Start(handover);
         _machine.Start();
+        _diskWatch.Works = Replacement.RejoinIfWithdrawn;
         _diskWatch.Start();
-        Events.Open();
+        Events.Open(handover?.Events);
     }
 
     /// <summary>The last step of a shutdown, after the handover.</summary>
@@ -205,6 +207,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Fencing = _fencing.Runner,
         Lease = _lease,
         Persist = _coreState.Persist,
+        DiskFails = () => _diskWatch.Fails,
         PortalIsAway = parts.PortalIsAway,
         RevisionReceived = parcel => _revisions.TakeFromMember(parcel),
         Relayed = (message, now) =>

@@ -10,11 +10,21 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
 {
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(1);
 
+    /// <summary>A single failure, such as a moment without a free descriptor, is no reason to leave the cluster.</summary>
+    private static readonly TimeSpan LongestRefusal = TimeSpan.FromSeconds(2);
+
+    private long _refusedSince = Instant.Never.Ticks;
+    private volatile CoreState? _written;
     private volatile StatePersisted? _newestState;
     private volatile string? _refusal;
 
     /// <value>Why the last write failed; null: it succeeded.</value>
     public string? Refusal => _refusal;
+
+    public bool KeepsRefusing => LeaseClock.Now.Ticks - LongestRefusal.Ticks >= Volatile.Read(ref _refusedSince);
+
+    /// <value>What this process wrote last; null: nothing.</value>
+    public CoreState? Written => _written;
 
     public void Persist(StatePersisted state, Action done)
     {
@@ -29,12 +39,14 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
             return;
         try
         {
-            directory.WriteCore(new CoreState(state.TermCeiling, state.LongestPromise.TotalMilliseconds,
+            var stored = new CoreState(state.TermCeiling, state.LongestPromise.TotalMilliseconds,
                 state.Promised, state.Votes, state.Forgetful)
             {
                 LastLives = state.LastLives is [] ? null : state.LastLives,
-            });
-            _refusal = null;
+            };
+            directory.WriteCore(stored);
+            (_written, _refusal) = (stored, null);
+            Volatile.Write(ref _refusedSince, Instant.Never.Ticks);
             done();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -42,6 +54,7 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
             if (_refusal != e.Message)
                 LogDisk(e.Message);
             _refusal = e.Message;
+            Volatile.Write(ref _refusedSince, Math.Min(_refusedSince, LeaseClock.Now.Ticks));
             disk.PostAt(LeaseClock.Now + DiskRetry, () => Write(state, done));
         }
     }

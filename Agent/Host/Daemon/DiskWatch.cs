@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
@@ -6,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
-/// <summary>Keeps space set aside in the state directory, and finds a full or read-only disk before a failover needs it.</summary>
+/// <summary>Keeps space set aside in the state directory, and finds a full, read-only or stalled disk before a failover does.</summary>
 internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreStateWriter core, Worker disk)
 {
     private const ulong Megabyte = 1024 * 1024;
@@ -16,6 +17,9 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan LongestStall = TimeSpan.FromSeconds(20);
+
+    private long _lookedAt = Instant.Never.Ticks;
     private volatile string? _low;
     private volatile string? _refusal;
     private bool _toolInstalled;
@@ -23,7 +27,17 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
     /// <value>Why another process could not resume from the state directory; null: it could.</value>
     public string? Obstacle => Refusal ?? memory.StandbyRefusal;
 
-    private string? Refusal => core.Refusal ?? _refusal;
+    /// <value>A write of core.json is not going to succeed soon. Never waits.</value>
+    public bool Fails => core.KeepsRefusing || Stalled;
+
+    /// <value>Called on the disk thread each time that the disk is found working.</value>
+    public Action? Works { get; set; }
+
+    private string? Refusal =>
+        Stalled ? Sentence.Text($"the disk of {state.Path} has not answered for {LongestStall.TotalSeconds} s") : core.Refusal ?? _refusal;
+
+    // The writes of core.json share the thread with the looks, so either of them may be what hangs.
+    private bool Stalled => LeaseClock.Now.Ticks - (Interval + LongestStall).Ticks > Volatile.Read(ref _lookedAt);
 
     public IEnumerable<string> Warnings
     {
@@ -39,7 +53,11 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
     }
 
     /// <summary>Only once no other process writes to the state directory.</summary>
-    public void Start() => disk.Post(Look);
+    public void Start()
+    {
+        Volatile.Write(ref _lookedAt, LeaseClock.Now.Ticks);
+        disk.Post(Look);
+    }
 
     internal static string? LowSpace(string path, DiskSpace? space) => space switch
     {
@@ -57,6 +75,9 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
         _refusal = Try(state.CheckWritable);
         // A promotable clone may first be started when the disk is full. If this fails, that start reports why.
         _toolInstalled = _toolInstalled || Try(() => PromotionTool.Install(state.ToolFolder)) is null;
+        Volatile.Write(ref _lookedAt, LeaseClock.Now.Ticks);
+        if (Obstacle is null)
+            Works?.Invoke();
         disk.PostAt(LeaseClock.Now + Interval, Look);
     }
 

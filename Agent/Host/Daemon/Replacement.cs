@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
 internal sealed partial class Replacement(
-    string stateDirectory, string incarnation, LoopLifecycle loop, RevisionFollower revisions, ReportBoard board,
+    string stateDirectory, string incarnation, LoopLifecycle loop, StateWriters writers, ReportBoard board,
     AddressKeeper keeper, AddressGate gate, EventLog events, DiskWatch disk, ILogger log)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
@@ -23,6 +23,12 @@ internal sealed partial class Replacement(
 
     /// <summary>Half of the time for which the next process waits for its answer.</summary>
     private static readonly TimeSpan LongestRemoval = TimeSpan.FromSeconds(5);
+
+    /// <summary>For the disk and for groups in transition together. The next process waits ten seconds for its answer.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(7);
+
+    /// <summary>For how long at a time nothing is written while a group is in transition.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _place = new();
@@ -66,6 +72,13 @@ internal sealed partial class Replacement(
         }
     }
 
+    /// <summary>For a disk that works again: only a new incarnation can rejoin after a withdrawal.</summary>
+    public void RejoinIfWithdrawn()
+    {
+        if (loop.Current is { Withdrawn: true })
+            Renew(() => events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced")));
+    }
+
     public ControlResponse Restart()
     {
         if (_stopping)
@@ -99,10 +112,14 @@ internal sealed partial class Replacement(
 
     private ControlResponse HandOver(bool replacesFilter)
     {
+        StandIn.Rehearse();
         RealTime.TryRaise(RealTime.BelowTheLoop); // until the next process speaks nobody renews the lease
-        NodeHandover? handover = null;
-        if (loop.Current is { } current && (handover = current.GivePlace(LongestStart / 4)) is null)
-            return new ControlResponse(false, Error: Unsettled());
+        if (EndLoop(out var handover) is { } refusal)
+        {
+            RealTime.Lower();
+            return new ControlResponse(false, Error: refusal);
+        }
+
         _given = true;
         loop.Current?.Dispose();
         // An older version would never renew the filter, and its VIPs would stay blocked. It adds them again behind its own.
@@ -112,10 +129,26 @@ internal sealed partial class Replacement(
             LogFilterStays();
         loop.PassWatchdogOn();
         events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced"));
-        events.Dispose();
-        var given = new AgentHandover(Environment.ProcessId, revisions.GiveUp(), handover);
-        var text = JsonSerializer.Serialize(given, HandoverJson.Default.AgentHandover);
+        var text = JsonSerializer.Serialize(writers.GiveUp(handover), HandoverJson.Default.AgentHandover);
         return new ControlResponse(true, text) { Farewell = () => _replaced.TrySetResult() };
+    }
+
+    /// <summary>Null when the loop has ended and the writers are paused. Otherwise why not, and everything goes on.</summary>
+    private string? EndLoop(out NodeHandover? handover)
+    {
+        handover = null;
+        if (loop.Current is { Withdrawn: true })
+            return "This node has left the cluster because of its disk. The agent restarts by itself when the disk works again.";
+        for (var until = LeaseClock.Now + LongestWait; writers.TryPause(until + LongestPause);)
+        {
+            if (loop.Current is not { } current || (handover = current.GivePlace(LongestPause)) is not null)
+                return null;
+            writers.Resume();
+            if (LeaseClock.Now >= until)
+                return Unsettled();
+        }
+
+        return StandIn.DiskIsBusy;
     }
 
     [LoggerMessage(LogLevel.Error,

@@ -31,7 +31,7 @@ internal sealed partial class RevisionFollower(
         {
             _handover = handover?.Node;
             if (handover is not null)
-                memory.Load(); // the other one went on writing while this one started
+                memory.CatchUp(handover.Stored?.Summary, handover.Stored?.Core); // the other one went on writing while this one started
             // Known before the topology: a table that counts as passive for a moment would lose connections.
             foreach (var group in _handover?.Groups.Where(g => g.State is GroupState.Started) ?? [])
                 director.Directing(group.Group, running: true);
@@ -72,6 +72,11 @@ internal sealed partial class RevisionFollower(
             Volatile.Write(ref _taking, 0);
         });
     }
+
+    /// <summary>Stores no revision until this thread calls <see cref="Unblock"/>. False: a write outlasted the wait.</summary>
+    public bool TryBlock(TimeSpan longest) => _lock.TryEnter(longest);
+
+    public void Unblock() => _lock.Exit();
 
     /// <summary>Leaves the state directory to the next process. Returns the number of the revision held; 0: none.</summary>
     public long GiveUp()

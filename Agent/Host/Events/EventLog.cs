@@ -26,6 +26,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     private readonly ILogger _log;
     private readonly Lock _spoolLock = new();
     private readonly Queue<NodeEvent> _queue = new();
+    private readonly List<NodeEvent> _batch = []; // logged, but not written yet
     private readonly SemaphoreSlim _durable = new(0, 1);
     private readonly Thread _thread;
     private readonly Dictionary<string, StrongBox<long>> _counts =
@@ -36,6 +37,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     private long _overflowed;
     private long _pending;
     private bool _ending;
+    private volatile bool _suspended;
 
     /// <param name="open">Called by <see cref="Open"/>: until then another process may write there.</param>
     public EventLog(Func<EventSpool> open, HybridClock clock, TimeProvider time, ILogger log)
@@ -50,7 +52,31 @@ public sealed partial class EventLog : IEventSink, IDisposable
     public HybridClock Clock { get; }
 
     /// <summary>Begins to write; what was said before waited.</summary>
-    public void Open() => _thread.Start();
+    /// <param name="inherited">What the process before this one had not written.</param>
+    public void Open(IReadOnlyList<NodeEvent>? inherited = null)
+    {
+        _batch.AddRange(inherited ?? []);
+        _thread.Start();
+    }
+
+    /// <summary>Stops writing until <see cref="Resume"/>. False: a write has not ended within that time.</summary>
+    public bool TrySuspend(TimeSpan longest)
+    {
+        if (!_spoolLock.TryEnter(longest))
+            return false;
+        _suspended = true;
+        _spoolLock.Exit();
+        return true;
+    }
+
+    public void Resume() => _suspended = false;
+
+    /// <summary>While writing is suspended: what the next process has to write.</summary>
+    public IReadOnlyList<NodeEvent> Unwritten()
+    {
+        lock (_queue)
+            return [.. _batch, .. _queue];
+    }
 
     /// <summary>The disk refused the last write.</summary>
     public bool DiskRefuses { get; private set; }
@@ -130,26 +156,13 @@ public sealed partial class EventLog : IEventSink, IDisposable
     // Events that the disk refuses stay in the batch. Later ones are logged all the same, and join them.
     private void Write()
     {
-        var batch = new List<NodeEvent>();
         var lost = 0L;
         for (var ending = false; !ending;)
         {
-            var waiting = batch.Count;
-            ending = !Take(batch, ref lost);
-            foreach (var one in batch.Skip(waiting))
+            ending = !Take(ref lost, out var logged);
+            foreach (var one in _batch.Skip(logged))
                 Log(one);
-            if (batch.Count == 0)
-                continue;
-            if (!TryAppend(batch))
-            {
-                var excess = Math.Max(0, batch.Count - LongestQueue);
-                batch.RemoveRange(batch.Count - excess, excess);
-                lost += excess;
-                continue;
-            }
-
-            batch.Clear();
-            if (_durable.CurrentCount == 0)
+            if (_batch.Count > 0 && TryAppend(_batch) && _durable.CurrentCount == 0)
                 _durable.Release();
         }
     }
@@ -164,19 +177,22 @@ public sealed partial class EventLog : IEventSink, IDisposable
     }
 
     /// <summary>Waits for new events, or for the next attempt with those in the batch. False: these are the last.</summary>
-    private bool Take(List<NodeEvent> batch, ref long lost)
+    private bool Take(ref long lost, out int logged)
     {
         lock (_queue)
         {
-            var retrying = batch.Count > 0;
+            logged = Math.Min(_batch.Count, LongestQueue);
+            lost += _batch.Count - logged;
+            _batch.RemoveRange(logged, _batch.Count - logged);
+            var retrying = logged > 0;
             if (_queue.Count == 0 && !_ending && (retrying || lost == 0))
                 Monitor.Wait(_queue, retrying ? DiskRetry : Timeout.InfiniteTimeSpan);
             while (_queue.TryDequeue(out var one))
-                batch.Add(one);
+                _batch.Add(one);
             (lost, _overflowed) = (lost + _overflowed, 0);
             if (lost > 0 && !retrying)
             {
-                batch.Add(Lost(lost));
+                _batch.Add(Lost(lost));
                 lost = 0;
             }
 
@@ -186,18 +202,18 @@ public sealed partial class EventLog : IEventSink, IDisposable
 
     private bool TryAppend(List<NodeEvent> batch)
     {
+        using var writing = _spoolLock.EnterScope();
+        if (_suspended)
+            return false;
         var before = 0L;
         try
         {
-            lock (_spoolLock)
-            {
-                _spool ??= _open();
-                _spool.Acknowledge(Volatile.Read(ref _acknowledged));
-                before = _spool.LastSequence;
-                _spool.Append([.. batch.Select((one, i) => one with { Sequence = before + 1 + i })]);
-                Volatile.Write(ref _pending, _spool.PendingCount);
-            }
-
+            _spool ??= _open();
+            _spool.Acknowledge(Volatile.Read(ref _acknowledged));
+            before = _spool.LastSequence;
+            _spool.Append([.. batch.Select((one, i) => one with { Sequence = before + 1 + i })]);
+            Volatile.Write(ref _pending, _spool.PendingCount);
+            batch.Clear();
             DiskRefuses = false;
             return true;
         }

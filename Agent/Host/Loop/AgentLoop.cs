@@ -44,6 +44,8 @@ public sealed partial class AgentLoop : IDisposable
     private long _allocatedByReports;
     private TaskCompletionSource<NodeHandover>? _placeWanted;
     private bool _nothingLeft;
+    private bool _diskFails;
+    private volatile bool _withdrawn;
     private Instant _farewellUntil;
     private bool _ending;
 
@@ -76,6 +78,9 @@ public sealed partial class AgentLoop : IDisposable
 
     /// <summary>Groups whose stop failed; complete once <see cref="HandOver"/> is true.</summary>
     public IReadOnlyList<string> NotStopped { get; private set; } = [];
+
+    /// <summary>See <see cref="ClusterNode.Withdrawn"/>. Readable from any thread.</summary>
+    public bool Withdrawn => _withdrawn;
 
     public void Start() => _thread.Start();
 
@@ -272,6 +277,9 @@ public sealed partial class AgentLoop : IDisposable
 
     private void Report(Instant now)
     {
+        if (_parts.DiskFails() != _diskFails)
+            Step(new DiskChanged(_diskFails = !_diskFails), now = LeaseClock.Now);
+        _withdrawn = _node.Withdrawn;
         var before = GC.GetAllocatedBytesForCurrentThread();
         _parts.Counters.Highest("loop-allocated-bytes", before - _allocatedByReports);
         _parts.Gate.Tidy(_parts.Keeper.Set);

@@ -42,6 +42,9 @@ public sealed record LoopParts
     /// <value>Writes core.json, fsynced, on another thread; then calls back from there.</value>
     public required Action<StatePersisted, Action> Persist { get; init; }
 
+    /// <value>Asked once a second; it must not block.</value>
+    public Func<bool> DiskFails { get; init; } = () => false;
+
     /// <value>Revisions then come from other members.</value>
     public required Func<bool> PortalIsAway { get; init; }
 

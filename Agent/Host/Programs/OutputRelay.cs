@@ -21,11 +21,11 @@ internal static class OutputRelay
     public static bool Start(PipeStream pipe, string name)
     {
         var path = $"/proc/{new DirectoryInfo("/proc/self").LinkTarget}/fd/{pipe.SafePipeHandle.DangerousGetHandle()}";
-        using var relay = Process.Start(new ProcessStartInfo("setsid", ["sh", "-c", Script, path, name])
+        using var relay = AgentLimits.Start(new ProcessStartInfo("setsid", ["sh", "-c", Script, path, name])
         {
             UseShellExecute = false,
             WorkingDirectory = "/",
-        })!;
+        });
         return relay.WaitForExit(Longest) && relay.ExitCode == 0;
     }
 }

@@ -32,7 +32,7 @@ public static class ProgramRun
         try
         {
             ProcessSignal.KeepBrokenPipeFromChildren();
-            using var process = Process.Start(Describe(program, call))!;
+            using var process = AgentLimits.Start(Describe(program, call), call.Environment.Keys);
             var output = new ProgramOutput(process.StandardOutput);
             var errors = new ProgramOutput(process.StandardError);
             call.Started?.Invoke(process.Id);

@@ -18,6 +18,8 @@ public sealed class Worker : IDisposable
     private readonly int _priority;
     private long _number;
     private bool _waiting;
+    private bool _paused;
+    private object? _pauseWanted;
     private bool _ending;
 
     /// <param name="name">The thread's name.</param>
@@ -43,6 +45,33 @@ public sealed class Worker : IDisposable
             if (_work.Count >= LongestQueue)
                 throw new InvalidOperationException($"The thread {_thread.Name} is stuck: {LongestQueue} tasks are queued for it.");
             _work.Enqueue(action, (at.Ticks, _number++));
+            Monitor.Pulse(_work);
+        }
+    }
+
+    /// <summary>Finishes what is due, then does nothing until <see cref="Resume"/>. False, and no pause: that took too long.</summary>
+    public bool TryPause(TimeSpan longest)
+    {
+        var reached = new TaskCompletionSource();
+        lock (_work)
+            _pauseWanted = reached;
+        PostAt(LeaseClock.Now, () =>
+        {
+            lock (_work)
+                _paused |= _pauseWanted == reached;
+            reached.SetResult();
+        });
+        if (reached.Task.Wait(longest))
+            return true;
+        Resume();
+        return false;
+    }
+
+    public void Resume()
+    {
+        lock (_work)
+        {
+            (_paused, _pauseWanted) = (false, null);
             Monitor.Pulse(_work);
         }
     }
@@ -78,7 +107,7 @@ public sealed class Worker : IDisposable
         {
             while (!_ending)
             {
-                var wait = _work.TryPeek(out _, out var next) ? TimeSpan.FromTicks(next.At - BootClock.Ticks) : LongestWait;
+                var wait = !_paused && _work.TryPeek(out _, out var next) ? TimeSpan.FromTicks(next.At - BootClock.Ticks) : LongestWait;
                 if (wait <= TimeSpan.Zero)
                     return _work.Dequeue();
                 _waiting = true;

@@ -42,6 +42,11 @@ public sealed class AgentMemory
     /// <summary>Why the disk does not have the current <see cref="Standby"/>; null: it has.</summary>
     public string? StandbyRefusal { get; private set; }
 
+    /// <summary>The same in two processes that hold the same revision, keys and standby.</summary>
+    public string Summary => string.Create(CultureInfo.InvariantCulture,
+        $"{Revision?.Hash} {Revision?.Number} {Revision?.OnTrial} {Standby} {Keys?.Generation} {Keys?.SendWith} ")
+        + string.Join(',', Keys?.Keys.Select(key => key.Id) ?? []);
+
     /// <summary>The first eight bytes of a revision's hash, as packets carry it.</summary>
     public static ulong ShortHash(string hash) =>
         ulong.TryParse(hash.AsSpan(0, Math.Min(16, hash.Length)), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var value) ? value : 0;
@@ -57,6 +62,15 @@ public sealed class AgentMemory
                 Take(revision, onDisk: true);
             Core = _state.ReadCore() is { } core ? Read(core) : null;
         }
+    }
+
+    /// <summary>Catches up with what another process wrote since <see cref="Load"/>, from the disk only if it has to.</summary>
+    public void CatchUp(string? summary, CoreState? core)
+    {
+        if (summary != Summary)
+            Load();
+        else if (core is not null)
+            Core = Read(core);
     }
 
     /// <summary>True: it is on disk and held from now on.</summary>

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Succession;
 
@@ -6,4 +7,11 @@ namespace ClusterPortal.Agent.Host.Succession;
 /// <param name="Process">The id of the process that gives its place.</param>
 /// <param name="Revision">The revision that it held; 0: none.</param>
 /// <param name="Node">Null: it took no part in the cluster.</param>
-public sealed record AgentHandover(int Process, long Revision, NodeHandover? Node);
+public sealed record AgentHandover(int Process, long Revision, NodeHandover? Node)
+{
+    /// <value>Null from 0.2.0 and earlier.</value>
+    public StoredState? Stored { get; init; }
+
+    /// <value>Events that are not on disk yet.</value>
+    public IReadOnlyList<NodeEvent>? Events { get; init; }
+}

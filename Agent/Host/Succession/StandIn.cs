@@ -2,9 +2,11 @@ using System.Diagnostics;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Succession;
 
@@ -15,7 +17,12 @@ namespace ClusterPortal.Agent.Host.Succession;
 /// </summary>
 public static class StandIn
 {
+    /// <summary>The refusal after which the next process asks again.</summary>
+    internal const string DiskIsBusy = "The disk of the state directory does not answer.";
+
     private const string Mark = "CLUSTERPORTAL_STAND_IN";
+
+    private static volatile Process? _started;
 
     /// <value>This process is one: it gives the place to whoever asks.</value>
     public static bool Here { get; } = Environment.GetEnvironmentVariable(Mark) is { Length: > 0 };
@@ -25,27 +32,74 @@ public static class StandIn
         var line = ProcessImage.CommandLine;
         var start = new ProcessStartInfo(Environment.ProcessPath ?? line[0], line.Skip(1)) { UseShellExecute = false };
         start.Environment[Mark] = "1";
-        Process.Start(start)?.Dispose();
+        _started = AgentLimits.Start(start);
+    }
+
+    /// <summary>
+    /// A slow disk may delay the control socket of a stand-in that has the place. A process that started meanwhile would find no agent.
+    /// </summary>
+    public static void WaitUntilItAnswers(string stateDirectory, Action waiting)
+    {
+        while (_started is { HasExited: false } && !Answers(stateDirectory))
+        {
+            waiting();
+            Thread.Sleep(20);
+        }
+    }
+
+    /// <summary>The first use of a serializer is slow, so it must not be the one during which nobody renews the lease.</summary>
+    public static void Rehearse()
+    {
+        var data = new Dictionary<string, string>(StringComparer.Ordinal) { ["reason"] = "replaced" };
+        var sample = new AgentHandover(0, 0, null)
+        {
+            Stored = new StoredState("", new CoreState(0, 0, [])),
+            Events = [new NodeEvent { Sequence = 0, Order = 0, At = default, Kind = "", Severity = EventSeverity.Info, Data = data }],
+        };
+        var type = HandoverJson.Default.AgentHandover;
+        JsonSerializer.Deserialize(JsonSerializer.Serialize(sample, type), type);
     }
 
     /// <summary>Asks the agent that runs on this state directory for its place; null: there is none.</summary>
     /// <exception cref="AgentException">There is one, and it stays.</exception>
-    public static AgentHandover? TakePlace(StateDirectory state)
+    public static AgentHandover? TakePlace(StateDirectory state, Action? waiting = null)
     {
         ArgumentNullException.ThrowIfNull(state);
-        try
+        // The first question is slow, and during the next nobody renews the lease.
+        while (Answers(state.Path))
         {
-            ControlClient.Ask(state.Path, new ControlRequest("incarnation")); // the first question is slow, and during the next nobody renews the lease
+            Rehearse();
             RealTime.TryRaise(RealTime.BelowTheLoop);
-            var request = new ControlRequest("take-over") { ReplacesFilter = true };
-            return JsonSerializer.Deserialize(ControlClient.Ask(state.Path, request).Text ?? "null", HandoverJson.Default.AgentHandover);
+            try
+            {
+                var answer = ControlClient.Ask(state.Path, new ControlRequest("take-over") { ReplacesFilter = true });
+                return JsonSerializer.Deserialize(answer.Text ?? "null", HandoverJson.Default.AgentHandover);
+            }
+            catch (AgentException e) when (e.Message == DiskIsBusy)
+            {
+                waiting?.Invoke();
+            }
+            catch (AgentException e) when (e.ExitCode == ExitCodes.NotRunning)
+            {
+                break;
+            }
         }
-        catch (AgentException e) when (e.ExitCode == ExitCodes.NotRunning)
-        {
-            return null;
-        }
+
+        return null;
     }
 
     /// <summary>Waits for the end of the process that gave its place, where that is a child of this one.</summary>
     public static void Reap(int process) => new Thread(() => ProcessImage.Reap(process)) { Name = "reaper", IsBackground = true }.Start();
+
+    private static bool Answers(string stateDirectory)
+    {
+        try
+        {
+            return ControlClient.Ask(stateDirectory, new ControlRequest("incarnation")).Ok;
+        }
+        catch (AgentException e) when (e.ExitCode == ExitCodes.NotRunning)
+        {
+            return false;
+        }
+    }
 }

@@ -1,5 +1,12 @@
+using System.Diagnostics;
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Tests.Resources;
 using ClusterPortal.Agent.Host.Tests.State;
+using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;
@@ -27,6 +34,121 @@ public sealed class SickHostTests(ITestOutputHelper output)
             () => "the takeover is not logged");
         Assert.Contains("is standby", cluster.Ask(2, "standby"), StringComparison.Ordinal);
     });
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_node_with_a_read_only_disk_leaves_the_view_is_named_and_returns() => Run(cluster =>
+    {
+        cluster.Kill(2);
+        PrivateMounts.Run("mount", "-o", "remount,ro", cluster.StateOf(2));
+        cluster.Start(2);
+        WaitForStatus(cluster, 2, "state-unwritable");
+        LabCluster.Wait(() => View(cluster, 1) is ["a", "c"], () => "the others have no view");
+        var standby = ControlClient.Ask(cluster.StateOf(2), new ControlRequest("standby"));
+        Assert.Contains("cannot store", standby.Note, StringComparison.Ordinal);
+        Assert.Contains("is online", cluster.Ask(2, "online"), StringComparison.Ordinal);
+
+        // "ip netns exec" has given the agent a copy of the read-only mount.
+        PrivateMounts.Run("nsenter", "--mount", "--target", $"{cluster[2].Id}", "mount", "-o", "remount,rw", cluster.StateOf(2));
+        LabCluster.Wait(() => View(cluster, 1) is ["a", "b", "c"], () => "host 2 does not return");
+        cluster.WaitForOwner(1);
+        cluster.Kill(1);
+        cluster.WaitForOwner(2);
+    });
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void A_restart_on_a_stalled_disk_keeps_the_lease()
+    {
+        using var disk = new SmallDisk("ext4");
+        using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 500, DeadtimeMs: 3_000));
+        cluster.WaitForAll(1);
+        Lab.Signal(cluster[1], "TERM");
+        cluster[1].WaitForExit();
+        PrivateMounts.Run("sh", "-c", "mv \"$0\" \"$1/state\" && ln -s \"$1/state\" \"$0\"", cluster.StateOf(1), disk.Path);
+        cluster.Start(1);
+        LabCluster.Wait(() => View(cluster, 1).Count == 3, () => "host 1 does not join");
+        cluster.Ask(1, new ControlRequest("move", "vip", "a"));
+        cluster.WaitForOwner(1);
+        var (before, lost) = (cluster.Ask(1, "incarnation"), cluster.Told(EventKind.LeaseLost));
+
+        PrivateMounts.Run("fsfreeze", "--freeze", disk.Path);
+        try
+        {
+            Assert.Equal(before, cluster.Ask(1, "restart"));
+            // The stall is the fault, and must outlast a lease and one attempt to hand over.
+            for (var stall = Stopwatch.StartNew(); stall.Elapsed < TimeSpan.FromSeconds(12); Thread.Sleep(50))
+                Assert.True(cluster.Owner is null or 1, cluster.Logs());
+        }
+        finally
+        {
+            PrivateMounts.Run("fsfreeze", "--unfreeze", disk.Path);
+        }
+
+        LabCluster.Wait(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, cluster.Logs);
+        cluster.WaitForOwner(1);
+        Assert.True(lost == cluster.Told(EventKind.LeaseLost), cluster.Logs());
+        cluster.NeverTwice();
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void The_agent_raises_its_own_limits_but_not_those_of_its_programs()
+    {
+        using var cluster = new VipCluster();
+        var seen = cluster.PathOf("limits");
+        var service = new CommandResource
+        {
+            Name = "service",
+            Start = ["sh", "-c", $"echo $(ulimit -Sn) $(cat /proc/self/oom_score_adj) >{seen}.new; mv {seen}.new {seen}"],
+            Stop = ["true"],
+        };
+        cluster.Start([new Group { Name = "g", Resources = [service] }], wrapper: ["sh", "-c", "ulimit -Sn 1024; exec \"$@\"", "sh"]);
+        LabCluster.Wait(() => File.Exists(seen), cluster.Logs);
+
+        var limit = File.ReadLines($"/proc/{cluster[1].Id}/limits")
+            .Single(line => line.StartsWith("Max open files", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        // The installed runtime raises the soft limit to the hard one before the agent's code runs.
+        var original = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } ? "1024" : limit[4];
+        Assert.Equal($"{original} {Math.Max(0, ProcessLimits.Current().OomScore)}\n", File.ReadAllText(seen));
+        Assert.Contains(limit[3], (string[])["65536", limit[4]]);
+        if (!cluster.Logs().Contains("not protected from the OOM killer", StringComparison.Ordinal))
+            Assert.InRange(int.Parse(File.ReadAllText($"/proc/{cluster[1].Id}/oom_score_adj"), null), -1000, -900);
+    }
+
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void Checks_of_many_silent_servers_leave_descriptors_for_a_takeover()
+    {
+        using var cluster = new VipCluster();
+        foreach (var host in cluster.Lab.Hosts)
+            cluster.Run(host, "ip route add 10.79.0.0/16 via 10.88.0.4"); // the client does not forward
+        var servers = Enumerable.Range(0, 1_500).Select(i => new RealServer { Address = $"10.79.{i / 250}.{(i % 250) + 1}", Port = 80 });
+        var service = new VirtualService
+        {
+            Name = "web",
+            Address = "10.88.0.50",
+            Port = 80,
+            Check = new HealthCheck { Type = CheckType.Connect, TimeoutMs = 60_000, IntervalMs = 60_000 },
+            RealServers = [.. servers],
+        };
+        Resource[] resources =
+            [new IpResource { Name = "ip", Address = "10.88.0.50" }, new DirectorResource { Name = "director", VirtualServices = ["web"] }];
+        cluster.Start([new Group { Name = "vip", Resources = resources }], topology => topology with { VirtualServices = [service] },
+            ["prlimit", "--nofile=1024", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1"]);
+        LabCluster.Wait(() => cluster.Events(1, EventKind.GroupStarted).Count > 0, cluster.Logs);
+        LabCluster.Wait(() => cluster.Run(2, "ss -Htn state syn-sent").Count(c => c == '\n') > 200, cluster.Logs);
+
+        cluster[1].Kill();
+        LabCluster.Wait(() => cluster.Events(2, EventKind.GroupStarted).Count > 0, cluster.Logs);
+        Assert.InRange(Directory.GetFileSystemEntries($"/proc/{cluster[2].Id}/fd").Length, 200, 800);
+        Assert.DoesNotContain("Too many open files", cluster.Logs(), StringComparison.Ordinal);
+    }
+
+    private static IReadOnlyList<string> View(LabCluster cluster, int host) => cluster.Ask(host, "report") is { Length: > 0 } text
+        && JsonSerializer.Deserialize(text, ContractJson.Default.NodeReport)!.Membership is { ViewInstalled: true } view
+            ? [.. view.ViewMembers.Order(StringComparer.Ordinal)]
+            : [];
 
     private static void WaitForStatus(LabCluster cluster, int host, string text) => LabCluster.Wait(
         () => cluster.Ask(host, "status").Contains(text, StringComparison.Ordinal), () => $"no {text} in {cluster.Ask(host, "status")}");

@@ -38,7 +38,7 @@ public sealed class VipCluster : IDisposable
     /// <summary>A path for the caller's own files, gone with the cluster.</summary>
     public string PathOf(string name) => _folder[name];
 
-    public void Start(IReadOnlyList<Group> groups, Func<ClusterTopology, ClusterTopology>? change = null)
+    public void Start(IReadOnlyList<Group> groups, Func<ClusterTopology, ClusterTopology>? change = null, string[]? wrapper = null)
     {
         var topology = new ClusterTopology
         {
@@ -58,7 +58,7 @@ public sealed class VipCluster : IDisposable
             state.WriteKeyRing(keys);
             state.WriteRevision(revision);
             File.WriteAllText(LogOf(host), "");
-            _agents[host] = Lab.StartAgent(host, StateOf(host), LogOf(host));
+            _agents[host] = Lab.StartAgent(host, StateOf(host), LogOf(host), wrapper ?? []);
         }
     }
 

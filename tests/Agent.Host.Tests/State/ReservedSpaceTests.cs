@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Daemon;
+using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux.Files;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
@@ -13,6 +14,18 @@ public sealed class ReservedSpaceTests
 
     [RootFact]
     public void State_is_written_again_and_again_on_a_full_ext4() => WriteOnFullDisk("ext4");
+
+    [RootFact]
+    public void The_promotion_tool_of_an_earlier_release_stays_in_use_on_a_full_disk()
+    {
+        using var disk = new SmallDisk("tmpfs");
+        PromotionTool.Install(disk.Path);
+        var tool = Path.Combine(disk.Path, "crm_master");
+        File.WriteAllText(tool, "earlier");
+        SmallDisk.Fill(disk.Path);
+        PromotionTool.Install(disk.Path);
+        Assert.Equal("earlier", File.ReadAllText(tool));
+    }
 
     [Fact]
     public void A_write_that_a_crash_cut_short_leaves_the_state_before_it()

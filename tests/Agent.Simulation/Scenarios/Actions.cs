@@ -32,6 +32,8 @@ internal static class Actions
         known.Add("freeze the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Pause()));
         known.Add("thaw the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Resume()));
         known.Add("lose the disk of {node}", (s, a) => s.Cluster[a[0]].LoseDisk());
+        known.Add("the disk of {node} fails", (s, a) => s.Cluster[a[0]].SetDisk(fails: true));
+        known.Add("the disk of {node} works again", (s, a) => s.Cluster[a[0]].SetDisk(fails: false));
         known.Add("lose the disk of {node} if enough others remember the votes", (s, a) =>
         {
             if (!s.Cluster[a[0]].IsLastToRemember())

@@ -74,6 +74,7 @@ internal sealed class OperatorLog
         EventKind.FencingFailed => $"fencing of {data["target"]} failed: {data["reason"]}",
         EventKind.StandbySet => $"going standby (by {data["by"]})",
         EventKind.StandbyCleared => $"online again (by {data["by"]})",
+        EventKind.NodeWithdrawn => "cannot store the next view; leaves the cluster",
         EventKind.RevisionApplied => $"revision {data["revision"]} applied",
         _ => null,
     };

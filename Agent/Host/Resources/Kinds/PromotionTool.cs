@@ -58,8 +58,16 @@ internal static class PromotionTool
         Directory.CreateDirectory(folder);
         foreach (var path in ((string[])["crm_master", "crm_attribute"]).Select(name => Path.Combine(folder, name)))
         {
-            if (AtomicFile.ReadText(path) != Script)
-                AtomicFile.Write(path, System.Text.Encoding.UTF8.GetBytes(Script));
+            try
+            {
+                if (AtomicFile.ReadText(path) != Script)
+                    AtomicFile.Write(path, System.Text.Encoding.UTF8.GetBytes(Script));
+            }
+            catch (IOException) when (File.Exists(path))
+            {
+                // After an upgrade on a full disk, the earlier release's tool serves until there is room.
+            }
+
             if (OperatingSystem.IsLinux() && !File.GetUnixFileMode(path).HasFlag(UnixFileMode.UserExecute))
                 File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
