@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Conditions;
 
-/// <summary>Runs the hooks of one group one after the other, so that the last transition has the last effect. Safe from any thread.</summary>
+/// <summary>Runs the hooks of one group one after the other, in the order of its transitions. Safe from any thread.</summary>
 /// <param name="grace">How long a hook may hold up the hooks of a later transition before it is killed.</param>
 /// <param name="failed">Gets the hook and the reason.</param>
 internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<NotifyHook, string> failed)

@@ -10,7 +10,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Conditions;
 
-/// <summary>Runs notify hooks, through one <see cref="HookQueue"/> for each group. No failover waits for them. Safe from any thread.</summary>
+/// <summary>Runs notify hooks, with one queue for each group. No failover waits for them. Safe from any thread.</summary>
 /// <param name="conditions">For the score that a hook is told.</param>
 /// <param name="records">The beginning of the paths of the files that name running hooks.</param>
 internal sealed class NotifyRunner(string node, Func<ClusterTopology?> topology,

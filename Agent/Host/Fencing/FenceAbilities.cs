@@ -27,7 +27,7 @@ internal sealed class FenceAbilities(FenceDevice device, AgentMetadata? metadata
     public bool StartsByReboot =>
         ListsActions && Has("reboot") && Has("status") && Path.GetFileName(device.Agent) is not ("fence_virt" or "fence_xvm");
 
-    /// <value>Whether <c>reboot</c> can be made to switch off and on. Its other method, a power cycle, does not start a node that is off.</value>
+    /// <value>Whether <c>reboot</c> can be made to switch off and on. A power cycle does not start a node that is off.</value>
     public bool HasOnOffMethod =>
         metadata?.Parameters.Any(p => p.Name == "method" && p.Choices.Contains("onoff", StringComparer.Ordinal)) == true;
 

@@ -24,9 +24,10 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     public FenceAbilities Abilities { get; } = new(device, MetadataCache.OfFence(device.Agent, cancellation).Metadata);
 
     /// <summary>Null, or why the action failed.</summary>
-    public string? Do(string action, string node)
+    /// <param name="method">Replaces the device's parameter of that name.</param>
+    public string? Do(string action, string node, string? method = null)
     {
-        var end = Run(action, node);
+        var end = Run(action, node, method);
         return end.Ok ? null : Sentence.Text($"{action}: {Words(end)}");
     }
 
@@ -49,9 +50,8 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         // Another power supply may have started it already, and reboot would interrupt that.
         if (IsOn(node, out var refusal) != false)
             return refusal;
-        var end = Run("reboot", node, Abilities.HasOnOffMethod ? "onoff" : null);
-        if (!end.Ok)
-            return Sentence.Text($"{"reboot"}: {Words(end)}");
+        if (Do("reboot", node, Abilities.HasOnOffMethod ? "onoff" : null) is { } failure)
+            return failure;
         return IsOn(node, out refusal) == false
             ? Sentence.Text($"the fence agent reported success, but the status is still off")
             : refusal;

@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Linux.Interop;
 
 namespace ClusterPortal.Agent.Linux.Processes;
 
-/// <summary>posix_spawn(3), for a child that inherits a file descriptor or needs its own argv[0]. System.Diagnostics can do neither.</summary>
+/// <summary>posix_spawn(3), because System.Diagnostics can neither pass a file descriptor on nor set argv[0].</summary>
 internal static unsafe partial class DescriptorSpawn
 {
     private const int CloseOnExec = 0x80000; // asm-generic/fcntl.h O_CLOEXEC

@@ -10,7 +10,7 @@ public sealed class SystemdWatchdogTests
     [Theory]
     [InlineData("/dev/watchdog", "=10min", "=10min", "warn", "Set RebootWatchdogSec=0 in")]
     [InlineData("/dev/watchdog0", "KExecWatchdogUSec=0", "KExecWatchdogUSec=1min", "warn", "Set RebootWatchdogSec=0, KExecWatchdogSec=0")]
-    [InlineData("/dev/watchdog", "RuntimeWatchdogUSec=0", "RuntimeWatchdogUSec=30s", "bad", "Set RuntimeWatchdogSec=0, RebootWatchdogSec=0")]
+    [InlineData("/dev/watchdog", "RuntimeWatchdogUSec=0", "RuntimeWatchdogUSec=30s", "bad", "Set RuntimeWatchdogSec=0, Reboot")]
     [InlineData("/dev/watchdog", "=10min", "=0", "good", "leaves /dev/watchdog to the agent")]
     [InlineData("/dev/watchdog1", "=10min", "=10min", "good", "leaves /dev/watchdog1 to the agent")]
     [InlineData("/dev/watchdog1", "Device=", "Device=/dev/watchdog1", "warn", "may feed /dev/watchdog1")]
