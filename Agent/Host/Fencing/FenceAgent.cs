@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Shared.Contracts;
@@ -115,19 +116,18 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         return parameters.Where(p => p.Key == "nodename" || Abilities.Accepts(p.Key));
     }
 
-    /// <summary>Leaves the device's timeoutMs, and the limits that its parameters set. disable_timeout would override those too.</summary>
+    /// <summary>
+    /// disable_timeout would override a limit that the device sets, so then the others keep their defaults: the library does not take 0
+    /// for "none" everywhere, and some agents sleep for the whole limit. Only fence_sbd must be able to wait out its msgwait.
+    /// </summary>
     private void DisableOwnTimeouts(Dictionary<string, string> parameters)
     {
-        if (!Abilities.Lists("disable_timeout") || parameters.ContainsKey("disable_timeout"))
+        if (parameters.ContainsKey("disable_timeout"))
             return;
-        if (!Array.Exists(OwnTimeouts, parameters.ContainsKey))
-        {
+        if (Abilities.Lists("disable_timeout") && !Array.Exists(OwnTimeouts, parameters.ContainsKey))
             parameters["disable_timeout"] = "true";
-            return;
-        }
-
-        foreach (var name in OwnTimeouts)
-            parameters.TryAdd(name, "0");
+        else if (Path.GetFileName(device.Agent) == "fence_sbd")
+            parameters.TryAdd("power_timeout", Math.Ceiling(_longest.TotalSeconds).ToString(CultureInfo.InvariantCulture));
     }
 
     private void AddPlug(Dictionary<string, string> parameters, string node)

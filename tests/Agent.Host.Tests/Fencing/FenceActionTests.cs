@@ -61,21 +61,20 @@ public sealed class FenceActionTests : IDisposable
         var agent = _folder.Script("fence_sbd", """
             exec /usr/bin/python3 -c 'exec(open("/usr/sbin/fence_sbd").read().replace("= \"30\"", "= \"1\""))'
             """);
-        var sbd = _folder.Script("sbd", """
-            case $3 in list) printf '0\tb\tclear\n';; dump) echo 'Timeout (msgwait)  : 2';; message) sleep $(cat $0.wait);; esac
-            """);
-        (string, string)[] disk = [("sbd_path", sbd), ("devices", ReservedDisk.BlockNode(_folder))];
-        await File.WriteAllTextAsync(sbd + ".wait", "1.5");
-        Assert.All(
-            await Task.WhenAll(
-                Fencer.FenceAsync([Device(agent, disk)]), Fencer.FenceAsync([Device(agent, [.. disk, ("login_timeout", "9")])])),
-            Assert.Null);
-
-        await File.WriteAllTextAsync(sbd + ".wait", "20");
+        var disk = ReservedDisk.BlockNode(_folder);
+        // Whatever its timeout, the library waits for 5 s.
+        var (slow, hung) = (Sbd("slow", 7), Sbd("hung", 50));
         var refusals = await Task.WhenAll(
-            Fencer.FenceAsync([Device(agent, [.. disk, ("power-timeout", "1")])]),
-            Fencer.FenceAsync([Device(agent, [.. disk, ("disable_timeout", "false")])]));
-        Assert.All(refusals, refusal => Assert.Contains("Connection timed out", refusal, StringComparison.Ordinal));
+            Fence(slow), Fence(slow, ("login_timeout", "9")), Fence(hung, ("power-timeout", "1")), Fence(hung, ("disable_timeout", "0")));
+        Assert.All(refusals[..2], Assert.Null);
+        Assert.All(refusals[2..], refusal => Assert.Contains("Connection timed out", refusal, StringComparison.Ordinal));
+
+        string Sbd(string name, int wait) => _folder.Script(name, $"""
+            case $3 in list) printf '0\tb\tclear\n';; dump) echo 'Timeout (msgwait)  : {wait}';; message) exec sleep {wait};; esac
+            """);
+
+        Task<string?> Fence(string sbd, params (string, string)[] more) =>
+            Fencer.FenceAsync([Device(agent, [("sbd_path", sbd), ("devices", disk), .. more])]);
     }
 
     [FoundFact(StandInDevice.Library)]
