@@ -72,6 +72,7 @@ public sealed partial class ClusterNode
             Groups = _groups.Words(),
             Orders = _coordinator.Orders,
             LongestPromise = _support.Longest > LeaseMath.Promise(lease) ? _support.Longest : TimeSpan.Zero,
+            Replicas = _replicas.Entries,
             Moves = _coordinator.Moves.Words,
             Fenced = _fencing.Words(),
             Polls = _polls.Send(),

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -26,6 +27,7 @@ public sealed partial class ClusterNode
     private readonly Fencing _fencing;
     private readonly Coordinator _coordinator;
     private readonly LastLives _lastLives;
+    private readonly Replicas _replicas;
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
     private readonly HeartbeatWatch _watch;
@@ -74,6 +76,7 @@ public sealed partial class ClusterNode
         _fencing = new Fencing(_node, _groups);
         _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
         _lastLives = new LastLives(_node, _support, _fencing, start.Persisted?.LastLives ?? []);
+        _replicas = new Replicas(_node, _views, start.Persisted?.Replicas ?? []);
         _departure = new Departure(_node, _views, _groups, _coordinator);
         _withdrawal = new Withdrawal(_node, _views, _groups, _departure);
         _watch = new HeartbeatWatch(_node);
@@ -196,6 +199,8 @@ public sealed partial class ClusterNode
             case FenceRequested or NodeFenced or FenceFailed: TakeFencing(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
             case ConditionsChanged conditions: _groups.Follow(conditions); break;
+            case ReplicaObserved observed: _replicas.Observe(observed); break;
+            case ReplicaAccepted accepted: _replicas.Accept(accepted); break;
             case InputBatch batch: TakeAll(batch); break;
             case RestartPlanned: (_longLeaseUntil, _node.Changed) = (_node.Now + LeaseMath.ForRestart, true); break;
             case StopRequested: _departure.Begin(); break;
@@ -235,6 +240,7 @@ public sealed partial class ClusterNode
         _connectivity.Invalidate();
         _groups.Follow();
         _coordinator.Moves.Follow();
+        _replicas.Follow();
         if (_node.Declared(_node.Self) is null)
             _groups.StopAll("revision");
         _node.Changed = true;
@@ -246,6 +252,7 @@ public sealed partial class ClusterNode
         _views.Persisted(persisted.TermCeiling);
         _support.Persisted(persisted);
         _lastLives.Persisted(persisted);
+        _replicas.Persisted(persisted);
         if (_node.Quorum.Persisted(persisted.Votes))
             _connectivity.Invalidate();
     }
@@ -300,6 +307,8 @@ public sealed partial class ClusterNode
         _support.Follow(_views.Accepted, _acceptedBy);
         Persist(wanted: _lastLives.Update(_views.Accepted.Members));
         RenewLease();
+        if (_replicas.Work())
+            Persist(wanted: true);
         _groups.StopUnstopped();
         _groups.ForgetOldFailures();
         _clones.Work(_hadLease && _views.Installed ? LeaseEnd : Instant.Past);
@@ -369,6 +378,7 @@ public sealed partial class ClusterNode
             Votes = _node.Quorum.Record,
             Forgetful = _support.Forgetful,
             LastLives = _lastLives.Asked,
+            Replicas = _replicas.ToStore,
         }));
     }
 

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Replication;
+
 namespace ClusterPortal.Agent.Core;
 
 /// <summary>Drives a node: the agent, the simulator or a prediction. A new effect compiles only once each of them handles it.</summary>
@@ -20,6 +22,8 @@ public interface IEffectHandler
     void Handle(MigrateGroup effect);
 
     void Handle(NotifyGroup effect);
+
+    void Handle(ReplicaStatus effect);
 
     void Handle(PersistState effect);
 

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -51,6 +52,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestPromise) 
 
     /// <value>Of nodes that are away. None of them is in <see cref="Promised"/>.</value>
     public IReadOnlyList<LastLife> LastLives { get; init; } = [];
+
+    public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
 }
 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>

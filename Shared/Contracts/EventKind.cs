@@ -142,6 +142,15 @@ public static class EventKind
     /// <summary>Another program removed a route of a running group, and the agent added it again (group, resource, destination).</summary>
     public const string RouteRestored = "route-restored";
 
+    /// <summary>The replica record now excludes these nodes' copies from promotion (group, resource, nodes).</summary>
+    public const string ReplicaStale = "replica-stale";
+
+    /// <summary>No copy is excluded any more (group, resource).</summary>
+    public const string ReplicaInSync = "replica-in-sync";
+
+    /// <summary>DRBD has suspended writes for three seconds (group, resource, detail).</summary>
+    public const string ReplicaFrozen = "replica-frozen";
+
     /// <summary>At its start the agent found a resource running that may not run here now, and stopped it (group, resource).</summary>
     public const string LeftOverStopped = "left-over-stopped";
 

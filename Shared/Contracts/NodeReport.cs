@@ -113,6 +113,9 @@ public static class PreflightCheck
     /// <summary>Directors alone: ip_vs is there.</summary>
     public const string Modules = "modules";
 
+    /// <summary>Nodes with a DRBD clone: its fencing policy, handler and protocol protect acknowledged writes.</summary>
+    public const string Drbd = "drbd";
+
     /// <summary>No predecessor runs beside the agent.</summary>
     public const string Daemons = "daemons";
 

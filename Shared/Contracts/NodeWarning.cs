@@ -17,6 +17,15 @@ public static class NodeWarning
     /// <summary>(what is wrong with a sync daemon)</summary>
     public const string Sync = "sync";
 
+    /// <summary>(DRBD resource, why it accepts no writes, and the remedy)</summary>
+    public const string ReplicaFrozen = "replica-frozen";
+
+    /// <summary>(DRBD resource that no longer tries to connect, and the remedy)</summary>
+    public const string ReplicaSplit = "replica-split";
+
+    /// <summary>(DRBD resource that is not in sync, its disk states, and the remedy)</summary>
+    public const string ReplicaDegraded = "replica-degraded";
+
     public const string NoKeys = "no-keys";
     public const string NoRevision = "no-revision";
     public const string NotInTopology = "not-in-topology";

@@ -19,6 +19,9 @@ public static class NodeFaults
         [NodeWarning.WatchdogRefused] = "warn",
 
         [NodeWarning.Cloned] = "warn",
+        [NodeWarning.ReplicaFrozen] = "bad",
+        [NodeWarning.ReplicaSplit] = "bad",
+        [NodeWarning.ReplicaDegraded] = "warn",
     };
 
     /// <summary>Worst first, and one for each node and code.</summary>

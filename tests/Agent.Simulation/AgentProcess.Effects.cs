@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -10,6 +11,8 @@ public sealed partial class AgentProcess : IEffectHandler
     private readonly Dictionary<string, (uint Attempt, GroupState State)> _orders = new(StringComparer.Ordinal);
 
     public GroupState StateOf(string group) => _orders.TryGetValue(group, out var order) ? order.State : GroupState.Stopped;
+
+    public ReplicaStatus? Replica { get; private set; }
 
     void IEffectHandler.Handle(SendHeartbeat effect) => Send(effect.Packet);
 
@@ -44,6 +47,14 @@ public sealed partial class AgentProcess : IEffectHandler
     void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
     void IEffectHandler.Handle(NotifyGroup effect) => _cluster.Notified?.Invoke(_machine.Name, effect);
+
+    void IEffectHandler.Handle(ReplicaStatus effect)
+    {
+        var before = Replica;
+        Replica = effect;
+        if (before?.Record.Current.SequenceEqual(effect.Record.Current) != true)
+            _machine.TellConditions();
+    }
 
     void IEffectHandler.Handle(PersistState effect) => Persist(effect);
 

@@ -372,6 +372,7 @@ public sealed partial class AgentProcess
         Moves = [],
         Fenced = [],
         Polls = default,
+        Replicas = [],
         Boot = 0,
         Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default })],
     };

@@ -1,5 +1,7 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
@@ -26,6 +28,7 @@ public sealed class Cluster
         Gates = new GateChecker(this);
         Views = new ViewChecker(this);
         Machines = [.. topology.Nodes.Select((node, index) => new Machine(this, index, node.Name))];
+        Drbd = ReplicatedDisk.In(topology) is [var disk] ? new SimulatedDrbd(this, disk) : null;
     }
 
     public Scheduler Scheduler { get; } = new();
@@ -48,6 +51,8 @@ public sealed class Cluster
 
     /// <value>The newest ring, as the portal has it.</value>
     internal Keys Keys { get; set; } = Keys.First;
+
+    internal SimulatedDrbd? Drbd { get; }
 
     internal uint Boots { get; set; }
 

@@ -15,7 +15,7 @@ public sealed partial class Machine
     private IEnumerable<Resource> Promotables =>
         Topology.Groups.SelectMany(group => group.Resources).Where(resource => resource is OcfResource { Promotable: true });
 
-    public IReadOnlyList<ConditionReport> PromotionReports => PromotionScores.Of(Topology.Groups, ScoreOf);
+    public IReadOnlyList<ConditionReport> PromotionReports => PromotionScores.Of(Topology.Groups, Rate);
 
     public bool Runs(string clone) => Promotables.Any(resource => resource.Name == clone && Kernel.Services.Contains(resource.Identity));
 
@@ -25,6 +25,10 @@ public sealed partial class Machine
         _scores[clone] = score;
         TellConditions();
     }
+
+    private CopyRating Rate(string clone) => cluster.Drbd is { } drbd
+        ? CopyRating.Of(drbd.ScoreOf(this), name, Agent?.Replica?.Record, drbd.DiskOf(this))
+        : new CopyRating(ScoreOf(clone), []);
 
     private int? ScoreOf(string clone) => Runs(clone) ? _scores.GetValueOrDefault(clone, BestScore) : null;
 }

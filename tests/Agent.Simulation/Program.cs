@@ -18,13 +18,14 @@ const string Usage = """
     A history is drawn whole from its seed, but for what is given:
       --nodes 2..16   --policy majority|witness|two-node|ping   --without-quorum stop|freeze|ignore   --minutes N
       --guests: every group is a virtual machine that migrates live
+      --drbd: a client writes to a DRBD resource, and every promoted copy must have all acknowledged writes
     --log adds every step of every machine to --seed and --play, --packets every packet.
     """;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 var options = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)
-    options[args[i]] = args[i] is "--log" or "--guests" or "--packets" or "--speed" ? "" : ++i < args.Length ? args[i] : "";
+    options[args[i]] = args[i] is "--log" or "--guests" or "--drbd" or "--packets" or "--speed" ? "" : ++i < args.Length ? args[i] : "";
 try
 {
     return Run();
@@ -43,6 +44,7 @@ int Run()
         Policy = Take("--policy") is { } policy ? Enum.Parse<QuorumPolicy>(policy.Replace("-", "", StringComparison.Ordinal), ignoreCase: true) : null,
         NoQuorum = Take("--without-quorum") is { } then ? Enum.Parse<NoQuorumPolicy>(then, ignoreCase: true) : null,
         Guests = Take("--guests") is not null,
+        Drbd = Take("--drbd") is not null,
         Length = TimeSpan.FromMinutes(Take("--minutes") is { } minutes ? Within(Number(minutes), 1, 600, "minutes") : 5),
     };
     var (packets, log) = (Take("--packets") is not null, Take("--log") is not null);

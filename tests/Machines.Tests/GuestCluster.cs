@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Tests;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Machines.Tests;
@@ -17,11 +18,18 @@ internal static class GuestCluster
     public static void StartAgents(
         this MachineLab lab, ClusterTopology topology, string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
     {
+        using var samples = new Samples();
+        lab.StartAgents(topology, samples, samples.Revision(topology: topology), variable, programFolder);
+    }
+
+    /// <param name="samples">Has signed the revision, and can sign later ones.</param>
+    public static void StartAgents(this MachineLab lab, ClusterTopology topology, Samples samples, RevisionEnvelope revision,
+        string variable = "CLUSTERPORTAL_AGENT", string programFolder = "/usr/sbin")
+    {
         var program = Environment.GetEnvironmentVariable(variable);
         Assert.True(File.Exists(program), $"{variable} must name a published agent: use ./portal soak guests.");
-        using var samples = new Samples();
         using var folder = new TemporaryFolder();
-        var (keys, revision) = (Samples.Keys(), samples.Revision(topology: topology));
+        var keys = Samples.Keys();
         var guests = Enumerable.Range(1, topology.Nodes.Count).ToList();
         foreach (var guest in guests)
         {

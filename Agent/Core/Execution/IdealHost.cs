@@ -47,6 +47,11 @@ public abstract class IdealHost : IEffectHandler
         // A hook has no effect on placement, and must not run for something that is only played.
     }
 
+    public void Handle(Replication.ReplicaStatus effect)
+    {
+        // A prediction takes the promotion scores from the reported conditions, which already exclude a stale copy.
+    }
+
     /// <summary>Runs it after the current step.</summary>
     protected abstract void Later(Action action);
 

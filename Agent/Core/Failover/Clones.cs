@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -41,16 +42,23 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
         || (node.Group(constraint.Group) is { OnEveryMember: false }
             && RunsElsewhere(constraint.Group, orStarts: true) && !RunsElsewhere(constraint.Group, orStarts: false)));
 
-    /// <summary>Not while it runs on another member: a clone that starts attracts the groups that need it.</summary>
+    /// <summary>
+    /// Not while it serves on another member: a clone that starts attracts the groups that need it. A promotable clone serves only once
+    /// it has a primary, and the failed copy may be the only current one.
+    /// </summary>
     private bool RetryIsDue(Group declared, LocalGroup local)
     {
-        if (!local.Idle || local.FailCount == Obstacles.StoppedByFailure || RunsElsewhere(declared.Name, orStarts: false))
+        if (!local.Idle || local.FailCount == Obstacles.StoppedByFailure || ServesElsewhere(declared))
             return false;
         var due = local.FailedAt + Backoff.Delay(declared, local.FailCount);
         if (due > node.Now)
             NextDeadline = Instant.Min(NextDeadline, due);
         return due <= node.Now;
     }
+
+    private bool ServesElsewhere(Group declared) => RunsElsewhere(declared.Name, orStarts: false)
+        && ReplicatedDisk.RoleGroupsOf(node.Topology, declared.Resources)
+            .All(role => node.Group(role) is { Disabled: true } || RunsElsewhere(role, orStarts: true));
 
     /// <param name="running">The clone runs already: it goes on while the other group starts an appended or restarted resource.</param>
     private bool Stands(GroupConstraint constraint, bool running)

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Wire;
@@ -88,6 +89,9 @@ public sealed record Heartbeat
     /// <summary>See <see cref="NodeStart.Boot"/>.</summary>
     public uint Boot { get; init; }
 
+    /// <summary>One for each replicated disk that the sender knows, by name. Older agents send none.</summary>
+    public ImmutableArray<ReplicaEntry> Replicas { get; init; } = [];
+
     /// <summary>Nodes that the packet speaks of and the roster did not know when it was read; never written.</summary>
     public ImmutableArray<string> Strangers { get; init; } = [];
 
@@ -113,6 +117,7 @@ public sealed record Heartbeat
             && PingScore == earlier.PingScore && ReachesPing == earlier.ReachesPing
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SamePromised(earlier.Promises)
             && LongestPromise == earlier.LongestPromise && Fenced.Length == 0 && earlier.Fenced.Length == 0
+            && Same(Replicas, earlier.Replicas)
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 

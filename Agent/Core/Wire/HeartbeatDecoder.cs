@@ -3,6 +3,7 @@ using System.Text;
 using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Wire;
@@ -22,6 +23,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private List<FenceWord>? _fenced;
     private NodeSet _polls;
     private uint _boot;
+    private ImmutableArray<ReplicaEntry> _replicas = [];
     private Range _sequence;
     private Range _fresh;
     private ulong _freshPlaces;
@@ -81,6 +83,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.Boot: _boot = (uint)_reader.Number(uint.MaxValue); break;
                 case HeartbeatAdditions.Conditions: Conditions(groups, end); break;
                 case HeartbeatAdditions.Migrations: Migrations(groups, end); break;
+                case HeartbeatAdditions.Replicas: _replicas = ReplicaCodec.Read(ref _reader, end); break;
                 default: _reader.Take(length); break;
             }
 
@@ -228,6 +231,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Fenced = _fenced?.ToImmutableArray() ?? [],
             Polls = _polls,
             Boot = _boot,
+            Replicas = _replicas,
             Strangers = _strangers?.ToImmutableArray() ?? [],
         };
     }

@@ -28,6 +28,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Boot();
         Conditions();
         Migrations();
+        ReplicaCodec.Write(ref _writer, packet.Replicas);
         return _writer.Written;
     }
 
@@ -329,4 +330,6 @@ internal static class HeartbeatAdditions
     public const byte Conditions = 6;
 
     public const byte Migrations = 7;
+
+    public const byte Replicas = 8;
 }

@@ -45,6 +45,7 @@ public static class AgentCommandLine
         ControlCommands.Drill(),
         ControlCommands.Restart(time),
             DrbdCommand.FencePeer(time),
+            DrbdCommand.AcceptCopy(),
         CutOverCommand.Build(time),
         RestoreHostCommand.Build(),
         IpvsCommands.Build(),

@@ -1,69 +1,78 @@
 using System.CommandLine;
+using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Replication;
+using ClusterPortal.Agent.Host.Scheduling;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>
-/// The fence-peer handler of DRBD 8.4. With a fencing policy, a copy that has been stopped comes back as Consistent, not UpToDate.
-/// So a copy may write alone once the other has stopped, and only if it is UpToDate itself.
-/// </summary>
+/// <summary>The fence-peer handler of DRBD 8.4 and 9, and the operator's way past the replica record.</summary>
 internal static class DrbdCommand
 {
     private const int PeerIsOutdated = 4;
 
+    /// <summary>A primary stays frozen if its handler gives up.</summary>
+    private static readonly TimeSpan LongestForPrimary = TimeSpan.FromDays(1);
+
+    /// <summary>DRBD 8.4 cannot reconnect while a promotion waits. The OCF agent repeats a refused one.</summary>
+    private static readonly TimeSpan LongestForPromotion = TimeSpan.FromSeconds(15);
+
     public static Command FencePeer(TimeProvider time)
     {
-        var group = new Argument<string>("group") { Description = "The group of the DRBD clone." };
-        var directory = AgentCommandLine.StateDirOption();
-        const string description = "DRBD's fence-peer handler: wait until no other node runs a copy.";
+        var (group, directory) = (GroupArgument(), AgentCommandLine.StateDirOption());
+        const string description = "DRBD's fence-peer handler: wait until a majority has recorded that the lost peer is stale.";
         var command = new Command("drbd-fence-peer", description) { group, directory };
         command.SetAction((parsed, cancellation) =>
             WaitAsync(parsed.GetRequiredValue(directory), parsed.GetRequiredValue(group), time, cancellation));
         return command;
     }
 
-    /// <summary>The words of the lines of /proc/drbd for these minor numbers. drbdsetup would block during a promotion.</summary>
-    internal static List<string[]> Volumes(string status, string minors) =>
-    [
-        .. status.Split('\n').Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Where(words => words is [[.., ':'] minor, ..] && minors.Split(' ').Contains(minor[..^1], StringComparer.Ordinal)),
-    ];
+    public static Command AcceptCopy()
+    {
+        var (group, directory) = (GroupArgument(), AgentCommandLine.StateDirOption());
+        const string description = "Make this node's DRBD copy the current one. Writes that only other copies have are lost.";
+        var command = new Command("drbd-accept-copy", description) { group, directory };
+        command.SetAction(parsed => Console.Out.Write(
+            ControlClient.Ask(parsed.GetRequiredValue(directory), new ControlRequest(SoleCopy.AcceptVerb, parsed.GetValue(group))).Text));
+        return command;
+    }
 
-    /// <returns>Why waiting is of no use; null while the volumes are up to date and without their peer.</returns>
-    internal static string? Refusal(List<string[]> volumes) =>
-        volumes.Count == 0 ? "/proc/drbd does not list this resource. Only DRBD 8.4 is supported."
-        : !volumes.TrueForAll(words => Has(words, "ds:UpToDate/")) ? "The local disk may have missed writes. Start the other copy."
-        : !volumes.TrueForAll(words => words.Any(w => w.EndsWith("/Unknown", StringComparison.Ordinal))) ? "The peer is connected again."
+    /// <returns>Why waiting is of no use; null while the disk is usable and a peer is missing.</returns>
+    internal static string? Refusal(DrbdStatus drbd) =>
+        drbd.Connected ? "The peer is connected again."
+        : drbd.State.Local == DiskState.Unusable && drbd.State.UpToDatePeers.Count == 0 ? "The local disk is not up to date."
         : null;
 
-    private static bool Has(string[] words, string prefix) => words.Any(word => word.StartsWith(prefix, StringComparison.Ordinal));
+    private static Argument<string> GroupArgument() => new("group") { Description = "The group of the DRBD clone." };
 
     private static async Task<int> WaitAsync(string state, string group, TimeProvider time, CancellationToken cancellation)
     {
-        var minors = Environment.GetEnvironmentVariable("DRBD_MINOR");
-        if (minors is null || !File.Exists("/proc/drbd"))
+        if (Environment.GetEnvironmentVariable("DRBD_RESOURCE") is not { } resource || DrbdReader.Version is null)
             throw new AgentException("DRBD calls this command. Name it as the fence-peer handler of the DRBD resource.");
-        var began = time.GetTimestamp();
-        while (true)
+        var reader = new DrbdReader(resource, Environment.GetEnvironmentVariable("DRBD_CONF"));
+        var minors = Environment.GetEnvironmentVariable("DRBD_MINOR");
+        var (began, request) = (time.GetTimestamp(), new ControlRequest(SoleCopy.Verb, group, resource) { Since = LeaseClock.Now.Ticks });
+        for (var pause = 50; ; pause = Math.Min(500, 2 * pause))
         {
-            var volumes = Volumes(await File.ReadAllTextAsync("/proc/drbd", cancellation), minors);
-            if (Refusal(volumes) is { } refusal)
+            var drbd = reader.Read(minors);
+            if (drbd is not null && Refusal(drbd) is { } refusal)
                 throw new AgentException(refusal);
-            if (Doubt(state, group) is not { } doubt)
+            var doubt = drbd is null ? $"DRBD does not list the resource {resource}."
+                : Doubt(state, drbd.State.Local == DiskState.UpToDate ? request : request with { Verb = SoleCopy.UnverifiedVerb });
+            if (doubt is null)
                 return PeerIsOutdated;
-            // A primary stays frozen if this gives up; a promotion is simply tried again.
-            if (time.GetElapsedTime(began) > (Has(volumes[0], "ro:Primary/") ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(30)))
+            if (time.GetElapsedTime(began) > (drbd is { State.Primary: true } ? LongestForPrimary : LongestForPromotion))
                 throw new AgentException(doubt);
-            await Task.Delay(TimeSpan.FromMilliseconds(500), time, cancellation);
+            await Task.Delay(TimeSpan.FromMilliseconds(pause), time, cancellation);
         }
     }
 
-    private static string? Doubt(string state, string group)
+    private static string? Doubt(string state, ControlRequest request)
     {
         try
         {
-            ControlClient.Ask(state, new ControlRequest(SoleCopy.Verb, group));
+            ControlClient.Ask(state, request);
             return null;
         }
         catch (AgentException e)

@@ -40,7 +40,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     public Func<ClusterTopology, IReadOnlyList<Group>, IReadOnlyList<ConditionReport>> Access { get; init; } = (_, _) => [];
 
     /// <value>By the name of a promotable clone.</value>
-    public Func<string, int?> PromotionScore { get; init; } = _ => null;
+    public Func<string, CopyRating> Rating { get; init; } = _ => new(Score: null, []);
 
     /// <summary>Tells the core of a changed built-in condition before it returns.</summary>
     public void LookNow()
@@ -137,7 +137,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
 
     private void LookAtHost()
     {
-        _host = [.. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, PromotionScore), .. Access(_topology!, _groups)];
+        _host = [.. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, Rating), .. Access(_topology!, _groups)];
         Publish();
     }
 

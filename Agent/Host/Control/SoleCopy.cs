@@ -2,10 +2,18 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Control;
 
-/// <summary>Whether this node runs the only copy of a clone. A node outside the view has no lease, and so stops its copy.</summary>
+/// <summary>
+/// Whether this node runs the only copy of a clone, for disks without a replica record. It assumes that a node outside the view has
+/// stopped its copy.
+/// </summary>
 internal static class SoleCopy
 {
     public const string Verb = "sole-copy";
+
+    /// <summary>The same for a disk that DRBD does not call up to date. An agent of 0.2.0 does not know it, and so refuses.</summary>
+    public const string UnverifiedVerb = "sole-copy-unverified";
+
+    public const string AcceptVerb = "accept-copy";
 
     /// <returns>Null if it does; otherwise why that is not certain.</returns>
     public static string? Doubt(string? group, NodeReport own, PeerReports peers)
@@ -24,6 +32,7 @@ internal static class SoleCopy
 
         return null;
 
-        bool HasCopy(NodeReport report) => report.Groups.Any(g => g.Group == group && g.State != GroupState.Stopped);
+        // A group is failed only after a proven stop.
+        bool HasCopy(NodeReport report) => report.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed));
     }
 }

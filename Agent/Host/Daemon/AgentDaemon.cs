@@ -9,6 +9,7 @@ using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -44,6 +45,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly MachineWatch _machine;
     private readonly Director _director;
     private readonly PingWatch _pings;
+    private readonly ReplicaWatch _replicas;
     private readonly ConditionWatch _conditions;
     private readonly NotifyRunner _hooks;
     private readonly LoopLifecycle _loop;
@@ -68,6 +70,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _board.Published += report => _director.Hear(report.Peers);
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
+        _replicas = new ReplicaWatch(node, Events, PostToLoop, () => _conditions?.LookSoon());
+        copies.Judge = _replicas.Rate;
         _programs = ComposePrograms(parts, copies);
         _leftOvers = new LeftOverPrograms(_programs, node, keep: parts.Watchdog is null, loggers.CreateLogger<LeftOverPrograms>())
         {
@@ -81,7 +85,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable);
         _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop)
         {
-            PromotionScore = copies.Score,
+            Rating = copies.Rate,
             Access = _fencing.Unfencing.Look,
         };
         copies.ScoreChanged = _conditions.LookNow;
@@ -96,6 +100,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
             {
                 Disk = _diskWatch,
+                Replicas = _replicas,
             },
             time);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
@@ -105,7 +110,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var cluster = new ClusterCommands(status, commands, _relayClient);
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, cluster.Answer);
         var cutOver = ComposeCutOver(parts, commands);
-        Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director, cutOver);
+        Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director, cutOver,
+            new ReplicaCommands(node, _replicas, status, cluster));
         Duties = new PortalDuties(status, _revisions, cutOver) { Held = () => new(Memory.Revision, Memory.Keys) };
 
         Startup.Announce(state, parts.IncarnationText, Events, log);
@@ -150,6 +156,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _observer.Dispose();
         _loop.Dispose();
         _pings.Dispose();
+        _replicas.Dispose();
         _conditions.Dispose();
         _hooks.Dispose();
         _duplicates.Dispose();
@@ -217,6 +224,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         },
         Directing = _director.Directing,
         Notify = _hooks.Run,
+        ReplicaChanged = _replicas.Take,
         Loggers = parts.Loggers,
     };
 
@@ -225,6 +233,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private void TopologyApplied(ClusterTopology topology)
     {
         _fencing.Watch.Follow(topology);
+        _replicas.Follow(topology);
         _machine.LookNow();
         if (_loop.Current is not null)
             _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);

@@ -89,13 +89,6 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
             : new ControlResponse(false, Error: result.Error);
     }
 
-    public ControlResponse IsSoleCopy(string? group)
-    {
-        var peers = Survey(status.Report());
-        var doubt = SoleCopy.Doubt(group, status.Report(), peers);
-        return new ControlResponse(doubt is null, Error: doubt);
-    }
-
     private ControlResponse CleanupOn(IReadOnlyList<string> nodes, AgentCommand command, List<string> done, IReadOnlyList<string> silent)
     {
         var answers = relay.Ask(nodes, command);

@@ -12,7 +12,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Answers the requests that arrive at the control socket.</summary>
 internal sealed class ControlRequests(
     AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
-    Replacement replacement, Director director, CutOverCommands cutOver)
+    Replacement replacement, Director director, CutOverCommands cutOver, ReplicaCommands replicas)
 {
     /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
     public ControlResponse Answer(ControlRequest request, string portal)
@@ -45,8 +45,10 @@ internal sealed class ControlRequests(
                 return cluster.Cleanup(command);
             case "confirm-fenced":
                 return cluster.ConfirmFenced(command);
-            case SoleCopy.Verb:
-                return cluster.IsSoleCopy(request.Group);
+            case SoleCopy.Verb or SoleCopy.UnverifiedVerb:
+                return replicas.WriteAlone(request);
+            case SoleCopy.AcceptVerb:
+                return replicas.AcceptCopy(request.Group);
             case "drill":
                 var result = commands.ExecuteAsync(command).GetAwaiter().GetResult();
                 return new ControlResponse(result.Ok, Error: result.Error);

@@ -43,6 +43,7 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
                 state.Promised, state.Votes, state.Forgetful)
             {
                 LastLives = state.LastLives is [] ? null : state.LastLives,
+                Replicas = state.Replicas is [] ? null : state.Replicas,
             };
             directory.WriteCore(stored);
             (_written, _refusal) = (stored, null);

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
@@ -15,9 +16,11 @@ internal sealed class NodeWarnings(
 {
     public required DiskWatch Disk { get; init; }
 
+    public required ReplicaWatch Replicas { get; init; }
+
     public List<string> Collect()
     {
-        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings];
+        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings, .. Replicas.Warnings];
         if (!gate.Supported)
             warnings.Add(NodeWarning.NoGate);
         if (gate.Trouble is { } trouble)

@@ -32,6 +32,8 @@ public sealed partial class AgentLoop : IEffectHandler
             _parts.Notify?.Invoke(effect);
     }
 
+    void IEffectHandler.Handle(Core.Replication.ReplicaStatus effect) => _parts.ReplicaChanged?.Invoke(effect);
+
     void IEffectHandler.Handle(PersistState effect) => _parts.Persist(effect.State, () => Post(effect.State));
 
     void IEffectHandler.Handle(EmitEvent effect) => _parts.Events.Emit(effect.Kind, effect.Severity, effect.Data);

@@ -60,5 +60,8 @@ public sealed record LoopParts
     /// <value>Queues a notify hook and returns at once.</value>
     public Action<NotifyGroup>? Notify { get; init; }
 
+    /// <value>Must return at once.</value>
+    public Action<Core.Replication.ReplicaStatus>? ReplicaChanged { get; init; }
+
     public required ILoggerFactory Loggers { get; init; }
 }

@@ -41,6 +41,8 @@ internal sealed class MachineWatch(string node, IKernel kernel, NameWatch? names
             found = [.. found, resources];
         if (Watchdog is not null && SystemdWatchdog.Check(Watchdog) is { } watchdog)
             found = [.. found, watchdog];
+        if (declared is not null && DrbdSetup.Of(declared, node) is { } drbd)
+            found = [.. found, drbd];
         if (!found.SequenceEqual(_findings))
         {
             Volatile.Write(ref _findings, found);

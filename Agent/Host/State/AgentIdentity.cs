@@ -48,4 +48,7 @@ public sealed record CoreState(
 {
     /// <value>Of nodes that are away; null: none.</value>
     public IReadOnlyList<LastLife>? LastLives { get; init; }
+
+    /// <value>Null: none.</value>
+    public IReadOnlyList<Core.Replication.ReplicaRecord>? Replicas { get; init; }
 }

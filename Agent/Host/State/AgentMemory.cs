@@ -168,6 +168,7 @@ public sealed class AgentMemory
         Votes = core.Votes,
         Forgetful = core.Forgetful,
         LastLives = core.LastLives ?? [],
+        Replicas = core.Replicas ?? [],
     };
 
     private bool Take(RevisionEnvelope revision, bool onDisk)

@@ -96,7 +96,8 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
             if (AgentSupport.OfOcf(ocf.Provider, ocf.Type, ocf.Parameters, promotable) is { } unsupported)
                 primitive.Element.Warn(unsupported);
             else if (promotable && primitive.Agent.IsOcf("drbd"))
-                primitive.Element.Warn($"In DRBD's configuration, replace crm-fence-peer.sh with clusterportal-agent drbd-fence-peer.");
+                primitive.Element.Warn(
+                    $"Replace crm-fence-peer.sh (DRBD 8.4) or crm-fence-peer.9.sh (DRBD 9, untested) with clusterportal-agent drbd-fence-peer.");
             else if (promotable && !primitive.Agent.IsOcf("conntrackd", "Stateful", "Dummy"))
                 primitive.Element.Warn($"{ocf.Type} can set its promotion score, but no other attribute of Pacemaker. Test its failover.");
             if (promotable)

@@ -6,6 +6,7 @@ internal static class PlantedFaults
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         .. Hearing(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
+        .. Replicas(),
     ];
 
     private static IEnumerable<PlantedFault> Hearing() =>
@@ -208,6 +209,20 @@ internal static class PlantedFaults
             "SteadyAt = node.Now + Damping;", "SteadyAt = FAULT ? node.Now : node.Now + Damping;"),
         new("A group on a node in maintenance is moved", "Failover/Planner.cs",
             "if (runner >= 0 && picture.Nodes[runner].Maintenance)", "if (!FAULT && runner >= 0 && picture.Nodes[runner].Maintenance)"),
+    ];
+
+    private static IEnumerable<PlantedFault> Replicas() =>
+    [
+        new("The replica record excludes no copy", "Replication/ReplicaRecord.cs",
+            "=> Current.Count > 0 &&", "=> !FAULT && Current.Count > 0 &&"),
+        new("A restarted agent forgets its replica records", "Replication/Replicas.cs",
+            "foreach (var record in onDisk)", "foreach (var record in onDisk.Where(_ => !FAULT))"),
+        new("A primary writes alone before a majority has stored the record", "Replication/LocalReplica.cs",
+            "return register.IsCommitted ?", "return FAULT || register.IsCommitted ?"),
+        new("A node that has lost its disk vouches for a replica record", "Replication/LocalReplica.cs",
+            "_ => register.IsKnownToMajority,", "_ => FAULT || register.IsKnownToMajority,"),
+        new("A failed current copy is not retried while a stale one runs", "Failover/Clones.cs",
+            ".All(role => node.Group(role)", ".All(role => FAULT || node.Group(role)"),
     ];
 
     private static IEnumerable<PlantedFault> Hosts() =>

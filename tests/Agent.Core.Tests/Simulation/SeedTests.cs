@@ -27,6 +27,15 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Every_promoted_copy_has_all_acknowledged_writes()
+    {
+        var outcomes = Enumerable.Range(1, 20).AsParallel().Select(seed => SeedRun.Run(new Plan((ulong)seed) { Drbd = true })).ToList();
+
+        Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
+        Assert.True(outcomes.Sum(o => o.PromotionsAlone) > outcomes.Count, "hardly any copy was promoted alone: the faults prove nothing");
+    }
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         ulong[] seeds = [1, 2, 3, 4, 5, 6, 7, 8];

@@ -78,13 +78,13 @@ public sealed class PromotionTests : IDisposable
     }
 
     [Fact]
-    public void After_a_failed_promotion_the_role_has_stopped_only_when_the_copy_has()
+    public void After_a_killed_promotion_the_role_has_stopped_only_when_the_copy_has()
     {
         Agent("""
             s=$OCF_RESKEY_state
             case $1 in
                 monitor) test ! -e $s.off || exit 7 ;;
-                promote) exit 1 ;;
+                promote) kill -KILL $$ ;;
                 stop) test -e $s.may && touch $s.off && echo stop >>$s ;;
                 start) rm $s.off && echo start >>$s ;;
             esac
@@ -95,6 +95,40 @@ public sealed class PromotionTests : IDisposable
         File.WriteAllText(State + ".may", "");
         Assert.Null(Control(Role).Stop(default));
         Assert.Equal(["stop", "start"], File.ReadAllLines(State));
+    }
+
+    [Fact]
+    public void A_refused_promotion_leaves_the_secondary_running()
+    {
+        Agent("""
+            case $1 in
+                promote) exit 1 ;;
+                stop | start) echo $1 >>$OCF_RESKEY_state ;;
+            esac
+            """);
+
+        Assert.NotNull(Control(Role).Start());
+        Assert.Null(Control(Role).Stop(default));
+        Assert.False(File.Exists(State));
+    }
+
+    [Fact]
+    public void A_stale_copy_is_not_promoted()
+    {
+        Agent("test $1 != promote || touch $OCF_RESKEY_state");
+        _copies.Judge = (_, score) => new(score, ["b"]);
+
+        Assert.Contains("they are on b", Control(Role).Start(), StringComparison.Ordinal);
+        Assert.False(File.Exists(State));
+    }
+
+    [Fact]
+    public void A_call_that_the_score_tool_refuses_is_named()
+    {
+        Agent("test $1 != start || crm_attribute --pattern x -v 5 || true");
+
+        Assert.Null(Control(_clone).Start());
+        Assert.Equal("crm_attribute --pattern", _copies.Rate("disk").RefusedCall);
     }
 
     [Fact]
@@ -139,6 +173,9 @@ public sealed class PromotionTests : IDisposable
     [InlineData("crm_master -v5 && crm_master -v $(($(crm_master -q -l reboot -G) + 1))", 6)]
     [InlineData("crm_attribute --promotion --update=INFINITY --node a", 1_000_000)]
     [InlineData("crm_master -v 5 && crm_master -l reboot -D && ! crm_master -G", null)]
+    [InlineData("crm_attribute -p $OCF_RESOURCE_INSTANCE -v 7", 7)]
+    [InlineData("crm_attribute --promotion=disk -v 7 && crm_attribute -p -v $(($(crm_attribute -pdisk -q -G) + 1))", 8)]
+    [InlineData("! crm_attribute -p other -v 7", null)]
     [InlineData("crm_master -v -INFINITY", null)]
     [InlineData("! crm_master -N other -v 5 && ! crm_attribute -n other -v 5", null)]
     public void Pacemakers_tools_set_the_score(string calls, int? score)

@@ -14,6 +14,13 @@ internal sealed class ClusterDraw
     public ClusterDraw(Prng random, Plan plan)
     {
         _random = random;
+        if (plan.Drbd)
+        {
+            var policy = random.Pick([QuorumPolicy.Majority, QuorumPolicy.Witness]);
+            plan = plan with { Policy = policy, NoQuorum = NoQuorumPolicy.Stop, Nodes = plan.Nodes ?? random.Pick([3, 3, 4, 5]) };
+            Copies = random.OneIn(3) ? 3 : 2;
+        }
+
         Policy = plan.Policy ?? random.Below(20) switch { < 12 => QuorumPolicy.Majority, < 15 => QuorumPolicy.Witness, < 18 => QuorumPolicy.TwoNode, _ => QuorumPolicy.Ping };
         var count = Policy switch
         {
@@ -28,11 +35,11 @@ internal sealed class ClusterDraw
         Fast = _lingers && random.OneIn(3);
         Initdead = (LongestDeadtime * 11 / 10) + (_lingers ? 3_400 : 100); // longer than any promise of any revision: a lost disk is made up for by it
         NoQuorum = plan.NoQuorum ?? (Policy == QuorumPolicy.Majority && random.OneIn(6) ? random.Pick([NoQuorumPolicy.Freeze, NoQuorumPolicy.Freeze, NoQuorumPolicy.Ignore]) : NoQuorumPolicy.Stop);
-        HasServices = random.OneIn(3) || plan.Guests;
+        HasServices = random.OneIn(3) || plan.Guests || plan.Drbd;
         AllFenced = NoQuorum != NoQuorumPolicy.Stop || (HasServices && random.OneIn(2));
         BearsSplits = !Exclusive && random.OneIn(2);
         Groups = plan.Guests ? [.. DrawGroups().Select((group, i) => (group.Item1, $"migrating vm guest{i + 1}"))] : DrawGroups();
-        HasPrimary = HasServices && !plan.Guests && !BearsSplits && Exclusive && random.OneIn(2);
+        HasPrimary = plan.Drbd || (HasServices && !plan.Guests && !BearsSplits && Exclusive && random.OneIn(2));
         if (HasPrimary)
             Groups[0] = (Groups[0].Name, "primary disk-primary, " + Groups[0].Resources);
     }
@@ -55,6 +62,9 @@ internal sealed class ClusterDraw
 
     /// <value>vip1 holds the primary role of the clone disk.</value>
     public bool HasPrimary { get; }
+
+    /// <value>Of a DRBD resource, on the first nodes; 0: there is none.</value>
+    public int Copies { get; }
 
     public bool AllFenced { get; }
 
@@ -176,7 +186,9 @@ internal sealed class ClusterDraw
 
         if (Groups.Count > 1 && _random.OneIn(2))
             rules.AddRange(DrawRelation());
-        if (HasPrimary)
+        if (Copies > 0)
+            rules.AddRange(["group disks of drbd disk", $"disks runs only on {string.Join(", ", Nodes[..Copies])}", "vip1 runs with disks"]);
+        else if (HasPrimary)
             rules.AddRange(["group disks of promotable disk", "vip1 runs with disks"]);
         else if (HasServices && NoQuorum == NoQuorumPolicy.Stop && _random.OneIn(2))
             rules.Add($"{_random.Pick(Groups).Name} is taken over by timeout");

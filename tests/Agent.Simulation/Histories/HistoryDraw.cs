@@ -44,7 +44,11 @@ internal static class HistoryDraw
             Break(tale, random, cluster);
         // Quarantine after a start, what was slow when the faults ended, an older revision's longer lease, and failback after a quiet time.
         tale.Wait(cluster.Initdead + (cluster.LongestDeadtime * 4) + (cluster.HasServices ? 6_000 : 1_000) + (cluster.Deadtime * 2) + (cluster.Keepalive * KeepalivesToSettle));
+        if (cluster.Copies > 0)
+            tale.Wait(10_000); // to notice the lost links, resynchronise and record that
         tale.Say("expect everything runs where it can");
+        if (cluster.Copies > 0)
+            tale.Say("expect writes are acknowledged");
         if (!broken && random.OneIn(4) && random.Pick(cluster.Nodes) is var cloned)
         {
             tale.Say($"a clone of {cloned} boots, unless it would be a quorum by itself");

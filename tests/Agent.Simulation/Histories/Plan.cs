@@ -15,13 +15,16 @@ public sealed record Plan(ulong Seed)
     /// <value>Every group is a virtual machine that migrates live.</value>
     public bool Guests { get; init; }
 
+    /// <value>The first group is the primary of a DRBD resource with two or three copies, and a client writes to it.</value>
+    public bool Drbd { get; init; }
+
     /// <value>Storms begin until then; the last one is told to its end.</value>
     public TimeSpan Length { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <value>The one command that runs it again.</value>
     public string Command =>
         $"./portal simulate --seed {Seed}{(Nodes is { } nodes ? $" --nodes {nodes}" : "")}{(Policy is { } policy ? $" --policy {policy}" : "")}"
-        + (Guests ? " --guests" : "")
+        + (Guests ? " --guests" : "") + (Drbd ? " --drbd" : "")
         + $"{(NoQuorum is { } then ? $" --without-quorum {then}" : "")}{(Length == TimeSpan.FromMinutes(5) ? "" : $" --minutes {Length.TotalMinutes:0}")}";
 }
 
@@ -45,6 +48,8 @@ public enum Verdict
 public sealed record Outcome(Plan Plan, ulong Hash, TimeSpan Simulated, long Events, long Openings, long Moves, Verdict Verdict, string? Failure)
 {
     public int LiveMigrations { get; init; }
+
+    public int PromotionsAlone { get; init; }
 
     /// <value>How often each thing happened, by its sentence.</value>
     public IReadOnlyDictionary<string, int> Faults { get; init; } = new Dictionary<string, int>(StringComparer.Ordinal);

@@ -35,6 +35,7 @@ public static class SeedRun
             {
                 Faults = scenario.Happened,
                 LiveMigrations = cluster.LiveMigrations,
+                PromotionsAlone = cluster.Drbd?.PromotionsAlone ?? 0,
             };
     }
 }

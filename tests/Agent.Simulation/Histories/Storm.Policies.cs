@@ -27,5 +27,12 @@ internal sealed partial class Storm
     private void Score() =>
         _tale.Say(_random.OneIn(3) ? $"disk has no score on {Anyone}" : $"disk scores {_random.Pick([10, 1_000, 10_000])} on {Anyone}");
 
+    private void CutReplication()
+    {
+        var node = _cluster.Nodes[_random.Below(_cluster.Copies)];
+        _tale.Say($"cut the replication link of {node}");
+        _tale.Later(UpTo(200), $"repair the replication link of {node}");
+    }
+
     private void DiskFails() => _tale.Say(_random.OneIn(2) ? $"disk fails on {Anyone}" : "restart disks");
 }

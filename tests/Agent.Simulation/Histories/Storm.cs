@@ -25,7 +25,9 @@ internal sealed partial class Storm
             AddSome([Rename]);
         if (cluster.HasServices)
             AddSome([StopTrouble]);
-        if (cluster.HasPrimary)
+        if (cluster.Copies > 0)
+            AddSome([CutReplication, CutReplication, CutReplication, PowerLoss, DiskFails]);
+        else if (cluster.HasPrimary)
             AddSome([Score, DiskFails]);
         if (cluster.AllFenced)
             AddSome(fencing);
@@ -33,6 +35,12 @@ internal sealed partial class Storm
             AddSome([.. cutting, ReloadAndFreeze]);
         if (cluster.Fast)
             _kinds.RemoveAll(new Action[] { Kill, StopAgent, Replace, Freeze, FreezeInCall, ReloadAndFreeze }.Contains);
+        if (cluster.Copies > 0)
+        {
+            _kinds.Remove(ChangePolicy);
+            _oneDisk = true; // a record is lost with the disks of all that have stored it
+        }
+
         if (_kinds.Contains(Foul))
             Foul();
     }

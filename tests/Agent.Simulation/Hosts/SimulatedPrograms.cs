@@ -24,10 +24,18 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
             : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
             : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? _cluster.RandomStartFailure();
-        if (error is null)
-            Run(resource);
-        Scored(resource);
-        done(error);
+        if (error is null && resource is PrimaryResource && _cluster.Drbd is { } drbd && !_machine.Kernel.Services.Contains(resource.Identity))
+            drbd.Promote(process, Finish);
+        else
+            Finish(error);
+
+        void Finish(string? refusal)
+        {
+            if (refusal is null)
+                Run(resource);
+            Scored(resource);
+            done(refusal);
+        }
     });
 
     public void Stop(string group, Resource resource, Action<string?> done)
@@ -40,6 +48,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
             var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
             var error = resource is OcfResource && _machine.Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
                 : stays ? _cluster.Troubles.Stop(_machine.Name, resource.Name) : null;
+            if (error is null && resource is OcfResource { Promotable: true })
+                _cluster.Drbd?.Stop(_machine);
             if (error is null)
                 _machine.Kernel.Services.Remove(resource.Identity);
             Scored(resource);

@@ -128,6 +128,9 @@ internal static class Actions
         known.Add("{resource} ends on {node}", (s, a) => s.Cluster[a[1]].End(a[0]));
         known.Add("{clone} scores {number} on {node}", (s, a) => s.Cluster[a[2]].SetScore(a[0], Words.Number(a[1])));
         known.Add("{clone} has no score on {node}", (s, a) => s.Cluster[a[1]].SetScore(a[0], null));
+        known.Add("cut the replication link of {node}", (s, a) => s.Cluster.Drbd!.Unplugged.Add(a[0]));
+        known.Add("repair the replication link of {node}", (s, a) => s.Cluster.Drbd!.Unplugged.Remove(a[0]));
+        known.Add("accept the copy on {node}", (s, a) => s.Cluster.Drbd!.Accept(s.Cluster[a[0]]));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
         known.Add("the addresses are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveAddresses()));
         known.Add("the routes are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveRoutes()));

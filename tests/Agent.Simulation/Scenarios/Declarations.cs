@@ -125,6 +125,10 @@ internal sealed class Declarations
         ["migrating", "vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml", AllowMigrate = true },
         ["clone", var name] => new SystemdResource { Name = name, Unit = name, OnEveryMember = true },
         ["promotable", var name] => new OcfResource { Name = name, Type = "drbd", OnEveryMember = true, Promotable = true },
+        ["drbd", var name] => (OcfResource)Resource("promotable " + name) with
+        {
+            Parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["drbd_resource"] = name },
+        },
         ["primary", var name] => new PrimaryResource { Name = name, Of = name.Replace("-primary", "", StringComparison.Ordinal) },
         ["route", var network] => new RouteResource { Name = network, Destination = network, Via = "192.0.2.254" },
         ["table", var name] => new DirectorResource { Name = name },

@@ -72,6 +72,8 @@ internal sealed class OperatorLog
         EventKind.NodeFencing => $"resetting node {data["target"]} with fencing ({data["reason"]})",
         EventKind.NodeFenced => $"node {data["target"]} is fenced",
         EventKind.FencingFailed => $"fencing of {data["target"]} failed: {data["reason"]}",
+        EventKind.ReplicaStale => $"{data["resource"]} is stale on {data["nodes"]}",
+        EventKind.ReplicaInSync => $"{data["resource"]} is in sync",
         EventKind.StandbySet => $"going standby (by {data["by"]})",
         EventKind.StandbyCleared => $"online again (by {data["by"]})",
         EventKind.NodeWithdrawn => "cannot store the next view; leaves the cluster",

@@ -125,6 +125,7 @@ internal sealed class Stage
     {
         (Cluster.Network.Weather, Cluster.Speed) = (Varied ? new Weather() : Calm, new Speed());
         Cluster.Troubles.Clear();
+        Cluster.Drbd?.Unplugged.Clear();
         Cluster.Network.HealAll();
         PowerOn(Cluster.Machines.Select(machine => machine.Name));
         foreach (var machine in Cluster.Machines)

@@ -51,6 +51,11 @@ internal sealed class Client : IDisposable
         }
     }
 
+    /// <summary>A node answered just before and just after another one.</summary>
+    public bool Overlapped => Recorded() is var answers && answers.Index().Any(first =>
+        answers.Skip(first.Index).TakeWhile(later => later.At - first.Item.At < TimeSpan.FromSeconds(3))
+            .SkipWhile(later => later.Node == first.Item.Node).Any(later => later.Node == first.Item.Node));
+
     /// <summary>The node that gave all of the last ten answers, the last of them just now.</summary>
     public string? Steady => Recorded() is { Count: >= 10 } answers && _clock.Elapsed - answers[^1].At < TimeSpan.FromSeconds(5)
         && answers.TakeLast(10).All(a => a.Node == answers[^1].Node) ? answers[^1].Node : null;

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -13,6 +15,8 @@ internal sealed class ExampleCluster : IDisposable
 {
     private readonly ITestOutputHelper _output;
     private readonly List<(string Name, string Address)> _hosts;
+    private readonly Samples _portal = new();
+    private RevisionEnvelope? _revision;
     private string _bootBeforeFault = "";
 
     /// <param name="others">Guests without an agent.</param>
@@ -22,7 +26,7 @@ internal sealed class ExampleCluster : IDisposable
         _output = output;
         _hosts = [.. topology.Nodes.Select(n => (n.Name, n.Addresses[0].Address)), .. others ?? []];
         Topology = ForLab(topology);
-        Lab = new MachineLab(_hosts.Count, image ?? MachineLab.WithServices, ("MACHINES_LIFE", "3600"));
+        Lab = new MachineLab(_hosts.Count, image ?? MachineLab.WithServices, ("MACHINES_LIFE", "7200"));
         Ip("address", "add", "192.0.2.254/24", "dev", "eth0");
     }
 
@@ -59,9 +63,24 @@ internal sealed class ExampleCluster : IDisposable
 
     public void Start()
     {
-        Lab.StartAgents(Topology);
+        Lab.StartAgents(Topology, _portal, _revision = _portal.Revision(topology: Topology));
         WaitUntilWhole();
     }
+
+    /// <summary>Without a portal: one node reads the revision from its disk at a planned restart, and the others fetch it from there.</summary>
+    public void Revise(string node, ClusterTopology topology)
+    {
+        using var folder = new TemporaryFolder();
+        _revision = _portal.Revision(_revision!.Number + 1, _revision.Hash, topology);
+        StateDirectory.Open(folder.Path).WriteRevision(_revision);
+        Lab.Copy(GuestOf(node), $"/var/lib/{Unit}", folder["revision.json"]);
+        Lab.Until(() => Try(node, $"{Unit} restart") is not null, $"the agent on {node} does not restart");
+    }
+
+    public bool HasNewestRevision(string node) => Report(node)?.RevisionNumber == _revision!.Number;
+
+    public void Plug(string node, string network, bool plugged) =>
+        Ip(["link", "set", $"g{GuestOf(node)}e{network[^1]}", .. plugged ? (string[])["master", network] : ["nomaster"]]);
 
     /// <summary>Every node is in the view and holds a lease, and none of its groups is on its way.</summary>
     public void WaitUntilWhole() => Lab.Until(
@@ -122,7 +141,13 @@ internal sealed class ExampleCluster : IDisposable
 
     public void Say(string line) => _output.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {line}");
 
-    public void Dispose() => Lab.Dispose();
+    public string? BootOf(string node) => Try(node, "cat /proc/sys/kernel/random/boot_id");
+
+    public void Dispose()
+    {
+        Lab.Dispose();
+        _portal.Dispose();
+    }
 
     /// <summary>Two changes: guests are slow, above all with shell scripts, and their power switch is not IPMI.</summary>
     private static ClusterTopology ForLab(ClusterTopology topology) => topology with
@@ -146,8 +171,6 @@ internal sealed class ExampleCluster : IDisposable
         MonitorTimeoutMs = 120_000,
         MonitorIntervalMs = resource.MonitorIntervalMs == 0 ? 0 : 60_000,
     };
-
-    private string? BootOf(string node) => Try(node, "cat /proc/sys/kernel/random/boot_id");
 
     private void Ip(params string[] arguments) => Command("ip", ["-n", Lab.Name, .. arguments]);
 

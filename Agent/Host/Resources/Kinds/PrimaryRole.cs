@@ -17,9 +17,11 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
     {
         if (_copy is null)
             return Sentence.Text(NoClone);
+        if (copies.Rate(role.Of) is { Current.Count: > 0 } rating && !IsPrimary(_copy))
+            return Sentence.Text(rating.Stale(role.Of));
         copies.Hold(role.Of, held: true);
         var refusal = _copy.Change("promote", longest, CancellationToken.None);
-        copies.Doubt(role.Of, refusal is not null);
+        copies.Doubt(role.Of, refusal is not null && !_copy.ChangeEnded);
         return refusal;
     }
 
@@ -50,4 +52,7 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
         copies.Hold(role.Of, _copy.IsPrimary);
         return word.Condition == ResourceCondition.Running && !_copy.IsPrimary ? ResourceWord.Stopped($"{role.Of} is secondary") : word;
     }
+
+    private bool IsPrimary(PromotableCopy copy) =>
+        copy.Status(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero, CancellationToken.None) is not null && copy.IsPrimary;
 }

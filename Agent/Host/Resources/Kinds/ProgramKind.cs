@@ -28,6 +28,9 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
 
     public IReadOnlyList<string> StartSurvivors { get; private set; } = [];
 
+    /// <value>The last start or stop exited without being killed.</value>
+    public bool EndedByItself { get; private set; }
+
     public string? Start(TimeSpan longest)
     {
         var before = ProbeBeforeStart is { } probe ? Ask(probe, TimeSpan.Zero, CancellationToken.None) : null;
@@ -60,6 +63,7 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
     {
         var program = call(new ProgramTask(verb, longest, TimeSpan.Zero))! with { LeavesDaemon = verb == "start" };
         end = ProgramRun.Run(program, longest, cancellation);
+        EndedByItself = end.ExitCode is >= 0 and < 128;
         if (end.Ok)
             return null;
         return end.Trouble is { } trouble

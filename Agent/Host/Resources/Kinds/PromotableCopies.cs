@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
@@ -25,18 +27,16 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     /// <value>The clones as they were started here, which counts for more than a newer revision.</value>
     public StartedResources? Started { get; init; }
 
+    /// <value>Corrects the score of the named clone by its replica record.</value>
+    public Func<string, int?, CopyRating> Judge { get; set; } = (_, score) => new(score, []);
+
     /// <summary>Null: the copy has set none, or something that is not a score.</summary>
-    public int? Score(string clone)
+    public int? Score(string clone) => Read(ScoreFile(clone)) is { } text ? Parse(text) : null;
+
+    public CopyRating Rate(string clone) => Judge(clone, Score(clone)) with
     {
-        try
-        {
-            return File.Exists(ScoreFile(clone)) ? Parse(File.ReadAllText(ScoreFile(clone)).Trim()) : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null; // it was deleted this moment
-        }
-    }
+        RefusedCall = Read(ScoreFile(clone) + PromotionTool.RefusalSuffix) is { } call ? ProgramEnd.Excerpt(call) : null,
+    };
 
     internal OcfResource? Find(string clone) => (Started?.Read() ?? []).Concat(topology()?.Groups ?? [])
         .SelectMany(group => group.Resources).OfType<OcfResource>().FirstOrDefault(ocf => ocf.Name == clone && ocf.Promotable == true);
@@ -45,7 +45,7 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     internal bool IsHeld(string clone) => _held.TryGetValue(clone, out var held) ? held
         : (Started?.Read() ?? []).SelectMany(group => group.Resources).OfType<PrimaryResource>().Any(role => role.Of == clone);
 
-    /// <summary>A promotion has failed and may still take effect, until the copy has been stopped.</summary>
+    /// <summary>A promotion was killed and may still take effect, until the copy has been stopped.</summary>
     internal bool IsInDoubt(string clone) => _inDoubt.GetValueOrDefault(clone);
 
     internal void Doubt(string clone, bool inDoubt) => _inDoubt[clone] = inDoubt;
@@ -54,8 +54,8 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
 
     internal void RemoveScore(string clone)
     {
-        if (File.Exists(ScoreFile(clone)))
-            File.Delete(ScoreFile(clone));
+        foreach (var path in ((string[])["", PromotionTool.RefusalSuffix]).Select(suffix => ScoreFile(clone) + suffix).Where(File.Exists))
+            File.Delete(path);
     }
 
     /// <summary>One action at a time for each copy, as OCF agents expect.</summary>
@@ -102,6 +102,18 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
         else
         {
             yield return ("OCF_RESKEY_CRM_meta_clone_max", "1"); // removed from the topology: it is only being stopped
+        }
+    }
+
+    private static string? Read(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null; // it was deleted this moment
         }
     }
 

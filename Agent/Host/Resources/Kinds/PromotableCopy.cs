@@ -18,6 +18,9 @@ internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around,
     /// <summary>By the last monitor action: it is primary and has failed.</summary>
     public bool IsFailedPrimary => _status == 9;
 
+    /// <summary>The last <see cref="Change"/> exited by itself, so nothing of it can take effect later.</summary>
+    public bool ChangeEnded { get; private set; }
+
     private TimeSpan ProbeTimeout => TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs);
 
     public static string Unwritable(string reason) => Sentence.Text($"its promotion score cannot be stored: {reason}");
@@ -74,6 +77,7 @@ internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around,
         Notify("pre", action, cancellation);
         var agent = Agent(_ => action, probes: false);
         var refusal = action == "promote" ? agent.Start(longest) : agent.Stop(longest, cancellation);
+        ChangeEnded = agent.EndedByItself;
         if (refusal is null)
             Notify("post", action, cancellation);
         return refusal;

@@ -10,10 +10,18 @@ internal static class PromotionTool
 {
     public const string FileVariable = "CLUSTERPORTAL_SCORE_FILE";
 
+    /// <summary>The file beside the score that holds the last call that the tool refused. Only the options, as values may be secret.</summary>
+    public const string RefusalSuffix = ".refused";
+
     private const string Script = """
         #!/bin/sh
         # Written by clusterportal-agent. Keeps the promotion score of the OCF resource agent that calls it.
-        refuse() { echo "${0##*/}: ClusterPortal supports only the promotion score of the local node" >&2; exit 1; }
+        file=${CLUSTERPORTAL_SCORE_FILE:?}
+        refuse() {
+            echo "${0##*/}: ClusterPortal supports only the promotion score of the local node" >&2
+            echo "${0##*/} $1" >"$file.refused"
+            exit 1
+        }
         action=query value= fallback= quiet= node= name=
         [ "${0##*/}" != crm_master ] || name=master-$OCF_RESOURCE_INSTANCE
         while [ $# -gt 0 ]; do
@@ -21,7 +29,7 @@ internal static class PromotionTool
             shift
             case $option in
                 --*=*) set -- "${option%%=*}" "${option#*=}" "$@" ;;
-                -[vlNUnrtd]?*) set -- "${option%"${option#-?}"}" "${option#-?}" "$@" ;;
+                -[vlNUnrtdp]?*) set -- "${option%"${option#-?}"}" "${option#-?}" "$@" ;;
                 -v | --update | --attr-value) action=update value=$1; shift ;;
                 -D | --delete | --delete-attr) action=delete ;;
                 -G | --query | --get-value) action=query ;;
@@ -29,17 +37,17 @@ internal static class PromotionTool
                 -d | --default) fallback=$1; shift ;;
                 -N | -U | --node | --uname) node=$1; shift ;;
                 -n | --name | --attr-name) name=$1; shift ;;
-                -p | --promotion) name=master-$OCF_RESOURCE_INSTANCE ;;
+                -p | --promotion) case $1 in "" | -*) name=master-$OCF_RESOURCE_INSTANCE ;; *) name=master-$1; shift ;; esac ;;
                 -r | --resource) name=master-$1; shift ;;
                 -l | --lifetime | -t | --type) shift ;;
-                *) refuse ;;
+                -*) refuse "$option" ;;
+                *) refuse ARGUMENT ;;
             esac
         done
-        [ "$name" = "master-$OCF_RESOURCE_INSTANCE" ] || refuse
-        case $node in "" | "$OCF_RESKEY_CRM_meta_on_node" | "$(uname -n)") ;; *) refuse ;; esac
-        file=${CLUSTERPORTAL_SCORE_FILE:?}
+        [ "$name" = "master-$OCF_RESOURCE_INSTANCE" ] || refuse "--name $name"
+        case $node in "" | "$OCF_RESKEY_CRM_meta_on_node" | "$(uname -n)") ;; *) refuse "--node $node" ;; esac
         case $action in
-            update) printf '%s\n' "$value" >"$file.$$" && mv -f "$file.$$" "$file" ;;
+            update) printf '%s\n' "$value" >"$file.$$" && mv -f "$file.$$" "$file" && rm -f "$file.refused" ;;
             delete) rm -f "$file" ;;
             query)
                 value=$(cat "$file" 2>/dev/null) || value=$fallback

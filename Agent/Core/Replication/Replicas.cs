@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Membership;
+
+namespace ClusterPortal.Agent.Core.Replication;
+
+/// <summary>The records of all replicated disks on this node. Every voter keeps them, also one that has no copy.</summary>
+internal sealed class Replicas
+{
+    private readonly NodeContext _node;
+    private readonly ViewAgreement _views;
+    private readonly SortedDictionary<string, LocalReplica> _replicas = new(StringComparer.Ordinal);
+    private IReadOnlyList<ReplicatedDisk> _disks = [];
+
+    public Replicas(NodeContext node, ViewAgreement views, IReadOnlyList<ReplicaRecord> onDisk)
+    {
+        (_node, _views, ToStore) = (node, views, onDisk);
+        foreach (var record in onDisk)
+            Add(record);
+        Follow();
+    }
+
+    /// <summary>For heartbeats, by name.</summary>
+    public ImmutableArray<ReplicaEntry> Entries { get; private set; } = [];
+
+    public IReadOnlyList<ReplicaRecord> ToStore { get; private set; }
+
+    /// <summary>The record of a disk that a revision removes is kept while there is room, because a rollback may bring the disk back.</summary>
+    public void Follow()
+    {
+        _disks = ReplicatedDisk.In(_node.Topology);
+        foreach (var disk in _disks.Where(disk => !_replicas.ContainsKey(disk.Name)))
+            Add(ReplicaRecord.None(disk.Name));
+        var removed = _replicas.Keys.Except(_disks.Select(disk => disk.Name), StringComparer.Ordinal);
+        foreach (var name in removed.Take(_replicas.Count - ReplicatedDisk.Most).ToList())
+            _replicas.Remove(name);
+        Publish();
+    }
+
+    public void Observe(ReplicaObserved observed) => _replicas.GetValueOrDefault(observed.Disk)?.Observe(observed);
+
+    public void Accept(ReplicaAccepted accepted)
+    {
+        if (_disks.FirstOrDefault(disk => disk.Name == accepted.Disk) is { } disk)
+            _replicas[disk.Name].Accept(disk);
+    }
+
+    public void Persisted(StatePersisted state)
+    {
+        foreach (var record in state.Replicas)
+        {
+            if (_replicas.TryGetValue(record.Disk, out var replica))
+                replica.Register.OnDisk = record;
+        }
+    }
+
+    /// <summary>True when <see cref="ToStore"/> has changed and must be written.</summary>
+    public bool Work()
+    {
+        if (_replicas.Count == 0)
+            return false;
+        foreach (var replica in _replicas.Values)
+            replica.Register.AdoptLatest();
+        foreach (var disk in _disks)
+            _replicas[disk.Name].Work(disk);
+        Publish();
+        var records = Entries.Select(entry => entry.Record).Where(record => record.Term > 0);
+        if (records.SequenceEqual(ToStore))
+            return false;
+        ToStore = [.. records];
+        return true;
+    }
+
+    private void Add(ReplicaRecord record) =>
+        _replicas[record.Disk] = new LocalReplica(_node, _views, new ReplicaRegister(_node, _views, record));
+
+    private void Publish()
+    {
+        var entries = _replicas.Values.Select(replica => replica.Register.Entry);
+        if (entries.SequenceEqual(Entries))
+            return;
+        Entries = [.. entries];
+        _node.Changed = true;
+    }
+}

@@ -1,0 +1,166 @@
+using System.Diagnostics;
+using System.Globalization;
+using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Shared.Contracts;
+using Xunit.Abstractions;
+using static ClusterPortal.Machines.Tests.Services.DatabaseFault;
+
+namespace ClusterPortal.Machines.Tests.Services;
+
+/// <summary>Random faults, singly and in pairs. PORTAL_SEED selects others, and TestResults/database-soak.log shows the progress.</summary>
+public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
+{
+    private const int Faults = 30;
+
+    /// <summary>Longer than a takeover needs, so that one which must not happen would be seen.</summary>
+    private static readonly TimeSpan Watch = TimeSpan.FromSeconds(45);
+
+    /// <summary>Longer than deadtime and DRBD's timeout, so that a fault has had its effect.</summary>
+    private static readonly TimeSpan Effect = TimeSpan.FromSeconds(15);
+
+    private static readonly string Log = Path.Combine(MachineLab.Repository, "TestResults/database-soak.log");
+
+    private readonly DatabaseCluster _database = new(output);
+    private readonly Random _random = new(int.Parse(Environment.GetEnvironmentVariable("PORTAL_SEED") ?? "1", CultureInfo.InvariantCulture));
+    private readonly Queue<Kinds> _kinds = [];
+    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+
+    private ExampleCluster Cluster => _database.Cluster;
+
+    [RootFact]
+    public void No_row_is_lost_and_service_returns_whenever_a_current_copy_has_quorum()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Log)!);
+        File.Delete(Log);
+        _database.Start();
+        var primary = Settle();
+        foreach (var node in (string[])["db1", "db2"])
+            Assert.Equal("good", Cluster.Report(node)!.Preflight.Single(f => f.Check == PreflightCheck.Drbd).Grade);
+
+        // A secondary that is up to date by its own account, and has missed writes.
+        var stale = DatabaseCluster.PeerOf(primary);
+        primary = Round(primary, New(Kinds.Maintenance, stale), New(Kinds.ReplicationCut, stale), New(Kinds.PowerCut, primary));
+        for (var round = 0; _counts["faults"] < Faults; round++)
+        {
+            var first = Draw(primary, after: null);
+            primary = round % 3 == 0 ? Round(primary, first) : Round(primary, first, Draw(primary, first));
+        }
+
+        Say($"{_database.AssertNoRowIsLost()} rows acknowledged, none lost; {string.Join(", ", _counts.Select(c => $"{c.Key}: {c.Value}"))}");
+    }
+
+    public void Dispose() => _database.Dispose();
+
+    private DatabaseFault New(Kinds kind, string node) => new(Cluster, kind, node);
+
+    /// <summary>Every kind comes once before any is repeated.</summary>
+    private DatabaseFault Draw(string primary, DatabaseFault? after)
+    {
+        if (_kinds.Count == 0)
+            Enum.GetValues<Kinds>().OrderBy(_ => _random.Next()).ToList().ForEach(_kinds.Enqueue);
+        var kind = _kinds.Dequeue();
+        if (after is not null && kind == Kinds.Maintenance)
+            return Draw(primary, after); // it needs a whole cluster to spread its revision
+        string[] nodes = [primary, primary, DatabaseCluster.PeerOf(primary), DatabaseCluster.PeerOf(primary), "witness"];
+        var isGone = after is { Kind: Kinds.PowerCut or Kinds.HungAgent or Kinds.Partition or Kinds.Reboot };
+        var possible = nodes.Where(node => !(isGone && node == after!.Node))
+            .Where(node => node != "witness" || kind is not (Kinds.Maintenance or Kinds.Standby or Kinds.ReplicationCut)).ToList();
+        return New(kind, possible[_random.Next(possible.Count)]);
+    }
+
+    private string Round(string primary, params DatabaseFault[] faults)
+    {
+        var caused = new List<DatabaseFault>();
+        foreach (var fault in faults)
+        {
+            List<string> current = _database.IsInSync(primary) ? ["db1", "db2"] : [primary];
+            _database.Writer.Restart();
+            fault.Cause();
+            caused.Add(fault);
+            Count("faults");
+            Count(fault.Kind.ToString());
+            if (AwaitService(() => IsServiceDue(primary, current, caused)) is not { } serving)
+            {
+                Count("rightly down");
+                Say($"{fault}: down, without a current copy that may run or without quorum");
+                break;
+            }
+
+            Say($"{fault}: {serving} serves after {_database.Writer.LongestGap.TotalSeconds:F1} s");
+            _database.AssertNoRowIsLost();
+            primary = serving;
+        }
+
+        // Maintenance ends while the other faults last, because a stale copy could be promoted only then.
+        if (faults.Length > 2)
+            EndMaintenanceFirst(caused);
+        caused.ForEach(fault => fault.RepairHardware());
+        caused.ForEach(fault => fault.RepairSoftware());
+        Count(faults.Length == 1 ? "single" : "combined");
+        return Settle();
+    }
+
+    private void EndMaintenanceFirst(List<DatabaseFault> caused)
+    {
+        var maintenance = caused.Find(fault => fault.Kind == Kinds.Maintenance)!;
+        maintenance.RepairSoftware();
+        caused.Remove(maintenance);
+        Assert.NotEqual(maintenance.Node, AwaitService(() => false));
+    }
+
+    /// <summary>The node that acknowledges writes once the fault has had its effect; null: none does, and none has to.</summary>
+    private string? AwaitService(Func<bool> isDue)
+    {
+        var (since, serving) = (Stopwatch.StartNew(), (string?)null);
+        Cluster.Lab.Until(
+            () => since.Elapsed > Effect && ((serving = _database.Writer.Steady) is not null || (since.Elapsed > Watch && !isDue())),
+            "the service has not returned");
+        Assert.False(_database.Mounts.Overlapped, "the disk was mounted on both nodes");
+        return serving;
+    }
+
+    private bool IsServiceDue(string primary, List<string> current, List<DatabaseFault> faults)
+    {
+        var away = faults.Where(fault => fault.KeepsNodeAway).Select(fault => fault.Node).ToHashSet(StringComparer.Ordinal);
+        var barred = faults.Where(fault => fault.Kind is Kinds.Standby or Kinds.Maintenance).Select(fault => fault.Node).ToList();
+        var isMaintained = faults.Exists(fault => fault.Kind == Kinds.Maintenance && fault.Node == primary);
+        var isDisturbed = faults.Exists(f => f.Node == primary && f.Kind is not (Kinds.Maintenance or Kinds.FullDisk or Kinds.ReplicationCut));
+        return away.Count <= 1 && (isMaintained ? !isDisturbed : current.Except(away).Except(barred).Any());
+    }
+
+    /// <summary>Service must return by itself. Only then are fail counts cleared, so that the next round has two candidates.</summary>
+    private string Settle()
+    {
+        Cluster.Lab.Until(() => _database.Writer.Steady is not null, "the service has not returned after the repair");
+        string? primary = null;
+        Cluster.Lab.Until(() => Array.TrueForAll(["db1", "db2"], IsReady) && _database.IsInSync()
+            && (primary = _database.Writer.Steady) is not null, "the cluster is not whole and in sync");
+        Assert.False(_database.Mounts.Overlapped, "the disk was mounted on both nodes");
+        _database.Mounts.Restart();
+        Say($"whole, {primary} serves, {_database.AssertNoRowIsLost()} rows");
+        return primary!;
+    }
+
+    private bool IsReady(string node)
+    {
+        if (Cluster.Report(node) is not { Membership: { MayRun: true, Maintenance: false, ViewMembers.Count: 3 } } report)
+            return false;
+        foreach (var group in report.Groups.Where(group => group.FailCount > 0))
+        {
+            Say($"cleanup of {group.Group} on {node}: {group.Error}");
+            Count("cleanups");
+            Cluster.Try(node, $"{GuestCluster.Unit} cleanup {group.Group} {node}");
+        }
+
+        return report.Groups.Any(group => group is { Group: "disks", State: GroupState.Started })
+            && report.Groups.All(group => group.State is GroupState.Started or GroupState.Stopped);
+    }
+
+    private void Count(string what) => _counts[what] = _counts.GetValueOrDefault(what) + 1;
+
+    private void Say(string line)
+    {
+        Cluster.Say(line);
+        File.AppendAllText(Log, $"{DateTime.UtcNow:HH:mm:ss} {line}\n");
+    }
+}
