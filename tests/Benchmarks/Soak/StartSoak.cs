@@ -12,13 +12,14 @@ namespace ClusterPortal.Benchmarks.Soak;
 internal static class StartSoak
 {
     private static readonly TimeSpan Questioning = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(60);
 
     public static int Run(int starts)
     {
         // The smallest budget that the collector accepts, in hexadecimal: eight times as many collections.
         string[] wrapper = ["taskset", "-c", FirstCpu(), "env", "DOTNET_GCgen0size=40000"];
-        using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 50, DeadtimeMs: 3_000) { Wrapper = _ => wrapper });
+        // A hang lasts for ever, so the times can be generous. Faster heartbeats alone saturate a guest on a busy machine.
+        using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 200, DeadtimeMs: 10_000) { Wrapper = _ => wrapper });
         cluster.WaitForAll(1);
         var (longest, done) = (TimeSpan.Zero, 0);
         string? failure = null;
@@ -33,6 +34,8 @@ internal static class StartSoak
                 failure = "a node lost its lease";
             else
                 longest = took > longest ? took : longest;
+            if (done % 20 == 0 && failure is null)
+                Console.WriteLine($"{done} of {starts}");
         }
 
         Console.WriteLine($"{done} starts on one CPU; the slowest joined after {longest.TotalSeconds:0.00} s");
