@@ -26,6 +26,8 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     [Fact]
     public Task Every_metric_keeps_its_name_type_labels_and_buckets() => portal.AsAgentAsync(async hub =>
     {
+        await hub.StopAsync(); // a connection's duration is measured at its end
+        await hub.StartAsync();
         using var browser = portal.With(token: null);
         await browser.GetAsync("/api/v1/me");
         var password = portal.Release.Json("credentials.json")["password"];
