@@ -62,7 +62,9 @@ public sealed class Redactor
         {
             Data = happened.Data.ToDictionary(
                 d => d.Key,
-                d => d.Key is "reason" or "detail" or "error" or "result" || d.Value.AsSpan().ContainsAny(' ', '…') ? Clean(d.Value) : d.Value,
+                d => d.Key is "reason" or "detail" or "error" or "result" || d.Value.AsSpan().ContainsAny(' ', '…')
+                    ? Clean(d.Value)
+                    : d.Value,
                 StringComparer.Ordinal),
         };
     }

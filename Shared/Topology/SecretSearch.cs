@@ -161,7 +161,7 @@ internal sealed class SecretSearch
     /// <summary>One block of a secret.</summary>
     private readonly record struct Anchor(string Part, int Offset, int Length)
     {
-        /// <summary>Where the block stands in the text, with what agrees of the blocks beside it; null if it is not at this place.</summary>
+        /// <summary>Where the block stands in the text, with what agrees of the blocks beside it; null if it is not here.</summary>
         public (int From, int To)? Match(string text, int at)
         {
             var after = text.AsSpan(at).CommonPrefixLength(Part.AsSpan(Offset, Math.Min(Part.Length - Offset, 2 * Block)));

@@ -247,7 +247,8 @@ def record_packets():
     asked = list(relayed)[-1][1:9]
     digest = list(pieces)[len(pieces) // 2][1:17]
     beats = [d for d in list(datagrams) if d[34] not in b"?=!#"]
-    others = [*exchange.values(), *(d for body, d in relayed.items() if body[1:9] == asked), *(d for body, d in pieces.items() if body[1:17] == digest)]
+    others = [*exchange.values(), *(d for body, d in relayed.items() if body[1:9] == asked),
+              *(d for body, d in pieces.items() if body[1:17] == digest)]
     kept, seen = [{"datagram": d.hex()} for d in others], set()
     for datagram, reading in zip(beats, read_with_release(d[34:-32] for d in beats)):
         kinds = {datagram[21:26], *re.sub(r"\[\w+\]", "set", re.sub(r"[1-9]\d*", "N", reading)).split()}  # key, path and each field's form
