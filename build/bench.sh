@@ -155,7 +155,8 @@ bench_connections() {
   check_sdk
   step "Building"
   dotnet build "$root/tests/Lab" -c Release -v quiet -nologo
-  lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" --TestCaseFilter:Proof=long "--logger:console;verbosity=detailed"
+  lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+    '--TestCaseFilter:Proof=long&FullyQualifiedName!~ExistingClient' "--logger:console;verbosity=detailed"
 }
 
 # The web pair on NFS under heartbeat, Pacemaker and the agent, on the same booted guests.

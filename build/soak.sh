@@ -9,12 +9,22 @@ soak() {
     pacemaker) soak_pacemaker "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
+    clients) soak_clients "$@" ;;
     starts) soak_starts "$@" ;;
     fuzz) soak_fuzz "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | starts | fuzz; \"./portal help\" has their arguments." ;;
+    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
+}
+
+# TCP, persistent and UDP clients through real IPVS while servers leave and directors change.
+soak_clients() { # filter
+  check_sdk
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" -c Release -v quiet -nologo </dev/null
+  lab -t 1800 -m 3072 -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" \
+    dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+    "--TestCaseFilter:FullyQualifiedName~ExistingClient${1:+&FullyQualifiedName~$1}" '--logger:console;verbosity=detailed'
 }
 
 # Placement and start order of imported clusters, against Pacemaker's own scheduler.

@@ -186,6 +186,9 @@ public interface IIpvs
 
     /// <summary>Of the calling thread's namespace. Costs the kernel a walk over its whole table.</summary>
     IReadOnlyList<IpvsConnection> Connections();
+
+    /// <summary>The same one by one, for tables of any size.</summary>
+    IEnumerable<IpvsConnection> EnumerateConnections() => Connections();
 }
 
 public sealed record IpvsRefusal(IpvsOperation Operation, KernelException Reason);

@@ -42,6 +42,6 @@ public enum ConditionState
     [JsonStringEnumMemberName("passing")] Passing,
     [JsonStringEnumMemberName("failing")] Failing,
 
-    /// <summary>A link has just come back. The node may take over, but failback waits.</summary>
+    /// <summary>A link has just come back, or a director is catching up. The node may take over, but failback waits.</summary>
     [JsonStringEnumMemberName("settling")] Settling,
 }

@@ -305,7 +305,7 @@ public sealed record RemedyReport(string Action, string? Node = null, string? Gr
 
 /// <param name="Verdict">chosen, possible, ruled-out.</param>
 /// <param name="Reason">Word: preferred, sticky, lower-score, not-member, standby, maintenance, no-role, failed, constraint, ping-lost,
-/// disabled, not-preferred, condition, host, retry.</param>
+/// disabled, not-preferred, condition, host, not-ready, retry.</param>
 public sealed record CandidateReport(string Node, string Verdict, int? Score, string Reason)
 {
     /// <value>For the reason condition: the condition's name. For host: the resource that lacks something.</value>

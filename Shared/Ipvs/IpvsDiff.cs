@@ -20,11 +20,15 @@ public static class IpvsDiff
         foreach (var entry in desired.Services)
         {
             present.Remove(entry.Service.Key, out var old);
+            // sh and mh need their fallback flag for as long as a server has weight 0.
+            var editsLast = old is not null && (old.Service.Flags & ~entry.Service.Flags).HasFlag(IpvsServiceFlags.Scheduler1);
             if (old is null)
                 operations.Add(new AddService(entry.Service));
-            else if (old.Service != entry.Service)
+            else if (old.Service != entry.Service && !editsLast)
                 operations.Add(new EditService(entry.Service));
             Destinations(entry.Service.Key, old?.Destinations ?? [], entry.Destinations, operations);
+            if (editsLast)
+                operations.Add(new EditService(entry.Service));
         }
         foreach (var entry in actual.Services)
         {

@@ -31,6 +31,19 @@ public static class PlacementWords
         };
     }
 
+    /// <summary>What a failback of the group waits for; null when none waits.</summary>
+    /// <param name="reports">The detail is in the report of the node that the group would return to.</param>
+    public static string? Failback(PlacementReport plan, IEnumerable<NodeReport> reports)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        if (plan.Candidates.FirstOrDefault(c => c.Reason == "not-ready") is not { Node: var node })
+            return null;
+        var cause = reports.Where(r => r.Node == node).SelectMany(r => r.Conditions)
+            .Where(c => c.State is ConditionState.Settling or ConditionState.Pending).MaxBy(c => c.Group == plan.Group);
+        return $"{plan.Group} returns to {node} when that node is ready"
+            + (cause is null ? "" : $" ({cause.Name}: {(cause.Detail.Length > 0 ? cause.Detail : "no result yet")})");
+    }
+
     /// <summary>Why the group would not fail over by itself, and the remedy; null when it would.</summary>
     public static string? Risk(PlacementReport plan)
     {

@@ -46,7 +46,7 @@ public sealed record VirtualService
     /// <value>1 unless set: an event tells when fewer real servers answer.</value>
     public int? MinimumServers { get; init; }
 
-    /// <value>How long a drained or undeclared real server keeps its connections; 300 unless set, 0: no time at all.</value>
+    /// <value>How long a drained or undeclared real server keeps its connections; 300 unless set (UDP: 2), 0: no time at all.</value>
     public int? DrainSeconds { get; init; }
 
     /// <value>0 unless set. How long a real server that returns takes to reach its weight.</value>

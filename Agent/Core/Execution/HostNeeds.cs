@@ -14,6 +14,9 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
 
     private readonly Dictionary<string, (string Resource, Instant At)> _lacked = new(StringComparer.Ordinal);
 
+    /// <value>By the name of a group with a director: what a failback to this node should wait for, or null.</value>
+    public Func<string, string?> DirectorWaitsFor { get; init; } = _ => null;
+
     /// <summary>At most one report for each group: the first thing that it lacks, or lacked a moment ago.</summary>
     public IReadOnlyList<ConditionReport> Look(IReadOnlyList<Group> groups, Instant now)
     {
@@ -44,6 +47,8 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
             else
             {
                 _lacked.Remove(group.Name);
+                if (group.Resources.OfType<DirectorResource>().FirstOrDefault() is { } table && DirectorWaitsFor(group.Name) is { } wait)
+                    reports.Add(Report(group.Name, table.Name, ConditionState.Settling, wait));
             }
         }
 

@@ -98,12 +98,13 @@ public static class Planner
         var steadyAt = SteadyAt(picture, group, best, followers);
         var (target, reason, again) = Choose(picture, group, obstacles, best, steadyAt);
         reason = lastResort && reason == "preferred" ? "retry" : reason;
+        var awaited = reason == "sticky" && group.Failback.Mode != FailbackMode.Off && !IsReady(group, best, followers) ? best : -1;
         var candidates = new Candidate[obstacles.Length];
         for (var i = 0; i < candidates.Length; i++)
         {
             candidates[i] = i == target ? new Candidate("chosen", Score(picture, group, i), reason, [])
                 : obstacles[i].Count > 0 ? new Candidate("ruled-out", null, obstacles[i][0].Reason, obstacles[i])
-                : new Candidate("possible", Score(picture, group, i), "lower-score", []);
+                : new Candidate("possible", Score(picture, group, i), i == awaited ? "not-ready" : "lower-score", []);
         }
 
         return new Placement(group, target, candidates, Instant.Min(again, retryAt)) { Best = best };
@@ -212,14 +213,17 @@ public static class Planner
         return ripe <= picture.Now ? (best, "failback", Instant.Never) : (runner, "sticky", ripe);
     }
 
+    private static bool IsReady(GroupFacts group, int node, IEnumerable<GroupFacts> followers) =>
+        group.At(node).Eligibility.State == EligibilityState.Eligible
+        && !followers.Any(other => other.At(node).Eligibility.State is EligibilityState.Pending or EligibilityState.Settling);
+
     /// <summary>When the conditions will have favoured the best node for long enough to move a group that runs well.</summary>
     private static Instant SteadyAt(Picture picture, GroupFacts group, int best, IEnumerable<GroupFacts> followers)
     {
         if (best < 0 || group.Runner < 0 || best == group.Runner)
             return Instant.Past;
         var (to, from) = (group.At(best), group.At(group.Runner));
-        if (to.Eligibility.State != EligibilityState.Eligible || from.Eligibility.State == EligibilityState.Pending
-            || followers.Any(other => other.At(best).Eligibility.State is EligibilityState.Pending or EligibilityState.Settling))
+        if (!IsReady(group, best, followers) || from.Eligibility.State == EligibilityState.Pending)
             return Instant.Never;
         var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs) ?? 0;
         var delay = Math.Max(Math.Min(damping, LongestDampingMs), group.Failback.Mode == FailbackMode.After ? group.Failback.AfterMs : 0);

@@ -91,6 +91,13 @@ public sealed class HealthMonitor : IAsyncDisposable
     /// <summary>Whether a real server answers; null: not known yet.</summary>
     public bool? IsUp(VirtualService service, RealServer server) => Find(service, server)?.IsUp;
 
+    /// <summary>The clock of <see cref="IsDecided"/>.</summary>
+    internal long Now => _around.Time.GetElapsedTime(0).Ticks;
+
+    /// <summary>Whether every server is known to be up, or has failed an attempt that began no earlier than this.</summary>
+    internal bool IsDecided(VirtualService service, long since) =>
+        service.RealServers.All(server => Find(service, server)?.IsDecided(since) != false);
+
     /// <summary>The service with the weights that its checks asked for. Until a server's first answer the table is believed.</summary>
     public VirtualService Weigh(VirtualService service, IpvsServiceEntry? held)
     {

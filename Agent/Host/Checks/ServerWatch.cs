@@ -97,6 +97,16 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
         }
     }
 
+    /// <inheritdoc cref="HealthMonitor.IsDecided"/>
+    public bool IsDecided(long since)
+    {
+        lock (_lock)
+        {
+            return target.Check.Type is CheckType.On or CheckType.Off || _counter.IsUp is true
+                || (_counter is { IsUp: false, SuccessesInARow: 0 } && _newestBegan >= since);
+        }
+    }
+
     /// <summary>Before it is asked: what was known of the server goes on being true until the next answer.</summary>
     public void Inherit(ServerWatch? before)
     {

@@ -29,6 +29,8 @@ internal static class PlacementText
         {
             if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == "no-candidate")
                 yield return ("placement", $"{plan.Group}: {string.Join("; ", plan.Candidates.Select(Candidate))}");
+            if (PlacementWords.Failback(plan, [report, .. peers.Reports]) is { } failback)
+                yield return ("failback", failback);
             if (PlacementWords.Risk(plan) is { } risk)
                 yield return ("risk", risk);
             if (plan.WaitingFor is not { } reason)

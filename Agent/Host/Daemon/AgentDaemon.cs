@@ -66,8 +66,11 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _gate = new AddressGate(_inheritance, _lease, Events);
         _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>());
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
-            new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers);
-        _board.Published += report => _director.Hear(report.Peers);
+            new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
+        {
+            ReadinessChanged = () => _conditions?.LookSoon(),
+        };
+        _board.Published += report => _director.Hear(report.Peers, report.Membership.Quorate);
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
         _replicas = new ReplicaWatch(node, Events, PostToLoop, () => _conditions?.LookSoon());
@@ -82,7 +85,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
         _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
-        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable);
+        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable)
+        {
+            DirectorWaitsFor = _director.FailbackWaitsFor,
+        };
         _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop)
         {
             Rating = copies.Rate,
@@ -223,6 +229,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             return _relayServer.Take(message, now);
         },
         Directing = _director.Directing,
+        HandOverConnections = _director.HandOver,
         Notify = _hooks.Run,
         ReplicaChanged = _replicas.Take,
         Loggers = parts.Loggers,

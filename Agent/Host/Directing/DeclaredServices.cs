@@ -12,6 +12,10 @@ public sealed record DeclaredService(VirtualService Service, IpvsServiceKey Key,
 
     public IpvsDestinationKey? Fallback { get; } = Service.Fallback is { } server ? IpvsCompiler.FallbackKey(Service, server) : null;
 
+    internal bool IsUdp => Service is { Fwmark: null, Protocol: IpvsProtocol.Udp };
+
+    internal bool MayHaveUdpFlows => !Service.OnePacket && (IsUdp || Service.Fwmark is not null);
+
     /// <summary>One of its real servers is this very node.</summary>
     public bool IsServedBy(IReadOnlySet<IPAddress> own) => Servers.Any(s => own.Contains(s.Address));
 }

@@ -39,6 +39,11 @@ public sealed partial class Director : IAsyncDisposable
     private readonly DirectorMemory _memory;
     private readonly SyncDaemons _daemons;
     private readonly Transitions _transitions;
+    private readonly RemovedServers _removed = new();
+    private readonly ServiceShaper _shaper;
+    private readonly ConnectionTransfers _transfers;
+    private readonly FailbackReadiness _readiness;
+    private readonly HashSet<string> _outdated = new(StringComparer.Ordinal);
     private readonly LostNodes _lost = new();
     private readonly HashSet<string> _running = new(StringComparer.Ordinal);
     private readonly Lock _changesLock = new();
@@ -48,8 +53,6 @@ public sealed partial class Director : IAsyncDisposable
     private ForwardingPlan _plan = ForwardingPlan.Nothing;
     private IReadOnlyList<string> _trouble = [];
     private FrozenSet<IPAddress> _own = [];
-    private IpvsReading? _reading;
-    private Instant _readAt = Instant.Past;
     private Instant _nextLook = Instant.Past;
     private TableReport _report = new();
     private volatile bool _hasTable;
@@ -76,10 +79,16 @@ public sealed partial class Director : IAsyncDisposable
         _changed = changed;
         _log = loggers.CreateLogger<Director>();
         _health = new HealthMonitor(events, ServerChanged, TimeProvider.System);
+        _shaper = new ServiceShaper(_health, _transitions, _removed);
+        _transfers = new ConnectionTransfers(kernel, () => Later(AdvanceReadiness), _log);
+        _readiness = new FailbackReadiness(_health, _transfers, _shaper, Refresh, _log);
         Later(Turn);
     }
 
     public TableKind Kind { get; }
+
+    /// <value>An answer of <see cref="FailbackWaitsFor"/> has changed. Must not block.</value>
+    internal Action? ReadinessChanged { get; init; }
 
     /// <summary>
     /// Why this node cannot balance and how to fix that; null: it can. Readable from any thread, and rechecked every 3 s.
@@ -92,11 +101,11 @@ public sealed partial class Director : IAsyncDisposable
     /// <summary>As of the last look. Readable from any thread.</summary>
     public TableReport Report => Volatile.Read(ref _report);
 
-    public IReadOnlyList<CheckReport> Checks => _health.Reports();
+    public IReadOnlyList<CheckReport> Checks => [.. _health.Reports().Where(c => !_removed.Contains(c.Service, c.RealServer))];
 
     public IEnumerable<string> Warnings =>
         [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, $"{t}")),
-            .. _daemons.Trouble.Select(t => NodeWarning.Of(NodeWarning.Sync, $"{t}"))];
+            .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, $"{t}"))];
 
     private string[] IpvsWarnings => _needsTable && (Kind == TableKind.Memory ? IpvsSupport.Simulated : Unusable) is { } reason
         ? [NodeWarning.NoIpvs, NodeWarning.Of(NodeWarning.Forwarding, $"{reason}")]
@@ -107,17 +116,22 @@ public sealed partial class Director : IAsyncDisposable
 
     public void Follow(ClusterTopology topology) => Later(() =>
     {
+        var before = Services;
         _topology = topology;
         Active = IsDirector(topology);
         _declared = topology.Nodes.Any(n => n.Name == _node) ? new DeclaredServices(topology) : DeclaredServices.None;
         _needsTable = Active && topology.Groups.Any(g => g.Resources.OfType<DirectorResource>().Any());
         _transitions.Follow(Services);
-        _health.Follow([.. Services.All.Select(s => s.Service)]);
-        _health.Suspect(_lost.Servers(topology, Services));
+        _removed.Follow(before, Services);
+        FollowChecks();
+        _readiness.Follow(Services, hasSync: Kind == TableKind.Kernel);
         _own = [];
         SeeAddresses();
+        SeeTemplateExpiry();
         Refresh();
+        MatchRemovedServers();
         Look();
+        AdvanceReadiness();
     });
 
     /// <summary>The group runs here (true), or no more.</summary>
@@ -127,18 +141,39 @@ public sealed partial class Director : IAsyncDisposable
             return;
         if (running && _topology is { } topology && _lost.Anticipate(Deadtime(topology), LeaseClock.Now))
             _health.Suspect(_lost.Servers(topology, Services));
+        if (!running)
+        {
+            _shaper.Released(group, LeaseClock.Now);
+            _readiness.Restart(group);
+        }
+
         Refresh();
         KeepDaemons();
+        AdvanceReadiness();
     });
 
+    /// <summary>Why a failback of the group to this node should wait; null: it need not. Safe from any thread.</summary>
+    internal string? FailbackWaitsFor(string group) => _readiness.WaitsFor(group);
+
+    /// <summary>Sends the connections of a group that has just stopped here to the other directors. Does not block.</summary>
+    /// <returns>False: the group has no connection sync, and <paramref name="done"/> is not called.</returns>
+    internal bool HandOver(string group, Action done)
+    {
+        var transfer = _transfers.Of(group);
+        transfer?.HandOver(group, done);
+        return transfer is not null;
+    }
+
     /// <summary>The peers as the heartbeat sees them now. Does not block.</summary>
-    public void Hear(IReadOnlyList<PeerReport> peers)
+    public void Hear(IReadOnlyList<PeerReport> peers, bool quorate = true)
     {
         var now = LeaseClock.Now;
         Later(() =>
         {
             if (_topology is { } topology && _lost.Hear(peers, Deadtime(topology), now))
                 _health.Suspect(_lost.Servers(topology, Services));
+            _readiness.SetQuorate(quorate);
+            AdvanceReadiness();
         });
     }
 
@@ -160,6 +195,7 @@ public sealed partial class Director : IAsyncDisposable
     {
         await _health.DisposeAsync();
         _worker.Dispose();
+        _transfers.Dispose();
     }
 
     // A refusal of the kernel to be read or written as a whole is no reason to end: it is tried again with the next look.
@@ -193,6 +229,9 @@ public sealed partial class Director : IAsyncDisposable
             interfaces.TryGetValue(address, out var known) ? known : interfaces[address] = _kernel.Addresses.InterfaceFor(address));
     }
 
+    private void SeeTemplateExpiry() =>
+        _shaper.TemplatesExpire = _kernel.Settings.Read(ForwardingPlan.ExpireTemplates) is not (null or "0");
+
     private void KeepForwarding()
     {
         try
@@ -210,10 +249,11 @@ public sealed partial class Director : IAsyncDisposable
     private void Turn()
     {
         _worker.PostAt(LeaseClock.Now + TransitionInterval, () => Later(Turn));
-        if (_transitions.UnderWay)
+        if (_shaper.UnderWay)
             Refresh();
         if (_topology is not null && LeaseClock.Now >= _nextLook)
             Look();
+        AdvanceReadiness();
     }
 
     // Called for every server whose verdict changes: one turn is enough for all that changed before it.
@@ -246,6 +286,7 @@ public sealed partial class Director : IAsyncDisposable
         }
 
         Settle(drained);
+        AdvanceReadiness();
     }
 
     /// <summary>Writes what changed in what is wanted.</summary>
@@ -254,6 +295,7 @@ public sealed partial class Director : IAsyncDisposable
         if (_topology is null || !_hasTable)
             return;
         var drained = new List<Drained>();
+        _shaper.Advance(LeaseClock.Now);
         var before = Services.All.ToDictionary(s => s.Key, s => _keeper.Wanted(s.Key));
         var table = new IpvsTable([.. Services.All.Select(s => Wanted(s, before[s.Key], drained))]);
         _tell.Refused(_keeper.Want(table));
@@ -265,25 +307,42 @@ public sealed partial class Director : IAsyncDisposable
     private void Settle(IReadOnlyList<Drained> drained)
     {
         _tell.Drained(drained);
+        if (drained.Count > 0)
+            MatchRemovedServers();
+        foreach (var group in _outdated)
+            _transfers.Of(group)?.Request(group);
+        _outdated.Clear();
         _nextLook = Instant.Min(_nextLook, LeaseClock.Now + TransitionInterval);
         Remember();
     }
 
     private IpvsServiceEntry Wanted(DeclaredService declared, IpvsServiceEntry? before, List<Drained> drained)
     {
-        var entry = IpvsCompiler.Compile(_health.Weigh(declared.Service, before), (service, server) =>
-            _health.IsUp(service, server, before));
-        if (!_running.Contains(declared.Group.Name) && declared.IsServedBy(_own))
-        {
-            _transitions.Forget(declared.Service.Name);
-            return entry with { Destinations = [.. entry.Destinations.Where(d => _own.Contains(d.Key.Address) && d.Key != declared.Fallback)] };
-        }
-
-        return _transitions.Shape(declared, entry, before, server => Connections(declared.Key, server), LeaseClock.Now, drained);
+        var standby = !_running.Contains(declared.Group.Name);
+        var entry = _shaper.Shape(declared, before, standby && declared.IsServedBy(_own) ? _own : null, LeaseClock.Now, drained);
+        // The connections of a server expired here when it left the table, but the owner may never have seen it fail.
+        if (standby && before is not null && entry.Destinations.Count > before.Destinations.Count)
+            _outdated.Add(declared.Group.Name);
+        return entry;
     }
 
-    private (long Count, Instant At) Connections(IpvsServiceKey service, IpvsDestinationKey server) =>
-        _reading?.Destinations.GetValueOrDefault((service, server)) is { } c ? ((long)c.ActiveConnections + c.InactiveConnections + c.PersistentConnections, _readAt) : (0, _readAt);
+    private void FollowChecks()
+    {
+        _health.Follow(_removed.AddTo(Services));
+        _health.Suspect(_lost.Servers(_topology!, Services));
+    }
+
+    private void MatchRemovedServers()
+    {
+        if (_hasTable && _removed.Match(Services, _keeper.Wanted))
+            FollowChecks();
+    }
+
+    private void AdvanceReadiness()
+    {
+        if (_readiness.Advance(_running, LeaseClock.Now))
+            ReadinessChanged?.Invoke();
+    }
 
     /// <summary>Reads the table, puts right what others changed, and reports.</summary>
     private void Look()
@@ -297,9 +356,12 @@ public sealed partial class Director : IAsyncDisposable
             return;
         }
 
+        var templatesExpired = _shaper.TemplatesExpire;
+        SeeTemplateExpiry();
+        if (templatesExpired != _shaper.TemplatesExpire)
+            Refresh();
         var findings = _keeper.Look(key => Services.Find(key)?.Drift ?? TableDrift.Repair);
-        _reading = findings.Reading;
-        _readAt = began;
+        _shaper.Look(Services, findings.Reading, began, _ipvs);
         _tell.Found(findings);
         KeepDaemons();
         Remember();
@@ -330,6 +392,8 @@ public sealed partial class Director : IAsyncDisposable
     {
         if (_hasTable && _topology is { } topology)
             _tell.Started(_daemons.Keep(Active ? SyncDaemons.For(topology, _running) : []));
+        if (_hasTable && Kind == TableKind.Kernel)
+            _transfers.Keep(Services, _running);
     }
 
     private void Remember()

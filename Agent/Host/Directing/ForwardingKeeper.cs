@@ -23,6 +23,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
     private readonly List<string> _trouble = [];
     private readonly DefaultRoutes _gateways = new(kernel.Routes, memory);
 
+    internal SysctlFiles Configured { get; init; } = new();
+
     private DirectorNotes Changes => memory.Notes;
 
     /// <exception cref="IOException">The disk refuses to remember what was there; then nothing more is changed.</exception>
@@ -36,7 +38,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             Try(() => Remove(gone));
         foreach (var gone in Changes.Tunnels.Where(t => !plan.Tunnels.Contains(t)).ToList())
             Try(() => CloseTunnel(gone));
-        foreach (var gone in Changes.Settings.Keys.Where(n => !plan.Settings.ContainsKey(n)).ToList())
+        foreach (var gone in Changes.Settings.Keys.Except(plan.Settings.Keys.Concat(plan.Defaults), StringComparer.Ordinal).ToList())
             Try(() => Restore(gone));
         foreach (var gone in Changes.Gateways.Keys.Except(plan.Gateways.Select(g => g.ToString()), StringComparer.Ordinal).ToList())
             Try(() => _gateways.Restore(IPAddress.Parse(gone)));
@@ -44,6 +46,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             Try(() => OpenTunnel(end));
         foreach (var (name, value) in plan.Settings)
             Try(() => Set(name, value));
+        foreach (var name in plan.Defaults)
+            Try(() => SwitchOn(name));
         foreach (var address in plan.Silent)
             Try(() => KeepAddress(address, there.Contains(Word(address))));
         foreach (var gateway in plan.Gateways)
@@ -72,9 +76,21 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             _drift.Add(Sentence.Text($"{name} is {now}, expected {value}"));
     }
 
+    /// <summary>Never repaired: a later change is the administrator's choice. A kernel without ip_vs does not have the setting.</summary>
+    private void SwitchOn(string name)
+    {
+        if (Changes.Settings.ContainsKey(name) || kernel.Settings.Read(name) is not { } before || Configured.Find(name) == "0")
+            return;
+        if (before == "0")
+            kernel.Settings.Write(name, "1");
+        Changes.Settings[name] = before;
+        memory.Write();
+    }
+
     private void Restore(string name)
     {
-        kernel.Settings.Write(name, Changes.Settings[name]);
+        if (!ForwardingPlan.ExpirySettings.Contains(name, StringComparer.Ordinal) || kernel.Settings.Read(name) == "1")
+            kernel.Settings.Write(name, Changes.Settings[name]);
         Changes.Settings.Remove(name);
         memory.Write();
     }

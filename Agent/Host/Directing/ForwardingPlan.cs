@@ -12,6 +12,14 @@ public sealed record ForwardingPlan
 {
     public static readonly ForwardingPlan Nothing = new();
 
+    internal const string ExpireTemplates = "net/ipv4/vs/expire_quiescent_template";
+
+    /// <summary>Without these, a flow stays with a deleted server and a persistent client with one that has weight 0.</summary>
+    internal static readonly IReadOnlyList<string> ExpirySettings = ["net/ipv4/vs/expire_nodest_conn", ExpireTemplates];
+
+    /// <value>Settings that are switched on once, unless the administrator has chosen otherwise.</value>
+    internal IReadOnlyList<string> Defaults { get; init; } = [];
+
     /// <value>sysctl names with slashes, and their values.</value>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
@@ -65,7 +73,14 @@ public sealed record ForwardingPlan
             settings["net/ipv4/conf/all/arp_announce"] = "2";
         }
 
-        return new ForwardingPlan { Settings = settings, Silent = [.. silent], Tunnels = [.. tunnels], Gateways = [.. gateways.Values] };
+        return new ForwardingPlan
+        {
+            Settings = settings,
+            Defaults = directs && services.All.Count > 0 ? ExpirySettings : [],
+            Silent = [.. silent],
+            Tunnels = [.. tunnels],
+            Gateways = [.. gateways.Values],
+        };
     }
 
     /// <summary>

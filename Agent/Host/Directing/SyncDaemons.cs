@@ -87,7 +87,7 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
         return starts;
     }
 
-    private static IpvsSyncDaemon Daemon(SyncDaemon declared, bool master) => new()
+    internal static IpvsSyncDaemon Daemon(SyncDaemon declared, bool master) => new()
     {
         State = master ? IpvsSyncState.Master : IpvsSyncState.Backup,
         Interface = declared.Interface,

@@ -25,6 +25,8 @@ public static class TableChanges
         foreach (var destination in now)
         {
             var old = before.GetValueOrDefault(destination.Key);
+            if (old is null && destination.Weight == 0)
+                continue; // it takes no connections yet
             if (old is null)
                 yield return Change(destination.Key == fallback ? EventKind.FallbackOn : EventKind.ServerAdded, service, destination);
             else if (old.Weight == 0 && destination.Weight > 0)

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Ipvs;
 namespace ClusterPortal.Agent.Host.Directing;
 
 /// <summary>A real server that has left the table after its drain.</summary>
-/// <param name="Reason">ended: its connections have; deadline: they were given up.</param>
+/// <param name="Reason">ended: its connections have; deadline: they were given up; failed: its check failed.</param>
 public sealed record Drained(DeclaredService Service, IpvsDestinationKey Server, string Reason);
 
 /// <summary>
@@ -16,6 +16,9 @@ public sealed record Drained(DeclaredService Service, IpvsDestinationKey Server,
 public sealed class Transitions(DirectorNotes notes)
 {
     private const int DrainSeconds = 300;
+
+    /// <summary>A UDP flow does not end while its client sends, so only the replies that are under way are waited for.</summary>
+    private const int UdpDrainSeconds = 2;
 
     private readonly SortedDictionary<string, long> _leaving = notes.Leaving;
     private readonly SortedDictionary<string, long> _returning = notes.Returning;
@@ -47,8 +50,11 @@ public sealed class Transitions(DirectorNotes notes)
     /// <param name="before">What the table was to hold until now; null: the service is new.</param>
     /// <param name="connections">How many connections a server still has, and since when that is known.</param>
     /// <param name="drained">Takes who has left.</param>
+    /// <param name="hasFailed">Whether a draining server must leave at once.</param>
     public IpvsServiceEntry Shape(
-        DeclaredService declared, IpvsServiceEntry wanted, IpvsServiceEntry? before, Func<IpvsDestinationKey, (long Count, Instant At)> connections, Instant now, ICollection<Drained> drained)
+        DeclaredService declared, IpvsServiceEntry wanted, IpvsServiceEntry? before,
+        Func<IpvsDestinationKey, (long Count, Instant At)> connections, Instant now, ICollection<Drained> drained,
+        Func<IpvsDestinationKey, bool>? hasFailed = null)
     {
         ArgumentNullException.ThrowIfNull(declared);
         ArgumentNullException.ThrowIfNull(wanted);
@@ -78,7 +84,9 @@ public sealed class Transitions(DirectorNotes notes)
             var key = Place(declared, server);
             var since = new Instant(_leaving.TryGetValue(key, out var began) ? began : _leaving[key] = now.Ticks);
             var (count, at) = connections(server);
-            var reason = now - since >= TimeSpan.FromSeconds(declared.Service.DrainSeconds ?? DrainSeconds) ? "deadline" : at > since && count == 0 ? "ended" : null;
+            var limit = TimeSpan.FromSeconds(declared.Service.DrainSeconds ?? (declared.IsUdp ? UdpDrainSeconds : DrainSeconds));
+            var reason = hasFailed?.Invoke(server) == true ? "failed" : now - since >= limit ? "deadline"
+                : at > since && count == 0 ? "ended" : null;
             if (reason is null)
                 return true;
             drained.Add(new Drained(declared, server, reason));

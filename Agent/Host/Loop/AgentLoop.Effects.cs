@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Loop;
 
@@ -41,4 +42,12 @@ public sealed partial class AgentLoop : IEffectHandler
     // A saturated serial line always owes a newer heartbeat, so the wait for the last one has a limit.
     void IEffectHandler.Handle(HandoverDone effect) =>
         (NotStopped, _nothingLeft, _farewellUntil) = (effect.NotStopped, true, LeaseClock.Now + TimeSpan.FromSeconds(15));
+
+    // The next owner starts as soon as the stop is reported, and resets each connection that it does not know by then.
+    private void Answer(NodeInput answer)
+    {
+        if (answer is not GroupResult { State: GroupState.Stopped } stop
+            || _parts.HandOverConnections?.Invoke(stop.Group, () => Post(answer)) != true)
+            _inputs.Enqueue(answer);
+    }
 }

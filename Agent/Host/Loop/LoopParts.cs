@@ -57,6 +57,9 @@ public sealed record LoopParts
     /// <value>A group's tables are to be held (true) or may go.</value>
     public required Action<string, bool> Directing { get; init; }
 
+    /// <value>Passes on the connections of a stopped group. If it returns true, it calls back from another thread, promptly.</value>
+    internal Func<string, Action, bool>? HandOverConnections { get; init; }
+
     /// <value>Queues a notify hook and returns at once.</value>
     public Action<NotifyGroup>? Notify { get; init; }
 

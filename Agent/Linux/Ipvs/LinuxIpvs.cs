@@ -10,6 +10,9 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
     /// <summary>Changes in one send: an edit then costs the kernel a third of what it costs alone. Each takes less than 200 bytes.</summary>
     internal const int BatchLength = 256;
 
+    /// <summary>Of the thread's namespace: /proc/net is that of the process.</summary>
+    private const string ConnectionsFile = "/proc/thread-self/net/ip_vs_conn";
+
     private readonly NetlinkClient _generic = new(NetlinkConstants.Generic, capacity: 64 * 1024);
     private ushort? _family;
 
@@ -91,17 +94,17 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
 
     public void Flush() => Change((request, family, sequence) => IpvsRequest.WriteChange(request, family, sequence, IpvsConstants.Flush), "clear the IPVS table");
 
-    public IReadOnlyList<IpvsConnection> Connections()
+    public IReadOnlyList<IpvsConnection> Connections() => [.. EnumerateConnections()];
+
+    public IEnumerable<IpvsConnection> EnumerateConnections()
     {
-        // Of the thread's namespace: /proc/net is that of the process.
-        const string path = "/proc/thread-self/net/ip_vs_conn";
         try
         {
-            return [.. File.ReadLines(path).Select(IpvsConnection.Parse).OfType<IpvsConnection>()];
+            return File.ReadLines(ConnectionsFile).Select(IpvsConnection.Parse).OfType<IpvsConnection>();
         }
         catch (IOException e)
         {
-            throw new KernelException($"read {path}", Errno.NoEntry, e.Message);
+            throw new KernelException($"read {ConnectionsFile}", Errno.NoEntry, e.Message);
         }
     }
 

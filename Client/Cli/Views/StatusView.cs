@@ -51,6 +51,7 @@ internal sealed class StatusView
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
             Section("Problems:", [.. Problems()]),
+            Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _fresh)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
             Section("Operations:", [.. _status.Operations.Where(o => o.EndedAt is null).Select(o => $"{o.Kind} {o.Subject} ({o.Id})")]),
         ];

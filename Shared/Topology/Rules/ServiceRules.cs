@@ -69,6 +69,11 @@ internal static class ServiceRules
             else if (!IpvsSchedulers.FlagFits(flag, service.Scheduler))
                 findings.Error($"{at}/schedulerFlags/{i}", "flag-of-other-scheduler", $"{flag} is not for the scheduler {service.Scheduler}.");
         }
+        if (service.Scheduler == "dh" && (service.Quiescent || service.RealServers.Any(r => r.Weight == 0 || r.Drain)))
+        {
+            findings.Warning(at + "/scheduler", "hash-without-fallback",
+                $"dh refuses the clients of a server with weight 0, such as a drained or quiescent one. Use lblc, sh or mh.");
+        }
         if (service.OnePacket && service.Fwmark is null && service.Protocol is not IpvsProtocol.Udp)
             findings.Error(at + "/onePacket", "one-packet", $"One-Packet Scheduling is only for UDP virtual services and firewall marks.");
     }

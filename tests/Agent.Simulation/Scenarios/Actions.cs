@@ -89,6 +89,8 @@ internal static class Actions
         known.Add("the condition of {group} passes on {nodes...}", (s, a) => Condition(s, a[0], a[1], default));
         known.Add("the condition of {group} is pending on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Pending)));
         known.Add("the interface of {group} is missing on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Unready)));
+        known.Add("the director of {group} is catching up on {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the interface of {group} is back on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));

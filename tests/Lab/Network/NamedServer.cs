@@ -32,7 +32,7 @@ internal sealed class NamedServer : IDisposable
         }
     }
 
-    private static async Task TalkAsync(TcpClient client, string name)
+    public static async Task TalkAsync(TcpClient client, string name)
     {
         try
         {

@@ -38,7 +38,10 @@ internal sealed class PairAgents : IDisposable
         }
     }
 
-    public static ClusterTopology Topology { get; } = Import();
+    public static ClusterTopology Topology { get; } = Import(timing: "default");
+
+    /// <value>With the timing of its ha.cf.</value>
+    public static ClusterTopology Unchanged => Import(timing: "file");
 
     /// <value>What all agents have printed, each line after the name of its node.</value>
     public IReadOnlyCollection<string> Log => _log;
@@ -117,13 +120,13 @@ internal sealed class PairAgents : IDisposable
 
     private static bool HearsAll(string status) => status.Contains("(4 of 4 votes", StringComparison.Ordinal);
 
-    private static ClusterTopology Import([CallerFilePath] string here = "")
+    private static ClusterTopology Import(string timing, [CallerFilePath] string here = "")
     {
         var files = Directory.GetFiles(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "build", "demo", "lvs-dr-pair"));
         return Importer.Read(new ImportRequest
         {
             Name = "lvs-dr-pair",
-            Timing = "default",
+            Timing = timing,
             Voters = [new("web1", PairNetwork.Address("web1")), new("web2", PairNetwork.Address("web2"))],
             Files =
                 [.. files.Order(StringComparer.Ordinal).Select(f => new ImportFile(Path.GetFileName(f), File.ReadAllBytes(f), "0600"))],

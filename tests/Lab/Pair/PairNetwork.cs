@@ -25,13 +25,11 @@ internal sealed class PairNetwork : IDisposable
             ("client", ["192.168.2.100/24"], []),
         ]);
         foreach (var name in Servers)
-        {
-            var listener = Hosts[name].Do(() => new TcpListener(IPAddress.Any, 80));
-            listener.Start(1024);
-            _listeners.Add(listener);
-            new Thread(() => Serve(listener, name)) { IsBackground = true }.Start();
-        }
+            Listen(name);
     }
+
+    /// <summary>In place of a request: the server says its name and then repeats what it receives.</summary>
+    public static ReadOnlySpan<byte> Hold => "hold\n"u8;
 
     public LabNetwork Hosts { get; }
 
@@ -68,11 +66,25 @@ internal sealed class PairNetwork : IDisposable
     public bool Lists(string director, string server) => Hosts[director].Kernel.Ipvs.Read().Table.Services
         .Any(s => s.Destinations.Any(d => d.Key.Address.ToString() == Address(server) && d.Weight > 0));
 
+    public void Reboot(string server)
+    {
+        Hosts.Reboot(server);
+        Listen(server);
+    }
+
     public void Dispose()
     {
         foreach (var listener in _listeners)
             listener.Dispose();
         Hosts.Dispose();
+    }
+
+    private void Listen(string name)
+    {
+        var listener = Hosts[name].Do(() => new TcpListener(IPAddress.Any, 80));
+        listener.Start(1024);
+        _listeners.Add(listener);
+        new Thread(() => Serve(listener, name)) { IsBackground = true }.Start();
     }
 
     // On a thread of its own: the lab has one processor, and its thread pool would let the servers wait for the client.
@@ -83,9 +95,17 @@ internal sealed class PairNetwork : IDisposable
         {
             while (true)
             {
-                using var peer = listener.AcceptSocket();
-                if (peer.Poll(TimeSpan.FromSeconds(5), SelectMode.SelectRead) && peer.Receive(request, SocketFlags.None, out _) > 0)
+                var peer = listener.AcceptSocket();
+                var length = peer.Poll(TimeSpan.FromSeconds(5), SelectMode.SelectRead) ? peer.Receive(request, SocketFlags.None, out _) : 0;
+                if (request.AsSpan(0, length).SequenceEqual(Hold))
+                {
+                    _ = NamedServer.TalkAsync(new TcpClient { Client = peer }, name);
+                    continue;
+                }
+
+                if (length > 0)
                     peer.Send(page, SocketFlags.None, out _);
+                peer.Dispose();
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or InvalidOperationException)

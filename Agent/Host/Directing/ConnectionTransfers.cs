@@ -1,0 +1,73 @@
+using System.Net.Sockets;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterPortal.Agent.Host.Directing;
+
+/// <summary>One <see cref="ConnectionTransfer"/> for each sync daemon that the topology declares. Changed by one thread.</summary>
+/// <param name="received">See <see cref="ConnectionTransfer"/>.</param>
+internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogger log) : IDisposable
+{
+    // By the interface's index too: the sockets do not outlive an interface that is created again.
+    private readonly Dictionary<(IpvsSyncDaemon Daemon, int Interface), ConnectionTransfer> _open = [];
+    private volatile Dictionary<string, ConnectionTransfer> _byGroup = new(StringComparer.Ordinal); // replaced, never changed
+    private volatile DeclaredServices _services = DeclaredServices.None;
+    private volatile IReadOnlyList<string> _trouble = [];
+
+    /// <summary>Readable from any thread.</summary>
+    public IReadOnlyList<string> Trouble => _trouble;
+
+    /// <summary>Null: the group has no sync daemon, or its interface cannot be used. Safe from any thread.</summary>
+    public ConnectionTransfer? Of(string group) => _byGroup.GetValueOrDefault(group);
+
+    public void Keep(DeclaredServices services, IReadOnlySet<string> running)
+    {
+        _services = services;
+        var synced = services.All.Where(s => s.Director.SyncDaemon is not null).DistinctBy(s => s.Group.Name, StringComparer.Ordinal)
+            .ToLookup(s => SyncDaemons.Daemon(s.Director.SyncDaemon!, master: true), s => s.Group.Name);
+        var links = synced.Count == 0 ? [] : kernel.Links.List();
+        var (byGroup, trouble) = (new Dictionary<string, ConnectionTransfer>(StringComparer.Ordinal), new List<string>());
+        foreach (var groups in synced)
+        {
+            // The kernel's daemon reports a missing interface.
+            if (links.FirstOrDefault(l => l.Name == groups.Key.Interface) is not { } link
+                || Open(groups.Key, link.Index, trouble) is not { } transfer)
+                continue;
+            transfer.Own(groups.Where(running.Contains).ToHashSet(StringComparer.Ordinal));
+            foreach (var group in groups)
+                byGroup[group] = transfer;
+        }
+
+        (_byGroup, _trouble) = (byGroup, trouble);
+        foreach (var (key, unused) in _open.Where(pair => !byGroup.ContainsValue(pair.Value)).ToList())
+        {
+            _open.Remove(key);
+            unused.Dispose();
+        }
+    }
+
+    public void Dispose() => Keep(DeclaredServices.None, new HashSet<string>(StringComparer.Ordinal));
+
+    private ConnectionTransfer? Open(IpvsSyncDaemon daemon, int index, List<string> trouble)
+    {
+        try
+        {
+            return _open.GetValueOrDefault((daemon, index))
+                ?? (_open[(daemon, index)] = new ConnectionTransfer(new SyncChannel(daemon, index), Entries, received, log));
+        }
+        catch (SocketException e)
+        {
+            trouble.Add(Sentence.Text($"the connection table cannot be transferred over {daemon.Interface}: {e.Message}"));
+            return null;
+        }
+    }
+
+    private IEnumerable<SyncEntry> Entries(IReadOnlySet<string> groups)
+    {
+        var services = _services;
+        var entries = new SyncEntries(kernel.Ipvs.Read().Table, key => services.Find(key) is { } s && groups.Contains(s.Group.Name));
+        return kernel.Ipvs.EnumerateConnections().SelectMany(entries.Of);
+    }
+}

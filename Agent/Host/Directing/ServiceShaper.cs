@@ -1,0 +1,115 @@
+using System.Net;
+using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Directing;
+
+/// <summary>
+/// Decides what the table holds of a service, from its declaration, its checks and the clients that it already has. Deleting a server
+/// expires its connections, so a server whose connections are still needed gets weight 0 instead. For one thread.
+/// </summary>
+internal sealed class ServiceShaper(HealthMonitor health, Transitions transitions, RemovedServers removed)
+{
+    /// <summary>How long a former owner keeps its connections: for the next owner to get them, or for a restart in place.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(3);
+
+    private readonly UdpFlows _flows = new();
+    private readonly Dictionary<string, Instant> _lingering = new(StringComparer.Ordinal);
+    private IpvsReading? _reading;
+    private Instant _readAt = Instant.Past;
+
+    /// <summary>Time alone will change what the table should be.</summary>
+    public bool UnderWay => transitions.UnderWay || _flows.UnderWay || _lingering.Count > 0;
+
+    /// <value>Whether expire_quiescent_template is on.</value>
+    public bool TemplatesExpire { get; set; }
+
+    public bool Lingers(string group) => _lingering.ContainsKey(group);
+
+    public void Released(string group, Instant now) => _lingering[group] = now + Linger;
+
+    /// <summary>Call it before all services are shaped.</summary>
+    public void Advance(Instant now)
+    {
+        _flows.Forget(now);
+        foreach (var (group, _) in _lingering.Where(pair => pair.Value <= now).ToList())
+            _lingering.Remove(group);
+    }
+
+    public void Look(DeclaredServices services, IpvsReading reading, Instant at, IIpvs ipvs)
+    {
+        (_reading, _readAt) = (reading, at);
+        _flows.Look(services, reading, ipvs, (declared, key) => Server(declared, key) is { Drain: true } || HasFailed(declared, key));
+    }
+
+    /// <param name="standbyAddresses">This node's addresses if it is a real server of the service and does not run the group.</param>
+    public IpvsServiceEntry Shape(
+        DeclaredService declared, IpvsServiceEntry? before, IReadOnlySet<IPAddress>? standbyAddresses, Instant now, List<Drained> drained)
+    {
+        var entry = IpvsCompiler.Compile(health.Weigh(declared.Service, before), (service, server) => health.IsUp(service, server, before));
+        entry = entry with { Destinations = [.. entry.Destinations, .. Undecided(declared, entry, before)] };
+        if (standbyAddresses is { } own)
+        {
+            var servers = entry.Destinations.Where(d => d.Key != declared.Fallback);
+            if (!StandbyKeepsOthers(declared))
+            {
+                transitions.Forget(declared.Service.Name);
+                return entry with { Destinations = [.. servers.Where(d => own.Contains(d.Key.Address))] };
+            }
+
+            entry = entry with { Destinations = [.. servers.Select(d => own.Contains(d.Key.Address) ? d : d with { Weight = 0 })] };
+        }
+
+        entry = transitions.Shape(declared, entry, before, key => Connections(declared, key), now, drained,
+            key => !declared.Service.Quiescent && HasFailed(declared, key));
+        return WithHashFallback(_flows.Evict(declared, entry, before, key => HasFailed(declared, key), now));
+    }
+
+    /// <summary>Without the flag, sh and mh refuse every client that hashes to a server with weight 0.</summary>
+    private static IpvsServiceEntry WithHashFallback(IpvsServiceEntry entry) =>
+        entry.Service.Scheduler is "sh" or "mh" && entry.Destinations.Any(d => d.Weight == 0)
+            ? entry with { Service = entry.Service with { Flags = entry.Service.Flags | IpvsServiceFlags.Scheduler1 } }
+            : entry;
+
+    /// <summary>
+    /// The kernel binds a synchronised entry only to a server that is in the table. It discards an unbound persistence template, and never
+    /// expires an unbound UDP flow when its server fails. Weight 0 does not work with dh, or while templates outlive it.
+    /// </summary>
+    private bool StandbyKeepsOthers(DeclaredService declared)
+    {
+        var persistent = declared.Service.Persistence is not null;
+        if (declared.Service.Scheduler == "dh" || (persistent && !TemplatesExpire))
+            return false;
+        return (declared.Director.SyncDaemon is not null && (persistent || declared.MayHaveUdpFlows))
+            || (Lingers(declared.Group.Name) && !declared.IsUdp);
+    }
+
+    /// <summary>Servers with weight 0 whose check has no result yet, or whose node was just lost.</summary>
+    private IEnumerable<IpvsDestination> Undecided(DeclaredService declared, IpvsServiceEntry entry, IpvsServiceEntry? before) =>
+        (before?.Destinations ?? []).Where(d => d.Weight == 0).ExceptBy(entry.Destinations.Select(d => d.Key), d => d.Key)
+            .Where(d => declared.Servers.Contains(d.Key) && !HasFailed(declared, d.Key));
+
+    private bool HasFailed(DeclaredService declared, IpvsDestinationKey key) => Server(declared, key) is { } server
+        && (server.Check ?? declared.Service.Check).Type switch
+        {
+            CheckType.On => false,
+            CheckType.Off => true,
+            _ => health.IsUp(declared.Service, server) == false,
+        };
+
+    private RealServer? Server(DeclaredService declared, IpvsDestinationKey key) =>
+        declared.Service.RealServers.Zip(declared.Servers).FirstOrDefault(p => p.Second == key).First ?? removed.Find(declared, key);
+
+    /// <summary>The UDP flows of a firewall mark never end, so they do not prolong its drain unless the drain time is declared.</summary>
+    private (long Count, Instant At) Connections(DeclaredService declared, IpvsDestinationKey server)
+    {
+        if (_reading?.Destinations.GetValueOrDefault((declared.Key, server)) is not { } counters)
+            return (0, _readAt);
+        return declared is { IsUdp: false, Service.DrainSeconds: null } && _flows.Uses(declared.Key, server)
+            ? (counters.ActiveConnections, _readAt)
+            : ((long)counters.ActiveConnections + counters.InactiveConnections + counters.PersistentConnections, _readAt);
+    }
+}
