@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core;
@@ -18,7 +17,7 @@ public sealed partial class ClusterNode
             EndLease();
         else if (!_hadLease && _node.Now >= _mayRunLeaselessUntil && !_node.Quorum.GoesOn && _groups.StopAll("lease-lost"))
             _mayRunLeaselessUntil = Instant.Never;
-        else if (_groups.Running == 0 || _node.Quorum.GoesOn || !MajorityMovedOn() || !_groups.StopAll("view-without-me"))
+        else
             return;
         SettleNow();
     }
@@ -33,27 +32,6 @@ public sealed partial class ClusterNode
 
         LeaseEnd = _node.Now + _node.Deadtime;
         _node.Effects.Add(new RenewLease(LeaseEnd));
-    }
-
-    /// <summary>
-    /// A machine whose clock stood still may believe in a lease that is long over: when a quorum has later views without this node,
-    /// they know better.
-    /// </summary>
-    private bool MajorityMovedOn()
-    {
-        if (_views.Accepted.Id.IsNone)
-            return false; // taken over from another process a moment ago: the others agree on a view with this incarnation first
-        var elsewhere = NodeSet.None;
-        foreach (var other in _node.Up)
-        {
-            var last = _node.Peer(other).Last!;
-            // Where one vote is enough, a node that merely came up alone is no reason to stop.
-            if (last.Accepted.Id.Term > _views.Accepted.Id.Term && !last.Accepted.Members.Contains(_node.Self)
-                && (_node.Quorum.Exclusive || _groups.AnyRuns(last.Groups)))
-                elsewhere = elsewhere.With(other);
-        }
-
-        return !elsewhere.IsEmpty && _node.Quorum.Quorate(elsewhere);
     }
 
     private void LoseLease(string reason)

@@ -45,6 +45,10 @@ public sealed partial class ClusterNode
         var wanted = WantedLease();
         var lease = (left > wanted ? left : wanted) + PromiseMargin;
         var sequence = _node.Sent.Add(_node.Now, wanted);
+        if (_released)
+            _node.Sent.Release();
+        var echoes = Echoes();
+        var promises = Promises();
         return new Heartbeat
         {
             Sender = _node.Self,
@@ -67,8 +71,10 @@ public sealed partial class ClusterNode
             Votes = _node.Quorum.State,
             VotesClosed = _node.Quorum.Closed,
             PingScore = _node.PingScore,
-            Echoes = Echoes(),
-            Promises = Promises(),
+            Echoes = echoes,
+            Promises = promises,
+            LeaseReleased = _released,
+            AcceptsRelease = !promises.IsEmpty,
             Groups = _groups.Words(),
             Orders = _coordinator.Orders,
             LongestPromise = _support.Longest > LeaseMath.Promise(lease) ? _support.Longest : TimeSpan.Zero,

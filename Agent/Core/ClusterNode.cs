@@ -305,13 +305,14 @@ public sealed partial class ClusterNode
         TellPartition();
         _node.Quorum.Advance(_views, _support.Longest);
         _support.Follow(_views.Accepted, _acceptedBy);
+        LeaveWhenExcluded();
         Persist(wanted: _lastLives.Update(_views.Accepted.Members));
         RenewLease();
         if (_replicas.Work())
             Persist(wanted: true);
         _groups.StopUnstopped();
         _groups.ForgetOldFailures();
-        _clones.Work(_hadLease && _views.Installed ? LeaseEnd : Instant.Past);
+        _clones.Work(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
         _coordinator.Work();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
         _groups.Migrate(StartsUntil);
@@ -383,7 +384,7 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>The end of the lease, unless the others may count this node as fenced.</summary>
-    private Instant StartsUntil => _hadLease && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
+    private Instant StartsUntil => _hadLease && !_evicted && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
 
     /// <summary>True: nothing is left that was ordered and could not be done yet.</summary>
     private bool Obey()
@@ -410,7 +411,7 @@ public sealed partial class ClusterNode
     {
         var next = Instant.Min(_views.NextDeadline, _coordinator.NextDeadline);
         next = Instant.Min(next, Instant.Min(_groups.NextDeadline, _clones.NextDeadline));
-        next = Instant.Min(next, _support.NextRelease());
+        next = Instant.Min(next, Instant.Min(_support.NextRelease(), ReleaseDeadline));
         next = Instant.Min(next, Instant.Min(_node.Quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, _withdrawal.NextDeadline);
         if (_connectivity.Agreed != _toldPartition)

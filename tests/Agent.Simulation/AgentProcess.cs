@@ -343,11 +343,13 @@ public sealed partial class AgentProcess
 
     private void Send(Heartbeat packet)
     {
+        Lease.Sent(packet);
+        if (packet.LeaseReleased)
+            _cluster.Gates.Released(this);
         if (_machine.Outdated)
             packet = FirstVersion(packet);
         if (!_machine.IsClone || !packet.Accepted.Id.IsNone) // terms that nobody listens to do not count
             _cluster.Views.Sent(this, packet);
-        Lease.Sent(packet);
         var bytes = _buffer[..HeartbeatCodec.Encode(packet, Core.Roster, _buffer)];
         _cluster.Trace.Add(bytes);
         if (_cluster.LogPackets)
@@ -374,6 +376,8 @@ public sealed partial class AgentProcess
         Polls = default,
         Replicas = [],
         Boot = 0,
+        LeaseReleased = false,
+        AcceptsRelease = false,
         Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default })],
     };
 

@@ -19,6 +19,9 @@ internal sealed class DecisionChecker(AgentProcess process)
     /// <summary>Nobody promised that: a node that was removed while one vote was enough comes back with it, until it hears better.</summary>
     private Instant _byOwnVoteUntil = Instant.Past;
 
+    /// <summary>A lease that ended before this was released, so no address outlasts it.</summary>
+    private Instant _releasedAt = Instant.Past;
+
     /// <summary>After each step, with what it wants done.</summary>
     public void Stepped(List<Effect> effects)
     {
@@ -38,6 +41,8 @@ internal sealed class DecisionChecker(AgentProcess process)
                 Orders(packet);
             if (packet.Votes is { Agreed.Exclusive: false, Pending: null })
                 _byOwnVoteUntil = process.Machine.Now + packet.Lease;
+            if (packet.LeaseReleased)
+                _releasedAt = process.Machine.Now;
             _sent = packet;
         }
 
@@ -98,6 +103,7 @@ internal sealed class DecisionChecker(AgentProcess process)
         foreach (var other in process.Cluster.Machines)
         {
             if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent)
+                && agent.Core.LeaseEnd > agent.Decisions._releasedAt
                 && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + Outlasts(other) > other.Now)
                 throw Broken($"starts {start.Group} while {other.Name}, outside its view, has the right to run", 2);
         }

@@ -61,6 +61,15 @@ public sealed class GateChecker(Cluster cluster)
             Watch(process, until);
     }
 
+    /// <summary>The agent is telling its peers that they need not wait for its lease.</summary>
+    public void Released(AgentProcess process)
+    {
+        ArgumentNullException.ThrowIfNull(process);
+        var machine = process.Machine;
+        if (!machine.Kernel.Unguarded && _owners.Keys.FirstOrDefault(address => machine.Kernel.Answers(address, machine.Now)) is { } vip)
+            throw new InvariantException($"{machine.Name} releases its lease while {vip} answers there (invariant 2)");
+    }
+
     /// <summary>One look at the moment a gate is to end: when it was renewed since, another at its new end.</summary>
     private void Watch(AgentProcess process, Instant until) =>
         cluster.Scheduler.At(process.Machine.Clock.TrueTimeOf(until + process.Machine.Kernel.Lateness) + 1, () =>

@@ -22,6 +22,7 @@ public sealed class LeaseWitness(AgentProcess process)
     private readonly Heartbeat?[] _heard = new Heartbeat?[Roster.Capacity];
     private readonly int _self = process.Core.Roster.IndexOf(process.Machine.Name);
     private Instant _until = Instant.Past;
+    private ulong _releasedUpTo;
 
     /// <value>The most that the promises allow, by the node's clock; without end where who loses quorum goes on.</value>
     public Instant Until
@@ -79,12 +80,28 @@ public sealed class LeaseWitness(AgentProcess process)
     {
         ArgumentNullException.ThrowIfNull(packet);
         var now = _process.Machine.Now;
+        if (packet.LeaseReleased)
+        {
+            Release(packet.Sequence, now);
+            return;
+        }
+
         var deadtime = TimeSpan.FromMilliseconds(_process.Machine.Topology.Timing.DeadtimeMs);
         _sent[packet.Sequence % SentKept] = (packet.Sequence, now + packet.Lease, now + (packet.Lease < deadtime ? packet.Lease : deadtime));
         // A node hears itself.
         _promisedUntil[_self] = now + packet.Lease;
         if (!packet.Accepted.Id.IsNone) // who has accepted no view supports nobody, nor itself
             Due(_self, now + deadtime);
+    }
+
+    /// <summary>Grants for this packet and all before it are void.</summary>
+    private void Release(ulong sequence, Instant now)
+    {
+        _releasedUpTo = sequence;
+        _until = Instant.Min(_until, now);
+        _due.Clear();
+        Array.Fill(_promisedUntil, Instant.Past);
+        Array.Fill(_dueBefore, Instant.Past);
     }
 
     /// <summary>A promise holds whatever the node makes of the packet that brings it.</summary>
@@ -119,6 +136,7 @@ public sealed class LeaseWitness(AgentProcess process)
 
     private (Instant Asked, Instant Due)? Promise(Heartbeat packet) =>
         packet.EchoOf(_self, _process.Incarnation) is { Supported: true, Sequence: var sequence } && _sent[sequence % SentKept] is var mine && mine.Sequence == sequence
+            && sequence > _releasedUpTo
             ? (mine.Asked, mine.Due)
             : null;
 

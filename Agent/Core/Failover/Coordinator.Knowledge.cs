@@ -16,7 +16,7 @@ internal sealed partial class Coordinator
         var standing = new Standing(group);
         foreach (var member in views.Accepted.Members)
         {
-            if (member != node.Self && node.Peer(member).EchoedSequence < desk.AskedAtSequence)
+            if (member != node.Self && node.Peer(member).EchoedSequence < desk.ReportDueAt(member))
             {
                 standing.Silent = standing.Silent.With(member);
                 continue;
@@ -34,6 +34,24 @@ internal sealed partial class Coordinator
         }
 
         return standing;
+    }
+
+    /// <summary>
+    /// The members whose reports a new order outdates. Any other has reported the group stopped in this view and has had no order to start
+    /// it since, so the coordinator need not reach it. Only a service can appear on a candidate without an order.
+    /// </summary>
+    private NodeSet Concerned(Group group, NodeSet runners, int formerTarget, int target)
+    {
+        var concerned = runners;
+        var outlivesLease = Outsiders.OutlivesLease(node, group);
+        foreach (var member in views.Accepted.Members)
+        {
+            if (member == formerTarget || member == target || !node.Quorum.Exclusive
+                || (outlivesLease && Obstacles.IsCandidate(node.Topology, group, node.Name(member))))
+                concerned = concerned.With(member);
+        }
+
+        return concerned;
     }
 
     /// <summary>Who says nothing of a group has it stopped, and has obeyed nothing.</summary>

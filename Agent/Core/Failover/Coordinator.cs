@@ -241,6 +241,9 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return new Wait("reports", node.Name(desk.Target));
         }
 
+        // An order that its target does not receive could not be taken back either.
+        if (target != node.Self && node.Peer(target).EchoedSequence < desk.OrderedAtSequence)
+            return new Wait("reports", node.Name(target));
         if (needed.Find(other => !other.Started) is { } first)
             return new Wait("dependency", first.Group.Name);
         if (HeldElsewhere(group, target) is { } wait)
@@ -261,12 +264,12 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
     {
         if (desk.Given && desk.Target == target && !starts)
             return;
+        desk.Concerned = Concerned(group, runners, desk.Target, target);
         desk.Given = true;
         desk.Target = target;
         desk.Starts = starts;
         desk.Number++;
-        // A start elsewhere needs everyone's word that was given knowing of this order.
-        desk.AskedAtSequence = node.Sent.Next;
+        desk.OrderedAtSequence = node.Sent.Next;
         node.Changed = true;
         var adopted = target >= 0 && runners.Contains(target);
         node.Emit(EventKind.OrderGiven, adopted ? EventSeverity.Debug : EventSeverity.Info,
@@ -302,6 +305,13 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
 
         /// <summary>A member's report counts when it echoes this packet of mine or a later one.</summary>
         public ulong AskedAtSequence { get; set; }
+
+        /// <summary>The first packet with the latest order. The reports of <see cref="Concerned"/> must echo this one too.</summary>
+        public ulong OrderedAtSequence { get; set; }
+
+        public NodeSet Concerned { get; set; }
+
+        public ulong ReportDueAt(int member) => Concerned.Contains(member) ? Math.Max(AskedAtSequence, OrderedAtSequence) : AskedAtSequence;
 
         /// <summary>The last start was ordered on this node in spite of so many failures.</summary>
         public (int Node, int Failures)? Retried { get; set; }

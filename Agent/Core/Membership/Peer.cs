@@ -70,6 +70,9 @@ internal sealed class Peer
     /// <summary>Heard by an earlier process of this agent.</summary>
     public void Resume(Heartbeat last, Instant heardAt, Instant echoedSentAt) => (Last, HeardAt, EchoedSentAt) = (last, heardAt, echoedSentAt);
 
+    /// <summary>This node has released the lease that rested on the peer's grants.</summary>
+    public void ForgetGrants() => SupportedUntil = SupportedInViewUntil = Instant.Past;
+
     public Instant UpUntil(TimeSpan deadtime) => EchoedSentAt + deadtime;
 
     /// <summary>

@@ -9,6 +9,8 @@ internal sealed class SentLog
     private readonly Instant[] _at = new Instant[Kept];
     private readonly Instant[] _leaseEnd = new Instant[Kept];
 
+    private ulong _releasedBelow;
+
     /// <summary>The sequence of the next packet; the first is 1.</summary>
     public ulong Next { get; private set; } = 1;
 
@@ -27,12 +29,15 @@ internal sealed class SentLog
     /// <summary>An earlier process of this agent sent packets whose lease lasts until then.</summary>
     public void Outlasts(Instant end) => LongestLeaseEnd = Instant.Max(LongestLeaseEnd, end);
 
+    /// <summary>No grant for a packet sent so far gives a lease any more, even if it is still on its way.</summary>
+    public void Release() => _releasedBelow = Next;
+
     /// <summary>When the packet was sent; long ago when it never was, or is forgotten.</summary>
     public Instant At(ulong sequence) =>
         Known(sequence) ? _at[sequence % Kept] : Instant.Past;
 
     /// <summary>Until when the packet, once echoed with support, gives the right to run: the lease it asked for, from when it was sent.</summary>
-    public Instant LeaseEnd(ulong sequence) => Known(sequence) ? _leaseEnd[sequence % Kept] : Instant.Past;
+    public Instant LeaseEnd(ulong sequence) => Known(sequence) && sequence >= _releasedBelow ? _leaseEnd[sequence % Kept] : Instant.Past;
 
     private bool Known(ulong sequence) => sequence > 0 && sequence < Next && Next - sequence <= Kept;
 }

@@ -162,7 +162,7 @@ internal sealed class Electorate
         {
             var told = _node.Peer(other).Last!.Votes;
             if (IsLater(told, _wanted) && MayTakeOver(told))
-                _wanted = told with { PendingTerm = 0, Pending = null };
+                _wanted = told with { Agreed = Newer(told.Agreed), PendingTerm = 0, Pending = null };
             else if (_wanted.NamesStrangers)
                 _wanted = _wanted.NamedBy(told);
         }
@@ -185,6 +185,13 @@ internal sealed class Electorate
     /// <summary>Two agreements have one name only where a majority lost its disks and began anew: then the newer revision's counts, so that all come to the same.</summary>
     private static bool IsLater(VoteState told, VoteState than) =>
         told.Since > than.Since || (told.Since == than.Since && told.Since > 0 && told.Agreed.Revision > than.Agreed.Revision);
+
+    /// <summary>
+    /// Later agreements have later revisions, unless a majority lost its disks and began again with low terms. Its members then keep their
+    /// rule under the higher name, because others already count by that rule.
+    /// </summary>
+    private QuorumRule Newer(QuorumRule told) =>
+        _wanted.Since > 0 && _wanted.Agreed.Revision > told.Revision && !_wanted.Agreed.Equals(told) ? _wanted.Agreed : told;
 
     /// <summary>
     /// A node without memory may itself have agreed to the votes that its revision declares, and the teller may have missed that. So it goes back to older

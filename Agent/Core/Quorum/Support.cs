@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Quorum;
 internal sealed class Support
 {
     private readonly NodeContext _node;
-    private readonly Instant[] _promised = new Instant[Roster.Capacity];
+    private readonly Grants[] _promised = new Grants[Roster.Capacity];
     private readonly Instant[] _forgotten = new Instant[Roster.Capacity];
     private Instant _quarantine;
     private readonly Instant[] _ends = new Instant[Roster.Capacity];
@@ -28,7 +28,7 @@ internal sealed class Support
         _longestOnDisk = longestOnDisk;
         _namesOnDisk = _namesAsked = Places(promised);
         // What was promised before the restart is forgotten: everyone is taken to hold the longest promise ever given.
-        Array.Fill(_promised, Instant.Past);
+        Array.Fill(_promised, Grants.None);
         Array.Fill(_forgotten, Instant.Never);
         _quarantine = node.Started + quarantine;
     }
@@ -69,7 +69,7 @@ internal sealed class Support
     public NodeSet Withheld { get; set; }
 
     /// <summary>Until when this node takes part in no takeover from another.</summary>
-    public Instant PromisedUntil(int other) => Instant.Max(_promised[other], Instant.Min(_forgotten[other], _quarantine));
+    public Instant PromisedUntil(int other) => Instant.Max(_promised[other].Until, Instant.Min(_forgotten[other], _quarantine));
 
     /// <summary>
     /// A live packet of the peer, which has heard this incarnation: no lease that it still holds is longer than the one it asks for,
@@ -77,13 +77,17 @@ internal sealed class Support
     /// </summary>
     public void Heard(int other, Heartbeat packet)
     {
+        var before = PromisedUntil(other);
+        _promised[other] = _promised[other].After(packet);
+        if (before > _node.Now && PromisedUntil(other) < before)
+            _node.Changed = true; // the coordinator may be waiting for this grant
         _forgotten[other] = Instant.Min(_forgotten[other], _node.Now + LeaseMath.Promise(packet.Lease));
         if (Forgetful)
             _quarantine = Instant.Max(_quarantine, _node.Started + (packet.LongestPromise > TimeSpan.Zero ? packet.LongestPromise : LeaseMath.Promise(packet.Lease)));
     }
 
     /// <summary>A promise that an earlier process of this agent gave.</summary>
-    public void Keep(int other, Instant until) => _promised[other] = until;
+    public void Keep(int other, Instant until) => _promised[other] = Grants.None with { Earlier = until };
 
     public void Persisted(StatePersisted state)
     {
@@ -189,12 +193,14 @@ internal sealed class Support
     /// <summary>True when the packet may be answered with support, which then is promised.</summary>
     public bool Promise(int other, Heartbeat packet, Instant heardAt)
     {
+        if (packet.LeaseReleased)
+            return false;
         if (!Supported.Contains(other) || !(_namesOnDisk - Withheld).Contains(other) || !_node.Quorum.Counts(packet.Votes))
             return false;
         var promise = LeaseMath.Promise(packet.Lease);
         if (promise > _longestOnDisk)
             return false;
-        _promised[other] = Instant.Max(_promised[other], heardAt + promise);
+        _promised[other] = _promised[other].With(packet, heardAt + promise);
         return true;
     }
 

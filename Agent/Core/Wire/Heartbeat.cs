@@ -71,6 +71,12 @@ public sealed record Heartbeat
     /// <summary>Nodes outside the accepted view to which a promise still holds.</summary>
     public ImmutableArray<Promise> Promises { get; init; } = [];
 
+    /// <summary>Nothing on the sender rests on a lease, and it uses no grant for this packet or an earlier one.</summary>
+    public bool LeaseReleased { get; init; }
+
+    /// <summary>The sender ends a grant among <see cref="Promises"/> when its holder releases the lease. Older agents do not.</summary>
+    public bool AcceptsRelease { get; init; }
+
     public ImmutableArray<GroupWord> Groups { get; init; } = [];
 
     /// <summary>Only from the coordinator of the accepted view.</summary>
@@ -114,6 +120,7 @@ public sealed record Heartbeat
         return Incarnation == earlier.Incarnation && Revision == earlier.Revision && Lease == earlier.Lease && HighestTerm == earlier.HighestTerm
             && Accepted == earlier.Accepted && Proposed == earlier.Proposed && Up == earlier.Up && Partition == earlier.Partition
             && Standby == earlier.Standby && FenceMe == earlier.FenceMe && Farewell == earlier.Farewell && Watchdog == earlier.Watchdog
+            && LeaseReleased == earlier.LeaseReleased && AcceptsRelease == earlier.AcceptsRelease
             && PingScore == earlier.PingScore && ReachesPing == earlier.ReachesPing
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SamePromised(earlier.Promises)
             && LongestPromise == earlier.LongestPromise && Fenced.Length == 0 && earlier.Fenced.Length == 0

@@ -24,6 +24,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private NodeSet _polls;
     private uint _boot;
     private ImmutableArray<ReplicaEntry> _replicas = [];
+    private int _release;
     private Range _sequence;
     private Range _fresh;
     private ulong _freshPlaces;
@@ -81,6 +82,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.Fenced: Fenced(end); break;
                 case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
                 case HeartbeatAdditions.Boot: _boot = (uint)_reader.Number(uint.MaxValue); break;
+                case HeartbeatAdditions.Release: _release = _reader.Below(ReleaseFlags.Known + 1); break;
                 case HeartbeatAdditions.Conditions: Conditions(groups, end); break;
                 case HeartbeatAdditions.Migrations: Migrations(groups, end); break;
                 case HeartbeatAdditions.Replicas: _replicas = ReplicaCodec.Read(ref _reader, end); break;
@@ -224,6 +226,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             PingScore = pingScore,
             Echoes = echoes,
             Promises = promises,
+            LeaseReleased = (_release & ReleaseFlags.Released) != 0,
+            AcceptsRelease = (_release & ReleaseFlags.Accepts) != 0,
             Groups = [.. groups],
             Orders = [.. orders],
             LongestPromise = _longestPromise,

@@ -29,6 +29,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Conditions();
         Migrations();
         ReplicaCodec.Write(ref _writer, packet.Replicas);
+        Release();
         return _writer.Written;
     }
 
@@ -240,6 +241,15 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Wrap(HeartbeatAdditions.Boot, start);
     }
 
+    private void Release()
+    {
+        var start = _writer.Written;
+        var bits = (packet.LeaseReleased ? ReleaseFlags.Released : 0) | (packet.AcceptsRelease ? ReleaseFlags.Accepts : 0);
+        if (bits != 0)
+            _writer.Byte((byte)bits);
+        _writer.Wrap(HeartbeatAdditions.Release, start);
+    }
+
     private void Conditions()
     {
         var start = _writer.Written;
@@ -314,6 +324,15 @@ internal static class HeartbeatFlags
     public const byte Nowhere = 0xFF;
 }
 
+internal static class ReleaseFlags
+{
+    public const int Released = 1;
+
+    public const int Accepts = 2;
+
+    public const int Known = Released | Accepts;
+}
+
 /// <summary>Tags of what was added since the first version; a number is never used again.</summary>
 internal static class HeartbeatAdditions
 {
@@ -326,6 +345,8 @@ internal static class HeartbeatAdditions
     public const byte Polls = 4;
 
     public const byte Boot = 5;
+
+    public const byte Release = 10;
 
     public const byte Conditions = 6;
 

@@ -87,6 +87,8 @@ internal static class Packets
     /// <summary>The same, with the boot of its kernel.</summary>
     public static Heartbeat Boot => Poll with { Boot = uint.MaxValue };
 
+    public static Heartbeat Release => First with { LeaseReleased = true };
+
     private static QuorumRule Rule(long revision, params (int Node, int Votes)[] voters) => new(revision, QuorumTraits.None, 0, voters);
 
     private static Gen<QuorumRule> Rules(int nodes) =>
@@ -160,6 +162,8 @@ internal static class Packets
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceWord(echo.Peer, echo.Incarnation, echo.Supported, echo.Held))] : [],
             Polls = parts.up & parts.partition,
             Boot = (uint)numbers[1],
+            LeaseReleased = (numbers[1] & 1) != 0,
+            AcceptsRelease = (numbers[1] & 2) != 0,
         };
 
     public static Gen<NodeSet> Sets(int nodes) =>
@@ -200,6 +204,7 @@ internal static class Packets
         $"{packet.ReachesPing} {packet.Votes.Since} {Text(packet.Votes.Agreed)} {packet.Votes.PendingTerm} {Text(packet.Votes.Pending)} {packet.VotesClosed}",
         string.Join(' ', packet.Echoes),
         string.Join(' ', packet.Promises),
+        $"{packet.LeaseReleased} {packet.AcceptsRelease}",
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
         $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");

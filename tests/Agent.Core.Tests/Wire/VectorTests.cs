@@ -23,6 +23,7 @@ public sealed class VectorTests
     {
         Assert.Equal(result, Result(Convert.FromHexString(hex)));
         var sent = name switch { "first" => Packets.First, "takeover" => Packets.Takeover, "additions" => Packets.Additions, "poll" => Packets.Poll, "boot" => Packets.Boot, _ => null };
+        sent ??= name == "lease released" ? Packets.Release : null;
         if (sent is not null)
             Assert.Equal(hex, Hex(sent));
     }

@@ -23,6 +23,25 @@ internal sealed partial class Storm
         _tale.Say($"cut {alone} from {List(_cluster.Nodes.Where(other => other != alone))}");
     }
 
+    /// <summary>A node loses the LAN, perhaps with its ping group, and keeps a direct link to one peer.</summary>
+    private void CrossOver() => Between((alone, peer) =>
+    {
+        if (_cluster.Nodes.Length > 2)
+            _tale.Say($"cut {alone} from {List(_cluster.Nodes.Where(other => other != alone && other != peer))}");
+        if (_random.OneIn(2))
+            return;
+        _tale.Say($"{alone} loses the gateway");
+        _tale.Later(UpTo(60), $"{alone} reaches 0 ping groups");
+    });
+
+    /// <summary>A node receives nothing, and its peers still receive its heartbeats.</summary>
+    private void Deafen()
+    {
+        var deaf = Anyone;
+        foreach (var other in _cluster.Nodes.Where(other => other != deaf))
+            _tale.Say($"cut {other} to {deaf} one way");
+    }
+
     private void Heal() => _tale.Say("heal the network");
 
     private void Split() => Split(_random.Next(), bridge: -1);
