@@ -45,7 +45,11 @@ public interface ILinks
 
 /// <param name="Carrier">A cable with something at its other end (IFF_LOWER_UP).</param>
 /// <param name="Lower">The index of the interface whose wire it uses (a VLAN's, a macvlan's); zero: its own.</param>
-public sealed record Link(int Index, string Name, PhysicalAddress HardwareAddress, bool Up, bool Carrier, bool Loopback, int Lower = 0);
+public sealed record Link(int Index, string Name, PhysicalAddress HardwareAddress, bool Up, bool Carrier, bool Loopback, int Lower = 0)
+{
+    /// <summary>It answers no ARP or neighbour solicitation (IFF_NOARP), like a tunnel or a dummy.</summary>
+    public bool NoArp { get; init; }
+}
 
 /// <summary>Addresses of interfaces (RTM_NEWADDR, RTM_DELADDR, RTM_GETADDR).</summary>
 public interface IAddresses

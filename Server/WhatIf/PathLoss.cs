@@ -21,13 +21,16 @@ internal static class PathLoss
             foreach (var speaker in topology.Nodes.Where(n => n.Name != listener.Name))
             {
                 var peer = peers.FirstOrDefault(p => p.Node == speaker.Name);
-                if (!spare.Exists(path => Works(topology, path, peer)))
+                if (!spare.Exists(path => Joins(path, listener, speaker) && Works(topology, path, peer)))
                     cuts.Add(new(speaker.Name, listener.Name, BothWays: false));
             }
         }
 
         return cuts;
     }
+
+    private static bool Joins(HeartbeatPath path, Node one, Node other) =>
+        LocalInterfaces.Uses(one, path) && LocalInterfaces.Uses(other, path);
 
     /// <summary>Without a report a path is assumed to work, except that nobody knows which two nodes a serial line joins.</summary>
     private static bool Works(ClusterTopology topology, HeartbeatPath path, PeerReport? peer) =>

@@ -42,6 +42,9 @@ public static class NodeWarning
     /// <summary>(address: MAC)</summary>
     public const string DuplicateAddress = "duplicate-address";
 
+    /// <summary>(interface: address) A VIP is on this node, and the agent did not add it.</summary>
+    public const string ForeignAddress = "foreign-address";
+
     /// <summary>A deadline was missed by more than half a keepalive within the last minute.</summary>
     public const string LoopLate = "loop-late";
 

@@ -46,12 +46,21 @@ internal static class ImportedNodes
                 Addresses = lacksLan ? [.. node.Addresses, new NodeAddress(ImportedPaths.Lan, address!)] : node.Addresses,
             });
         }
+        var absent = paths.PrivatePorts(cluster.Groups).ToDictionary(port => port, _ => LocalInterfaces.None, StringComparer.Ordinal);
+        if (voters.Count > 0 && absent.Count > 0)
+        {
+            var ports = string.Join(", ", absent.Keys);
+            cluster.Notes.Add(ImportNote.Of("path-without-voters",
+                $"The added voters send no heartbeats on {ports}. If one is connected there, remove that entry from its interfaces."));
+        }
+
         nodes.AddRange(voters.Select((voter, i) => new Node
         {
             Name = voter.Name,
             Priority = Math.Max(1, 50 - 10 * i),
             Roles = serving.Contains(voter.Address) ? [NodeRole.RealServer] : [NodeRole.Member],
             Addresses = [.. paths.Paths.Where(p => p.Kind is PathKind.Unicast).Select(p => new NodeAddress(p.Name, voter.Address))],
+            Interfaces = absent.Count > 0 ? absent : null,
         }));
         return nodes;
     }

@@ -10,6 +10,8 @@ internal sealed class ImportedPaths
     /// <value>The path over the addresses that hosts and the user name.</value>
     public const string Lan = "lan";
 
+    private const int MaxInterfaceName = 15;
+
     private readonly List<HeartbeatPath> _paths = [];
     private readonly List<HeartbeatPath> _standIns = [];
     private readonly ImportedMembership _members;
@@ -43,6 +45,13 @@ internal sealed class ImportedPaths
 
     public string? AddressOf(ImportedNode node) =>
         node.Address ?? node.Addresses.FirstOrDefault(a => a.Path == Lan)?.Address ?? _context.AddressOf(node.Name);
+
+    /// <summary>The interfaces and serial ports of paths that may be cross-over cables, because no VIP names them.</summary>
+    public IEnumerable<string> PrivatePorts(IEnumerable<Group> groups) => _paths
+        .Where(path => path.Kind is not PathKind.Unicast)
+        .Select(LocalInterfaces.PortOf).OfType<string>()
+        .Where(port => port.Length is > 0 and <= MaxInterfaceName && !port.Contains(':', StringComparison.Ordinal))
+        .Except(groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface ?? ""), StringComparer.Ordinal);
 
     private bool AddressesKnown => _members.Nodes.Count > 0 && _members.Nodes.TrueForAll(n => AddressOf(n) is not null);
 

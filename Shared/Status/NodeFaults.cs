@@ -15,6 +15,7 @@ public static class NodeFaults
         [NodeWarning.StateUnwritable] = "warn",
 
         [NodeWarning.LeftOver] = "bad",
+        [NodeWarning.ForeignAddress] = "warn",
 
         [NodeWarning.WatchdogRefused] = "warn",
 

@@ -3,6 +3,9 @@ namespace ClusterPortal.Shared.Topology;
 /// <summary>Applies <see cref="Node.Interfaces"/>.</summary>
 public static class LocalInterfaces
 {
+    /// <summary>In place of a node's own name: it is not on the heartbeat paths over that interface or serial port.</summary>
+    public const string None = "none";
+
     /// <summary>The topology with every interface named as it is on that node. Apply it once: two names may be exchanged.</summary>
     public static ClusterTopology On(ClusterTopology topology, string node)
     {
@@ -11,10 +14,24 @@ public static class LocalInterfaces
             return topology;
         return topology with
         {
-            Paths = [.. topology.Paths.Select(path => path with { Interface = Local(path.Interface, names) })],
+            Paths = [.. topology.Paths.Select(p => p with { Interface = Omits(names, p) ? None : Local(p.Interface, names) })],
             Groups = [.. topology.Groups.Select(group => Renamed(group, names))],
         };
     }
+
+    /// <summary>Whether the node sends and receives heartbeats on the path.</summary>
+    public static bool Uses(Node node, HeartbeatPath path)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(path);
+        return path.Interface != None && !(node.Interfaces is { } names && Omits(names, path));
+    }
+
+    /// <summary>The path's key in <see cref="Node.Interfaces"/>: eth1, or ttyS0 for /dev/ttyS0.</summary>
+    internal static string? PortOf(HeartbeatPath path) => path.Kind is PathKind.Serial ? path.Device?.Split('/')[^1] : path.Interface;
+
+    private static bool Omits(IReadOnlyDictionary<string, string> names, HeartbeatPath path) =>
+        PortOf(path) is { } port && names.GetValueOrDefault(port) == None;
 
     internal static Resource Renamed(Resource resource, IReadOnlyDictionary<string, string> names) => resource switch
     {

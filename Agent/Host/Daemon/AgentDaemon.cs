@@ -64,7 +64,12 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new AddressGate(_inheritance, _lease, Events);
-        _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>());
+        _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>())
+        {
+            Foreign = new ForeignAddresses(kernel, _keeper,
+                () => Memory.Topology is { } topology && !_inheritance.IsPending ? AddressGate.VipsOf(topology, node) : [],
+                loggers.CreateLogger<ForeignAddresses>()),
+        };
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
         {

@@ -73,7 +73,7 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     {
         foreach (var entry in _entries)
         {
-            if (entry.Path is null)
+            if (entry.IsMissing)
                 Open(entry);
         }
 
@@ -198,12 +198,12 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
         var warnings = new List<string>();
         foreach (var entry in _entries)
         {
-            if (entry.Path is null)
+            if (entry.IsMissing)
                 warnings.Add(NodeWarning.Of(NodeWarning.PathUnusable, $"{entry.Declared.Name}: {entry.Trouble}"));
         }
 
         Volatile.Write(ref _warnings, warnings);
-        _retryAt = _entries.Exists(e => e.Path is null) ? now + RetryInterval : Instant.Never;
+        _retryAt = _entries.Exists(e => e.IsMissing) ? now + RetryInterval : Instant.Never;
     }
 
     [LoggerMessage(LogLevel.Information, "heartbeat path {Path} is open")]
@@ -219,6 +219,9 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
         public string Endpoints { get; } = endpoints;
 
         public IOpenPath? Path { get; set; }
+
+        /// <summary>A path that this node is not on keeps its entry, because packets name paths by their position.</summary>
+        public bool IsMissing => Path is null && Declared.Interface != LocalInterfaces.None;
 
         public int Number { get; set; }
 

@@ -45,6 +45,8 @@ public sealed class UdpPath : IOpenPath
     {
         ArgumentNullException.ThrowIfNull(declared);
         ArgumentNullException.ThrowIfNull(nodes);
+        if (declared.Interface is { } name && InterfaceIndex.Of(name) == 0)
+            throw new SocketException((int)SocketError.AddressNotAvailable, Sentence.Text($"there is no interface {name}"));
         return declared.Kind switch
         {
             PathKind.Unicast => OpenUnicast(declared, node, nodes),
@@ -124,7 +126,21 @@ public sealed class UdpPath : IOpenPath
                 targets.Add(new IPEndPoint(address, declared.Port));
         }
 
-        return Build(declared, own.AddressFamily, targets, socket => socket.Bind(new IPEndPoint(own, declared.Port)));
+        // A socket reaches a VRF only when it is bound to the VRF's device or to one of its interfaces.
+        var placed = declared with { Interface = declared.Interface ?? Vrfs.Of(own) };
+        return Build(placed, own.AddressFamily, targets, socket => Bind(socket, new IPEndPoint(own, declared.Port)));
+    }
+
+    private static void Bind(Socket socket, IPEndPoint own)
+    {
+        try
+        {
+            socket.Bind(own);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable)
+        {
+            throw new SocketException((int)e.SocketErrorCode, Sentence.Text($"the address {own.Address} is not usable on any interface"));
+        }
     }
 
     private static UdpPath OpenBroadcast(HeartbeatPath declared)
@@ -142,8 +158,6 @@ public sealed class UdpPath : IOpenPath
     {
         var group = IPAddress.Parse(declared.MulticastGroup ?? "");
         var index = InterfaceIndex.Of(declared.Interface!);
-        if (index == 0)
-            throw new SocketException((int)SocketError.AddressNotAvailable, Sentence.Text($"there is no interface {declared.Interface}"));
         if (group.IsIPv6LinkLocal || group.IsIPv6Multicast)
             group.ScopeId = index;
         return Build(declared, group.AddressFamily, [new IPEndPoint(group, declared.Port)], socket =>

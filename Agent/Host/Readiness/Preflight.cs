@@ -44,7 +44,7 @@ public static class Preflight
     public static PreflightFinding OfPorts(ClusterTopology topology, IReadOnlyList<PeerReport> peers, IReadOnlyList<string> unusable)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial))
+        foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial && p.Interface != LocalInterfaces.None))
         {
             if (unusable.Any(warning => warning.StartsWith($"{NodeWarning.PathUnusable} {path.Name}:", StringComparison.Ordinal)))
                 return Warn(PreflightCheck.Ports, $"UDP port {path.Port} of path {path.Name} cannot be opened; the node's warning says why. ss -ulpn shows which process uses it.");

@@ -37,11 +37,25 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     private IReadOnlyList<string> _warnings = [];
 
     /// <summary>Words for the report, e.g. <c>duplicate-address 10.0.0.50: 02:00:00:00:00:07</c>. Readable from any thread.</summary>
-    public IReadOnlyList<string> Warnings => Volatile.Read(ref _warnings);
+    public IReadOnlyList<string> Warnings => [.. Volatile.Read(ref _warnings), .. Foreign?.Warnings ?? []];
 
-    public void Start() => _worker.Post(Ask);
+    /// <summary>The duplicates on this host itself, which no probe finds.</summary>
+    internal ForeignAddresses? Foreign { get; init; }
+
+    public void Start()
+    {
+        _worker.Post(Ask);
+        if (Foreign is { } foreign)
+            _worker.PostAt(LeaseClock.Now + Confirmation, () => Look(foreign));
+    }
 
     public void Dispose() => _worker.Dispose();
+
+    private void Look(ForeignAddresses foreign)
+    {
+        foreign.Look();
+        _worker.PostAt(LeaseClock.Now + (foreign.NeedsConfirmation ? Confirmation : Interval), () => Look(foreign));
+    }
 
     private void Ask()
     {

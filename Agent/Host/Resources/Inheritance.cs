@@ -26,6 +26,9 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
 
     public TimeSpan ShortestLease => filter.ShortestLease;
 
+    /// <summary>Some of the predecessor's addresses are still waiting for an order. Readable from any thread.</summary>
+    public bool IsPending => _groups.Count > 0;
+
     public void Add(string group, IReadOnlyList<InterfaceAddress> addresses)
     {
         if (addresses is not [])

@@ -15,7 +15,6 @@ internal sealed class HostSurvey
 
     public static readonly HostSurvey Empty = new([], []);
 
-    private const uint NoArp = 0x80; // linux/if.h IFF_NOARP
     private const ushort PortKind = 4; // linux/if_link.h IFLA_INFO_SLAVE_KIND
 
     private readonly Dictionary<string, HostLink> _byName = new(StringComparer.Ordinal);
@@ -77,8 +76,7 @@ internal sealed class HostSurvey
                 port |= part.Type == PortKind && part.Text is "bridge" or "bond" or "team" or "openvswitch";
         }
 
-        return new HostLink(link.Index, link.Name, link.Loopback,
-            link.Loopback || (message.Header<LinkHeader>().Flags & NoArp) != 0, port);
+        return new HostLink(link.Index, link.Name, link.Loopback, link.Loopback || link.NoArp, port);
     }
 
     private static HostAddress? ReadAddress(NetlinkMessage message) =>

@@ -108,6 +108,9 @@ internal static class LinkMessage
             there && (header.Flags & RouteConstants.FlagUp) != 0,
             there && (header.Flags & RouteConstants.FlagCarrier) != 0,
             (header.Flags & RouteConstants.FlagLoopback) != 0,
-            lowerIsHere && lower != header.Index ? lower : 0);
+            lowerIsHere && lower != header.Index ? lower : 0)
+        {
+            NoArp = (header.Flags & RouteConstants.FlagNoArp) != 0,
+        };
     }
 }

@@ -24,6 +24,7 @@ internal static class RouteConstants
 
     public const uint FlagUp = 0x1; // IFF_UP
     public const uint FlagLoopback = 0x8; // IFF_LOOPBACK
+    public const uint FlagNoArp = 0x80; // IFF_NOARP
     public const uint FlagCarrier = 0x10000; // IFF_LOWER_UP
 
     public const ushort LinkHardwareAddress = 1; // IFLA_ADDRESS

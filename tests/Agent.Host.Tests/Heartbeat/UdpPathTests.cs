@@ -1,6 +1,9 @@
 using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux.Tests.Namespaces;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
 
@@ -50,6 +53,35 @@ public sealed class UdpPathTests
         var path = new HeartbeatPath { Name = "far", Kind = PathKind.Broadcast, Network = "198.51.100.0" };
         var refusal = hosts.Node.Run(() => Assert.Throws<System.Net.Sockets.SocketException>(() => UdpPath.Open(path, "a", Nodes)));
         Assert.Contains("no interface is on the network of 198.51.100.0", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [RootFact]
+    public void A_missing_interface_is_named_unless_the_node_is_not_on_that_path()
+    {
+        using var hosts = new TwoHosts();
+        var topology = new ClusterTopology
+        {
+            Name = "pair",
+            Nodes = [Nodes[0] with { Interfaces = new Dictionary<string, string> { ["eth7"] = "none", ["ttyS77"] = "none" } }, Nodes[1]],
+            Paths =
+            [
+                new() { Name = "off", Kind = PathKind.Broadcast, Interface = "eth7" },
+                new() { Name = "line", Kind = PathKind.Serial, Device = "/dev/ttyS77" },
+                new() { Name = "all", Kind = PathKind.Broadcast, Interface = "eth8" },
+                new() { Name = "six", Kind = PathKind.Unicast, Interface = "eth8" },
+                Paths[0],
+            ],
+        };
+
+        var warnings = hosts.Node.Run(() =>
+        {
+            using var waiter = new EventLoopWaiter(capacity: 8);
+            using var paths = new PathSet("a", waiter, new AgentCounters(), NullLogger<PathSet>.Instance);
+            paths.Apply(LocalInterfaces.On(topology, "a"), LeaseClock.Now);
+            return paths.Warnings;
+        });
+
+        Assert.Equal(["path-unusable all: there is no interface eth8", "path-unusable six: there is no interface eth8"], warnings);
     }
 
     private static Node NodeOf(string name, int host) =>

@@ -117,6 +117,20 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
         static bool IsDuplicate(string warning) => warning.StartsWith(NodeWarning.DuplicateAddress, StringComparison.Ordinal);
     });
 
+    [RootFact]
+    public void A_standby_reports_a_VIP_that_it_did_not_add() => Check((cluster, _) =>
+    {
+        cluster.Run(2, "ip address add 10.88.0.51/32 dev lo; ip address add 10.88.0.51/32 dev eth0");
+        LabCluster.Wait(() => Foreign(2).Count > 0, () => "the address is not reported");
+        Assert.Equal(["foreign-address eth0: 10.88.0.51"], Foreign(2));
+        Assert.Empty(Foreign(1));
+        cluster.Run(2, "ip address del 10.88.0.51/32 dev eth0");
+        LabCluster.Wait(() => Foreign(2).Count == 0, () => "the warning outlasts the address");
+
+        List<string> Foreign(int host) =>
+            [.. cluster.Report(host).Warnings.Where(w => w.StartsWith(NodeWarning.ForeignAddress, StringComparison.Ordinal))];
+    });
+
     /// <summary>A service that is bound to the VIP still sends from it.</summary>
     private static string SourceSeenByClient(VipCluster cluster, IPAddress vip)
     {

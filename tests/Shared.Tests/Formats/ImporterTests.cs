@@ -30,6 +30,22 @@ public class ImporterTests
     }
 
     [Fact]
+    public void Added_voters_stay_off_cross_over_and_serial_links()
+    {
+        var files = Pair.Files.Select(f => f.Name.EndsWith("ha.cf", StringComparison.Ordinal)
+            ? f with { Content = [.. f.Content, .. "\nserial /dev/ttyS0\n"u8] } : f);
+        var report = Importer.Read(Pair with { Files = [.. files] });
+        Assert.False(TopologyRules.Forbid(report.Problems), string.Join('\n', report.Problems));
+        var topology = report.Topology!;
+
+        Assert.Equal(["lvs-master: bcast-eth1 serial-ttyS0 lan", "lvs-backup: bcast-eth1 serial-ttyS0 lan", "web1: lan", "web2: lan"],
+            topology.Nodes.Select(n => $"{n.Name}: {string.Join(' ', topology.Paths.Where(p => Uses(n, p)).Select(p => p.Name))}"));
+        Assert.Equal(["none", "none", null], LocalInterfaces.On(topology, "web1").Paths.Select(p => p.Interface));
+
+        static bool Uses(Node node, HeartbeatPath path) => LocalInterfaces.Uses(node, path);
+    }
+
+    [Fact]
     public void Without_voters_the_pair_is_two_node_and_wants_the_risk_accepted()
     {
         var request = Pair with { Voters = [] };
