@@ -23,6 +23,7 @@ public sealed partial class FaultTests
     public void Each_fault_is_caught_by_what_the_table_names()
     {
         var core = new FaultyCore(Path.Combine(Root, "Agent/Core"), PlantedFaults.All);
+        Assert.Null(core.PlayWithoutFault(1));
         var stories = ScenarioTests.Stories().ToDictionary(story => story.Name, story => story.Text, StringComparer.Ordinal);
         if (ulong.TryParse(Environment.GetEnvironmentVariable("REWRITE_FAULTS"), CultureInfo.InvariantCulture, out var histories))
             Rewrite(core, stories, histories);

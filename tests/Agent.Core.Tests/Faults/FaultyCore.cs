@@ -32,6 +32,9 @@ internal sealed class FaultyCore : AssemblyLoadContext
     private readonly Type _scenario;
     private readonly Func<ulong, string?> _history;
 
+    /// <summary>The runtime asks again for each reference to another version, and refuses a second copy.</summary>
+    private Assembly? _core;
+
     public FaultyCore(string source, IReadOnlyList<PlantedFault> faults)
         : base("faulty core")
     {
@@ -41,6 +44,9 @@ internal sealed class FaultyCore : AssemblyLoadContext
         _scenario = simulation.GetType(typeof(Scenario).FullName!)!;
         _history = simulation.GetType(typeof(SeedRun).FullName!)!.GetMethod(nameof(SeedRun.Failure), BindingFlags.Static | BindingFlags.NonPublic)!.CreateDelegate<Func<ulong, string?>>();
     }
+
+    /// <summary>The control: a core that fails without any fault would seem to catch them all.</summary>
+    public string? PlayWithoutFault(ulong seed) => _history(seed);
 
     /// <summary>What the fault made of a story; null: nothing else than it is.</summary>
     public string? Play(PlantedFault fault, string story)
@@ -77,7 +83,7 @@ internal sealed class FaultyCore : AssemblyLoadContext
     }
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name == typeof(ClusterNode).Assembly.GetName().Name ? Compile()
+        assemblyName.Name == typeof(ClusterNode).Assembly.GetName().Name ? _core ??= Compile()
         : assemblyName.Name == typeof(Cluster).Assembly.GetName().Name ? LoadFromAssemblyPath(typeof(Cluster).Assembly.Location)
         : null;
 
