@@ -21,5 +21,6 @@ internal readonly record struct Grants(Instant Earlier, Instant Latest, ulong In
 
     /// <summary>What remains once this packet of the peer has arrived.</summary>
     public Grants After(Heartbeat packet) =>
-        packet.LeaseReleased && packet.Incarnation == Incarnation && packet.Sequence > Sequence ? this with { Latest = Instant.Past } : this;
+        packet.LeaseReleased && packet.Incarnation == Incarnation && packet.Sequence > Sequence ?
+            this with { Latest = Instant.Past } : this;
 }
