@@ -29,7 +29,7 @@ public sealed partial class ClusterNode
         var excluded = _node.Quorum.Exclusive && !elsewhere.IsEmpty && !_node.Quorum.Quorate(_node.Up.With(_node.Self) - elsewhere);
         // A machine whose clock stood still may believe in a lease that is long over: a quorum in later views knows better.
         var outvoted = !elsewhere.IsEmpty && _node.Quorum.Quorate(elsewhere);
-        _evicted = !_node.Quorum.GoesOn && (outvoted || (excluded && AcceptReleases(elsewhere)));
+        _evicted = !_node.Quorum.GoesOn && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
         if (_evicted)
             _groups.StopAll("view-without-me");
 
