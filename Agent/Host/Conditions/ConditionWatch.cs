@@ -165,8 +165,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         _worker.Post(() =>
         {
             Volatile.Write(ref _linkChanged, 0);
-            lock (_lock)
-                LookAtHost();
+            LookNow();
         });
     }
 
