@@ -31,7 +31,11 @@ public sealed record RevisionHeld(ClusterTopology Topology, long Number, ulong H
 public sealed record GroupResult(string Group, uint Attempt, GroupState State, string? Resource = null, string? Error = null) : NodeInput;
 
 /// <summary>A running group's resource failed by itself (monitor, carrier lost).</summary>
-public sealed record GroupFailure(string Group, string Resource, string Error) : NodeInput;
+public sealed record GroupFailure(string Group, string Resource, string Error) : NodeInput
+{
+    /// <value>A restart on this node cannot help, so the failure counts as reaching the migration threshold.</value>
+    public bool NeedsAnotherNode { get; init; }
+}
 
 /// <summary>The resource whose stop failed in this attempt has been found stopped.</summary>
 public sealed record ResourceEnded(string Group, uint Attempt) : NodeInput;

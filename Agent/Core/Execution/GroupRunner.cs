@@ -326,17 +326,19 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
         foreach (var resource in run.Resources)
         {
             if (resource is not (IpResource or DirectorResource))
-                programs.Monitor(run.Group, resource, error => ports.OnLoop(() => Failed(run, resource, error)));
+                programs.Monitor(run.Group, resource, failure => ports.OnLoop(() => Failed(run, resource, failure)));
         }
     }
 
-    private void Failed(GroupRun run, Resource resource, string error)
+    private void Failed(GroupRun run, Resource resource, string error) =>
+        Failed(run, resource, new GroupFailure(run.Group, resource.Name, error));
+
+    private void Failed(GroupRun run, Resource resource, GroupFailure failure)
     {
         if (run.Addresses.TryGetValue(resource, out var address))
             _withoutCarrier.Add((run.Group, address.Interface));
         if (_runs.GetValueOrDefault(run.Group) != run || !run.InService(resource))
             return;
-        var failure = new GroupFailure(run.Group, resource.Name, error);
         if (run.Phase == RunPhase.Started)
             ports.Answer(failure);
         else

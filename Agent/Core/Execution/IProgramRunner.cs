@@ -15,7 +15,7 @@ public interface IProgramRunner
     void Migrate(MigrateGroup order, Action<string?> done);
 
     /// <summary>Until it is stopped: calls back each time that it turns unhealthy.</summary>
-    void Monitor(string group, Resource resource, Action<string> failed);
+    void Monitor(string group, Resource resource, Action<GroupFailure> failed);
 
     /// <summary>After a failed stop, and until the next one: probes it, and calls back once if it has stopped.</summary>
     void AwaitEnd(string group, Resource resource, Action ended);

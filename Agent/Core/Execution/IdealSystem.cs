@@ -51,7 +51,7 @@ internal sealed class IdealSystem(Func<Instant> clock) : ILease, IVipFilter, IAd
 
     public void Migrate(MigrateGroup order, Action<string?> done) => done(null);
 
-    public void Monitor(string group, Resource resource, Action<string> failed) { }
+    public void Monitor(string group, Resource resource, Action<GroupFailure> failed) { }
 
     public void AwaitEnd(string group, Resource resource, Action ended) { }
 

@@ -51,7 +51,8 @@ internal sealed partial class LocalGroups
         if (!_groups.TryGetValue(failure.Group, out var group) || group.State != GroupState.Started || Declared(group.Name) is not { } declared)
             return;
         var action = declared.Resources.FirstOrDefault(r => r.Name == failure.Resource)?.OnFail ?? FailureAction.Restart;
-        Count(group, failure.Resource, failure.Error, action == FailureAction.Ignore ? 0 : 1);
+        var failures = failure.NeedsAnotherNode && !IsUnmanaged(group) ? Math.Max(1, group.Threshold - group.FailCount) : 1;
+        Count(group, failure.Resource, failure.Error, action == FailureAction.Ignore ? 0 : failures);
         if (action == FailureAction.Ignore || IsUnmanaged(group))
             return;
         switch (action)

@@ -193,6 +193,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             LeftOverStopped = (group, resource) => Events.Emit(EventKind.LeftOverStopped, EventSeverity.Warning,
                 ("group", group), ("resource", resource.Name)),
             Started = copies.Started,
+            Log = parts.Loggers.CreateLogger<ProgramRunner>(),
             Copies = copies,
             WaitForAccess = (group, resource) => _fencing.Unfencing.WaitForAccess(group, resource),
             Order = ShutdownOrder.Here(parts.Loggers.CreateLogger<ShutdownOrder>()),

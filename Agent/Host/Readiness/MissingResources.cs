@@ -24,6 +24,14 @@ public static class MissingResources
         var missing = string.Join(", ", resources.Select(r => ResourceKinds.Missing(r) is { } what ? $"{what} ({r.Name})" : null)
             .Concat(devices.Select(d => ProgramRun.Find(d.Agent) is null ? $"{d.Agent} ({d.Name})" : null))
             .OfType<string>().Take(MostListed));
+        var enabled = string.Join(", ", resources.OfType<SystemdResource>().Where(GroupTakeover.OutlivesAgent)
+            .Select(r => r.Unit).Where(SystemdUnit.IsEnabled).Take(MostListed));
+        if (missing.Length == 0 && enabled.Length > 0)
+        {
+            return new(PreflightCheck.Resources, "warn", Sentence.Text(
+                $"Enabled on this node, so each boot starts a copy outside the cluster's control: {enabled}. Run systemctl disable."));
+        }
+
         return missing.Length == 0
             ? new(PreflightCheck.Resources, "good", Sentence.Text($"all scripts, units and agents are installed"))
             : new(PreflightCheck.Resources, "bad",

@@ -6,6 +6,8 @@ using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Resources;
 
@@ -15,11 +17,14 @@ namespace ClusterPortal.Agent.Host.Resources;
 /// </summary>
 /// <param name="nodes">How many nodes the cluster has now.</param>
 /// <param name="changed">Called on another thread when <see cref="Reports"/> has something new.</param>
-public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, Action changed, TimeProvider time)
+public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int> nodes, Action changed, TimeProvider time)
     : IProgramRunner, IDisposable
 {
     /// <summary>Between the probes of a resource whose stop has failed.</summary>
     private static readonly TimeSpan BlockedInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>Between the status calls for a unit that systemd is starting or stopping.</summary>
+    private static readonly TimeSpan TransitionInterval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ResourceReport> _reports = new(StringComparer.Ordinal);
@@ -48,6 +53,8 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     /// <value>Null: the agent does not run under systemd.</value>
     public ShutdownOrder? Order { get; init; }
 
+    public ILogger Log { get; init; } = NullLogger.Instance;
+
     /// <value>What was started here, or could not be stopped. Readable from any thread.</value>
     public IReadOnlyList<ResourceReport> Reports => [.. _reports.Values.OrderBy(r => r.Resource, StringComparer.Ordinal)];
 
@@ -63,7 +70,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
             Say(group, resource, GroupState.Starting, "");
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
-            refusal ??= Control(resource).Start();
+            refusal ??= Control(resource).Start(_end.Token);
             Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal ?? "");
             done(refusal);
             if (refusal is null)
@@ -108,14 +115,14 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     }
 
     /// <summary>Until it is stopped: asks at its interval, and says each time that it stops being well.</summary>
-    public void Monitor(string group, Resource resource, Action<string> failed)
+    public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {
         ArgumentNullException.ThrowIfNull(resource);
         if (!GroupConditions.IsStoredScript(resource))
             Of(group).Post(() => Keep(group, resource)); // it may have been adopted
         var monitoring = new CancellationTokenSource();
         if (resource.MonitorIntervalMs > 0 && !GroupConditions.IsStoredScript(resource) && _monitored.TryAdd(resource, monitoring))
-            MonitorLater(group, resource, failed, well: true, monitoring.Token);
+            MonitorLater(new Monitoring(group, resource, failed, monitoring.Token));
     }
 
     public void AwaitEnd(string group, Resource resource, Action ended)
@@ -167,9 +174,10 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
             worker.Dispose();
     }
 
-    private void MonitorLater(string group, Resource resource, Action<string> failed, bool well, CancellationToken cancellation) =>
-        Of(group).PostAt(LeaseClock.Now + Interval(resource), () =>
+    private void MonitorLater(Monitoring monitoring) => Of(monitoring.Group).PostAt(
+        LeaseClock.Now + (monitoring.TransitionSince is null ? Interval(monitoring.Resource) : TransitionInterval), () =>
         {
+            var (group, resource, failed, cancellation) = monitoring;
             if (cancellation.IsCancellationRequested)
                 return;
             var word = Control(resource).Ask(cancellation);
@@ -178,10 +186,19 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
             if (cancellation.IsCancellationRequested || word is null)
                 return;
             var runs = word.Condition is ResourceCondition.Running;
+            var since = monitoring.TransitionSince ?? LeaseClock.Now;
+            if (!runs && word.InTransition && monitoring.Well
+                && LeaseClock.Now - since < TimeSpan.FromMilliseconds((long)resource.StopTimeoutMs + resource.StartTimeoutMs))
+            {
+                Say(group, resource, GroupState.Starting, word.Detail);
+                MonitorLater(monitoring with { TransitionSince = since });
+                return;
+            }
+
             Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail);
-            if (well && !runs)
-                failed(word.Detail);
-            MonitorLater(group, resource, failed, runs, cancellation);
+            if (monitoring.Well && !runs)
+                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
+            MonitorLater(monitoring with { Well = runs, TransitionSince = null });
         });
 
     /// <summary>Network managers flush routes, and looking is cheap.</summary>
@@ -195,7 +212,7 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     private ResourceWord? Restore(string group, Resource route, CancellationToken cancellation)
     {
         var control = Control(route);
-        for (var tries = 1; control.Start() is { } refusal; tries++)
+        for (var tries = 1; control.Start(cancellation) is { } refusal; tries++)
         {
             if (tries == 20 || cancellation.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(100)))
                 return new ResourceWord(ResourceCondition.Stopped, refusal);
@@ -217,6 +234,8 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
         var same = before?.State == state && before.Detail == detail;
         _reports[resource.Name] = new ResourceReport { Resource = resource.Name, Group = group, State = state, Detail = detail, Since = before?.State == state ? before.Since : now, At = now };
         _failures.Note(_reports[resource.Name]);
+        if (before?.State != state)
+            LogState(Log, resource.Name, group, Name(state), detail.Length == 0 ? "" : ": " + detail);
         if (!same)
             changed();
     }
@@ -240,7 +259,22 @@ public sealed class ProgramRunner(IKernel kernel, string node, Func<int> nodes, 
     private void Forget(string group, Resource resource)
     {
         Started?.Remove(group, resource);
-        if (_reports.TryRemove(resource.Name, out _))
-            changed();
+        if (!_reports.TryRemove(resource.Name, out _))
+            return;
+        LogState(Log, resource.Name, group, Name(GroupState.Stopped), "");
+        changed();
+    }
+
+    private static string Name(GroupState state) => state.ToString().ToLowerInvariant();
+
+    [LoggerMessage(LogLevel.Information, "resource {Resource} of {Group}: {State}{Detail}")]
+    private static partial void LogState(ILogger log, string resource, string group, string state, string detail);
+
+    private sealed record Monitoring(string Group, Resource Resource, Action<GroupFailure> Failed, CancellationToken Cancellation)
+    {
+        public bool Well { get; init; } = true;
+
+        /// <value>Since when somebody else has been restarting it, for example a package upgrade.</value>
+        public Instant? TransitionSince { get; init; }
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -10,23 +11,23 @@ namespace ClusterPortal.Agent.Host.Resources;
 internal sealed class ResourceControl(Resource resource, IResourceKind kind, ResourceHistory? history = null)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
     private readonly ResourceHistory _history = history ?? new ResourceHistory();
     private readonly HungStart _hungStart = new(resource);
     private readonly TimeSpan _stopTimeout = TimeSpan.FromMilliseconds(resource.StopTimeoutMs);
 
     /// <summary>Null when it runs, or why not.</summary>
-    public string? Start()
+    public string? Start(CancellationToken cancellation = default)
     {
+        var until = LeaseClock.Now + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
         var refusal = kind.Start(TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
         _hungStart.Remember(kind.StartSurvivors);
         if (kind.StartDidNothing)
             _history.CannotRun(resource.Name);
         else
             _history.MayRun(resource.Name);
-        if (refusal is not null)
-            return refusal;
-        return Ask(TimeSpan.Zero, CancellationToken.None) is { Condition: not ResourceCondition.Running } word ? Sentence.Text($"its start succeeded, but then its status was: {word.Detail}") : null;
+        return refusal ?? Confirm(until, cancellation);
     }
 
     /// <summary>Null when it is stopped for certain. Until its time is over a stop that failed is tried again.</summary>
@@ -73,6 +74,20 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         var hung = _hungStart.Word();
         var word = kind.Ask(TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), interval, cancellation);
         return word is { Condition: ResourceCondition.Running } ? word : hung ?? word;
+    }
+
+    /// <summary>A stop that came before the daemon has written its PID file would succeed and leave it running.</summary>
+    private string? Confirm(Instant until, CancellationToken cancellation)
+    {
+        for (var pause = FirstPause; ; pause = pause * 2 < Pause ? pause * 2 : Pause)
+        {
+            if (Ask(TimeSpan.Zero, cancellation) is not { Condition: not ResourceCondition.Running } word)
+                return null;
+            var isFinal = word.CannotRun
+                || (word is { Condition: ResourceCondition.Stopped, InTransition: false } && !kind.StartsInBackground);
+            if (isFinal || LeaseClock.Now >= until || cancellation.WaitHandle.WaitOne(pause))
+                return Sentence.Text($"its start succeeded, but then its status was: {word.Detail}");
+        }
     }
 
     private bool Proves(ResourceWord? word, string? refusal) => word switch

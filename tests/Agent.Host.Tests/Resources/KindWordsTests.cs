@@ -18,6 +18,14 @@ public class KindWordsTests
     public void A_unit_is_told_by_its_ActiveState(string active, string sub, ResourceCondition expected) =>
         Assert.Equal(expected, SystemdUnit.Read($"ActiveState={active}\nSubState={sub}\nUnitFileState=disabled\n").Condition);
 
+    [Theory]
+    [InlineData("deactivating", "stop", "412", true)]
+    [InlineData("inactive", "dead", "412", true)]
+    [InlineData("deactivating", "stop", "", false)]
+    [InlineData("activating", "auto-restart", "", false)]
+    public void Only_a_unit_with_a_job_is_in_transition(string active, string sub, string job, bool expected) =>
+        Assert.Equal(expected, SystemdUnit.Read($"ActiveState={active}\nSubState={sub}\nJob={job}\n").InTransition);
+
     [Fact]
     public void An_enabled_unit_is_told_of() =>
         Assert.Contains("systemctl disable", SystemdUnit.Read("ActiveState=active\nSubState=running\nUnitFileState=enabled\n").Detail, StringComparison.Ordinal);

@@ -76,7 +76,7 @@ public sealed class MisbehavingResourceTests : IDisposable
                 Start = [script, "start", name],
                 Stop = [script, "stop", name],
                 Monitor = [script, "monitor", name],
-                StartTimeoutMs = name.StartsWith("endless", StringComparison.Ordinal) ? 3_000 : 60_000,
+                StartTimeoutMs = Moving.Contains(name, StringComparer.Ordinal) ? 3_000 : 60_000,
                 StopTimeoutMs = Blocking.Contains(name, StringComparer.Ordinal) ? 2_000 : 60_000,
             },
         ],

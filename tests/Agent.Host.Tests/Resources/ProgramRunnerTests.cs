@@ -25,7 +25,7 @@ public sealed class ProgramRunnerTests : IDisposable
         var service = Service("case $1 in monitor) test -e $0.well;; esac");
         var well = service.Start[0] + ".well";
         File.WriteAllText(well, "");
-        var failures = new ConcurrentQueue<string>();
+        var failures = new ConcurrentQueue<Core.GroupFailure>();
         _runner.Monitor("g", service, failures.Enqueue);
         Scripts.Until(() => State("s") is GroupState.Started);
         File.Delete(well);
@@ -34,6 +34,30 @@ public sealed class ProgramRunnerTests : IDisposable
         Scripts.Until(() => State("s") is GroupState.Started);
         File.Delete(well);
         Scripts.Until(() => failures.Count == 2);
+    }
+
+    [Theory]
+    [InlineData(3_600_000, 0)]
+    [InlineData(1, 1)]
+    public void A_restart_by_hand_is_a_failure_only_when_it_outlasts_the_stop_and_start_timeouts(int timeoutMs, int expected)
+    {
+        var script = _folder.Script("unit", """
+            echo >> $0.calls
+            test $(wc -l < $0.calls) -gt 2 && exit 0
+            echo '     Active: deactivating (stop) since Sat 2026-12-26 13:50:00 UTC; 1s ago'; exit 3
+            """);
+        var unit = new LsbResource
+        {
+            Name = "s",
+            Script = script,
+            MonitorIntervalMs = 20,
+            StartTimeoutMs = timeoutMs,
+            StopTimeoutMs = timeoutMs,
+        };
+        var failures = new ConcurrentQueue<Core.GroupFailure>();
+        _runner.Monitor("g", unit, failures.Enqueue);
+        Scripts.Until(() => State("s") is GroupState.Started);
+        Assert.Equal(expected, failures.Count);
     }
 
     [Fact]

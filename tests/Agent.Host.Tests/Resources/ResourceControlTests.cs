@@ -26,7 +26,15 @@ public sealed class ResourceControlTests : IDisposable
 
     [Fact]
     public void A_script_that_says_started_and_does_not_run_has_not_started() =>
-        Assert.Equal("its start succeeded, but then its status was: 3 (not running)", Lsb("test $1 != status || exit 3").Start());
+        Assert.Equal("its start succeeded, but then its status was: 3 (not running)",
+            Lsb("test $1 != status || exit 3", startTimeout: 3_000).Start());
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_daemon_that_shows_in_its_status_only_later_has_started(int meanwhile) => Assert.Null(
+        Lsb($"case $1 in start) : > $0.calls;; status) echo >> $0.calls; test $(wc -l < $0.calls) -gt 3 || exit {meanwhile};; esac")
+            .Start());
 
     [Fact]
     public void A_script_that_says_stopped_and_still_runs_has_not_stopped() =>
@@ -119,8 +127,8 @@ public sealed class ResourceControlTests : IDisposable
         _kernel.Dispose();
     }
 
-    private ResourceControl Lsb(string text, int stopTimeout = 1_000, int monitorTimeout = 60_000) =>
-        Control(new LsbResource { Name = "s", Script = _folder.Script("script", text), StartTimeoutMs = 60_000, StopTimeoutMs = stopTimeout, MonitorTimeoutMs = monitorTimeout });
+    private ResourceControl Lsb(string text, int stopTimeout = 1_000, int monitorTimeout = 60_000, int startTimeout = 60_000) =>
+        Control(new LsbResource { Name = "s", Script = _folder.Script("script", text), StartTimeoutMs = startTimeout, StopTimeoutMs = stopTimeout, MonitorTimeoutMs = monitorTimeout });
 
     private ResourceControl Control(Resource resource) => new(resource, ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3) { OcfRoot = _folder.Path })!);
 }

@@ -33,6 +33,20 @@ public sealed class VirtualMachineTests : IDisposable
     }
 
     [FoundFact(Virsh)]
+    public void A_name_that_is_a_number_is_not_taken_for_the_ID_of_another_domain()
+    {
+        Hypervisor(Running); // it gets the ID 1
+        Assert.Equal(ResourceCondition.Stopped, Ask("1"));
+        Assert.Equal("the hypervisor has no such domain", Machine("1").Start(Long));
+
+        var numbered = Xml($"<test:runstate>{ShutOff}</test:runstate><uuid>{Guid.NewGuid()}</uuid>")
+            .Replace("<name>guest", "<name>1", StringComparison.Ordinal);
+        File.WriteAllText(_folder["node.xml"], $"<node>{Xml("")}{numbered}</node>");
+        Assert.Equal("shut off", Machine("1").Ask(Long, default, default)!.Detail);
+        Assert.Null(Machine("1").Start(Long));
+    }
+
+    [FoundFact(Virsh)]
     public void The_paused_copy_of_a_migration_is_not_taken_for_the_machine()
     {
         Hypervisor(Paused, $"<metadata><cp:migrating xmlns:cp='{Domain.MigrationMark}'/></metadata>");

@@ -67,10 +67,11 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     }));
 
     /// <summary>Only routes are watched: a scenario reports the failure of a service to the core itself.</summary>
-    public void Monitor(string group, Resource resource, Action<string> failed)
+    public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {
         var name = resource.Identity;
-        if (resource is RouteResource && _routes.TryAdd(name, failed) && !_machine.Kernel.Services.Contains(name))
+        if (resource is RouteResource && _routes.TryAdd(name, error => failed(new GroupFailure(group, resource.Name, error)))
+            && !_machine.Kernel.Services.Contains(name))
             InspectRoutes();
     }
 

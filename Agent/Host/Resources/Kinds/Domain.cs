@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -71,7 +72,20 @@ internal sealed class Domain
     }
 
     /// <summary>A command of virsh that takes the domain.</summary>
-    public ProgramEnd Do(string command, params string[] options) => Virsh([command, "--domain", Name, .. options]);
+    public ProgramEnd Do(string command, params string[] options)
+    {
+        if (!int.TryParse(Name, NumberStyles.Integer, CultureInfo.InvariantCulture, out _))
+            return Virsh([command, "--domain", Name, .. options]);
+        // virsh would take the number for the ID of whichever domain runs under it.
+        var list = Virsh(["list", "--all", "--uuid", "--name"]);
+        if (!list.Ok)
+            return list;
+        var uuid = list.Output.Split('\n').Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
+            .FirstOrDefault(columns => columns is [_, var name] && name == Name)?[0];
+        return uuid is null
+            ? new ProgramEnd(1, "", Sentence.Text($"the hypervisor has no such domain"))
+            : Virsh([command, "--domain", uuid, .. options]);
+    }
 
     public ProgramEnd Virsh(string[] arguments, string input = "") => ProgramRun.Run(
         new ProgramCall(["virsh", "--connect", _hypervisor, .. arguments]) { Environment = PlainWords.Environment, Input = input },

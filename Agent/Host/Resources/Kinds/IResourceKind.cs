@@ -12,6 +12,9 @@ internal interface IResourceKind
     /// <value>What was left of the last <see cref="Start"/> after it was killed.</value>
     IReadOnlyList<string> StartSurvivors => [];
 
+    /// <value>Its start program may return before the status shows the daemon.</value>
+    bool StartsInBackground => false;
+
     /// <summary>Null, or why it did not start.</summary>
     string? Start(TimeSpan longest);
 

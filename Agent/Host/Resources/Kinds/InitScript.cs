@@ -31,6 +31,7 @@ internal static class InitScript
     public static ResourceWord ReadCode(ProgramEnd end) => end.ExitCode switch
     {
         0 => ResourceWord.Running($"0 (running)"),
+        3 when ShowsTransition(end.Output) => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")) with { InTransition = true },
         1 => ResourceWord.Stopped(Detail(end, $"dead, but its pid file exists")),
         2 => ResourceWord.Stopped(Detail(end, $"dead, but its lock file exists")),
         3 => ResourceWord.Stopped($"3 (not running)"),
@@ -73,6 +74,11 @@ internal static class InitScript
             _ => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")),
         };
     }
+
+    /// <summary>The script passed the call on to <c>systemctl status</c>, which exits with 3 also during a start or stop.</summary>
+    private static bool ShowsTransition(string output) =>
+        output.Split('\n', StringSplitOptions.TrimEntries).FirstOrDefault(line => line.StartsWith("Active: ", StringComparison.Ordinal))
+            ?.Split(' ') is [_, "activating" or "deactivating", not "(auto-restart)", ..];
 
     private static Sentence Detail(ProgramEnd end, Sentence meaning) => end.Said.Length > 0 ? (Sentence)$"{end.ExitCode} ({meaning}): {end.Said}" : $"{end.ExitCode} ({meaning})";
 }

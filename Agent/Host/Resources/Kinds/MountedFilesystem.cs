@@ -41,7 +41,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
             _record.Keep(made);
         else if (end.ExitCode is not null)
             _record.Forget();
-        return end.Ok ? null : end.Trouble ?? end.Said;
+        return end.Ok ? null : end.Trouble is { } trouble ? Sentence.Text($"{"mount " + directory}: {trouble}") : end.Said;
     }
 
     /// <summary>From the innermost mount outwards. Who keeps it busy is ended first, as the OCF agent Filesystem does, unless the resource forbids it.</summary>

@@ -30,6 +30,10 @@ internal static class NetworkMount
             : ResourceWord.Unknown($"mounted on {mount.Directory}, but unusable: {end.Said}");
     }
 
-    private static ResourceWord Silent(Mount mount, TimeSpan longest) => ResourceWord.Unknown(
-        $"mounted on {mount.Directory}, but {mount.Source} does not answer within {longest.TotalMilliseconds:0} ms: check the server");
+    private static ResourceWord Silent(Mount mount, TimeSpan longest)
+    {
+        var word = ResourceWord.Unknown(
+            $"mounted on {mount.Directory}, but {mount.Source} does not answer within {longest.TotalMilliseconds:0} ms: check the server");
+        return word with { Unreachable = true };
+    }
 }

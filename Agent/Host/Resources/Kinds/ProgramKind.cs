@@ -24,6 +24,8 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
     /// <value>What the end of a failed start or stop means, if there is more to say than its exit code and output.</value>
     public Func<ProgramEnd, string>? Explain { get; init; }
 
+    public bool StartsInBackground { get; init; } = true;
+
     public bool StartDidNothing { get; private set; }
 
     public IReadOnlyList<string> StartSurvivors { get; private set; } = [];

@@ -24,6 +24,12 @@ public sealed record ResourceWord(ResourceCondition Condition, string Detail)
     /// <value>It cannot be asked here, because a program or a setting is missing. That proves a stop only of what never ran.</value>
     public bool CannotRun { get; private init; }
 
+    /// <value>The service manager is starting or stopping it, so the answer is about to change.</value>
+    public bool InTransition { get; init; }
+
+    /// <value>A server that it depends on does not answer this node. A restart here would only wait for that server.</value>
+    public bool Unreachable { get; init; }
+
     public static ResourceWord NotInstalled(Sentence detail) => Unknown(detail) with { CannotRun = true };
 
     public static ResourceWord Running(Sentence detail) => new(ResourceCondition.Running, Sentence.Text(detail));

@@ -7,6 +7,8 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// <summary>A systemd unit, by systemctl(1). It is never enabled: the cluster starts it, not the boot.</summary>
 internal static class SystemdUnit
 {
+    private const string Properties = "--property=ActiveState,SubState,UnitFileState,Job";
+
     private static readonly string[] Types =
         [".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice"];
 
@@ -14,9 +16,12 @@ internal static class SystemdUnit
 
     public static IResourceKind Of(SystemdResource resource) => new ProgramKind(
         task => task.Verb == "status"
-            ? new ProgramCall("systemctl", "show", "--property=ActiveState,SubState,UnitFileState", resource.Unit) { Environment = PlainWords.Environment }
+            ? new ProgramCall("systemctl", "show", Properties, resource.Unit) { Environment = PlainWords.Environment }
             : new ProgramCall(["systemctl", task.Verb, .. JobMode(task), resource.Unit]) { Environment = PlainWords.Environment },
-        end => end.Ok ? Read(end.Output) : ResourceWord.Unknown($"{end.ExitCode}: {end.Said}"));
+        end => end.Ok ? Read(end.Output) : ResourceWord.Unknown($"{end.ExitCode}: {end.Said}"))
+    {
+        StartsInBackground = false,
+    };
 
     /// <summary>With the suffix that systemctl assumes.</summary>
     public static string FullName(string unit) =>
@@ -26,6 +31,10 @@ internal static class SystemdUnit
         ProgramRun.Run(new ProgramCall("systemctl", "show", "--property=LoadState", "--value", "--", unit), LongestQuery) is var end
         && (end.Missing || end.Output.Trim() is "not-found" or "masked");
 
+    public static bool IsEnabled(string unit) =>
+        ProgramRun.Run(new ProgramCall("systemctl", "show", "--property=UnitFileState", "--value", "--", unit), LongestQuery)
+            .Output.Trim() == "enabled";
+
     /// <summary>From the lines that <c>systemctl show</c> prints. A unit that systemd starts again by itself (auto-restart) does not run, nor is it stopped.</summary>
     public static ResourceWord Read(string output)
     {
@@ -34,12 +43,14 @@ internal static class SystemdUnit
         Sentence detail = properties.GetValueOrDefault("UnitFileState") == "enabled"
             ? (Sentence)$"{active} ({sub}); the unit is enabled, so each boot starts it outside the cluster's control: systemctl disable it"
             : $"{active} ({sub})";
-        return active switch
+        var word = active switch
         {
             "active" or "reloading" or "refreshing" => ResourceWord.Running(detail),
             "inactive" or "failed" => ResourceWord.Stopped(detail),
             _ => ResourceWord.Unknown(detail),
         };
+        // Without a job, "deactivating" follows a crash.
+        return word with { InTransition = properties.GetValueOrDefault("Job") is not (null or "" or "0") };
     }
 
     /// <summary>
