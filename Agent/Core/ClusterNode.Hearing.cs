@@ -27,6 +27,8 @@ public sealed partial class ClusterNode
             return Consequence.None;
         }
 
+        if (_node.Removed.Hear(packet))
+            SettleNow();
         if (!_node.Nodes.Contains(packet.Sender))
         {
             _counters.Count("unknown-node");

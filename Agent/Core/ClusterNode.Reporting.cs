@@ -25,9 +25,11 @@ public sealed partial class ClusterNode
             State = g.State,
             FailCount = g.FailCount,
             FailedResource = g.FailCount > 0 ? g.FailedResource : null,
+            CopyAdopted = g.Probe.Adopted?.Until > now ? true : null,
             Error = g.Error,
         })],
         Placement = _coordinator.Report(_connectivity.Agreed),
+        Warnings = _groups.CopyWarnings(now),
         Counters = _counters.Copy(),
     };
 
@@ -57,6 +59,7 @@ public sealed partial class ClusterNode
             MayRun = _hadLease && LeaseEnd > now,
             LeaseRemainingMs = _hadLease && LeaseEnd > now ? (LeaseEnd - now).TotalMilliseconds : 0,
             PromisesMs = promises,
+            Removed = _node.Removed.Stored is [_, ..] removed ? [.. removed.Select(record => record.Node)] : null,
             Standby = _node.Standby,
             Maintenance = _node.Declared(_node.Self)?.Maintenance ?? false,
         };

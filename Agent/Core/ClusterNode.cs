@@ -184,10 +184,7 @@ public sealed partial class ClusterNode
         switch (input)
         {
             case RevisionHeld revision: Follow(revision); break;
-            case GroupResult result: _groups.Ended(result); break;
-            case GroupFailure failure: _groups.Failed(failure); break;
-            case ResourceEnded ended: _groups.Unblock(ended); break;
-            case MigrationResult migration: _groups.Migrated(migration); break;
+            case GroupResult or GroupFailure or ResourceEnded or ProbeResult or MigrationResult: TakeResult(input); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case DiskChanged disk: _withdrawal.DiskFails = disk.Fails; break;
             case GateLost: LoseLease("gate-lost"); break;
@@ -204,6 +201,19 @@ public sealed partial class ClusterNode
             case InputBatch batch: TakeAll(batch); break;
             case RestartPlanned: (_longLeaseUntil, _node.Changed) = (_node.Now + LeaseMath.ForRestart, true); break;
             case StopRequested: _departure.Begin(); break;
+            default: break;
+        }
+    }
+
+    private void TakeResult(NodeInput input)
+    {
+        switch (input)
+        {
+            case GroupResult result: _groups.Ended(result); break;
+            case GroupFailure failure: _groups.Failed(failure); break;
+            case ResourceEnded ended: _groups.Unblock(ended); break;
+            case ProbeResult probe: _groups.Probed(probe); break;
+            case MigrationResult migration: _groups.Migrated(migration); break;
             default: break;
         }
     }
@@ -235,6 +245,7 @@ public sealed partial class ClusterNode
 
         Revision = revision.Number;
         RevisionHash = revision.Hash;
+        _node.Removed.Follow(revision.Topology);
         _node.SetTopology(revision.Topology, revision.Number);
         _node.Quorum.Follow(new QuorumRule(revision.Topology, Roster, revision.Number));
         _connectivity.Invalidate();
@@ -312,6 +323,9 @@ public sealed partial class ClusterNode
             Persist(wanted: true);
         _groups.StopUnstopped();
         _groups.ForgetOldFailures();
+        _groups.Probe();
+        if (_node.Removed.Update(_fencing, _groups))
+            Persist(wanted: true);
         _clones.Work(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
         _coordinator.Work();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
@@ -380,6 +394,7 @@ public sealed partial class ClusterNode
             Forgetful = _support.Forgetful,
             LastLives = _lastLives.Asked,
             Replicas = _replicas.ToStore,
+            Removed = _node.Removed.Stored,
         }));
     }
 

@@ -21,6 +21,8 @@ public interface IEffectHandler
 
     void Handle(MigrateGroup effect);
 
+    void Handle(ProbeGroup effect);
+
     void Handle(NotifyGroup effect);
 
     void Handle(ReplicaStatus effect);

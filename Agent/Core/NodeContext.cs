@@ -23,7 +23,11 @@ internal sealed class NodeContext
             if (roster.Add(name) is >= 0 and var promised)
                 Known = Known.With(promised);
         }
+
+        Removed = new RemovedNodes(this, start.Persisted?.Removed ?? []);
     }
+
+    public RemovedNodes Removed { get; }
 
     public Roster Roster { get; }
 
@@ -106,6 +110,11 @@ internal sealed class NodeContext
 
     private ILookup<string, Group> _related = null!;
 
+    /// <summary>Some group of the topology has a resource of this identity.</summary>
+    public bool Declares(Resource resource) => _identities.Contains(resource.Identity);
+
+    private HashSet<string> _identities = [];
+
     private NodeSet _named;
 
     private readonly Node?[] _declared = new Node?[Roster.Capacity];
@@ -115,6 +124,7 @@ internal sealed class NodeContext
         Topology = topology = EnabledResources.Of(topology);
         Revision = revision;
         Composition.Hold(revision, topology.Groups);
+        _identities = topology.Groups.SelectMany(group => group.Resources).Select(r => r.Identity).ToHashSet(StringComparer.Ordinal);
         Order = new GroupOrder(topology.Groups, Group);
         var constrained = topology.Groups.SelectMany(group => group.Constraints.Select(c => (From: group.Name, To: c.Group))).ToList();
         _related = topology.Groups

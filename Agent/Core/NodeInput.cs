@@ -58,6 +58,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestPromise) 
     public IReadOnlyList<LastLife> LastLives { get; init; } = [];
 
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
+
+    public IReadOnlyList<RemovedNode> Removed { get; init; } = [];
 }
 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>

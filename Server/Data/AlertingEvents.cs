@@ -31,7 +31,7 @@ public static class AlertingEvents
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
     public static bool IsInDoubt(NodeEvent e) => IsWorthTelling(e) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
 
-    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance";
+    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance" or "copy";
 
     /// <summary>A retry that fails again is no news. A group that waits is, where only an operator can end the wait.</summary>
     private static bool IsWorthTelling(NodeEvent e) => e.Kind switch

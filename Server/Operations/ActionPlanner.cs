@@ -25,6 +25,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.Drain => ForServer(drain: true),
         OperationKind.Undrain => ForServer(drain: false),
         OperationKind.Fence => ForTarget(Fence),
+        OperationKind.ConfirmFenced when (request.Target ?? request.Node) is { } removed && AwaitsRemoved(removed) =>
+            ConfirmFenced(removed),
         OperationKind.ConfirmFenced => ForTarget(ConfirmFenced),
         OperationKind.RunCheck => ForService(RunCheck),
         OperationKind.SelfTest => ForService(SelfTest),
@@ -148,6 +150,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             null => $"no device has confirmed yet that {target} is off",
         };
 
+    private bool AwaitsRemoved(string node) =>
+        status.Nodes.Any(n => n.Report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true);
+
     private Answer<ActionPlan> ConfirmFenced(string target)
     {
         // Also one without quorum: it may wait for this very word.
@@ -196,7 +201,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     /// <summary>A failed stop blocks the group without raising its fail count.</summary>
     private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
-        GroupOn(now, node, group) is { FailCount: > 0 } or { State: GroupState.Blocked };
+        GroupOn(now, node, group) is { FailCount: > 0 } or { State: GroupState.Blocked } or { CopyAdopted: true };
 
     /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
     private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch

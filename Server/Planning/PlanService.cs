@@ -10,7 +10,8 @@ namespace ClusterPortal.Server.Planning;
 
 /// <summary>Says what a change would do before it is made. Changes nothing.</summary>
 public sealed class PlanService(
-    TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live, AgentReview agents)
+    TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live, AgentReview agents,
+    TimeProvider time)
 {
     private const int MostLateness = 20;
 
@@ -27,13 +28,14 @@ public sealed class PlanService(
         var (status, before) = (there.Snapshots.Now, there.Head.Topology);
         topology = TopologySecrets.Restore(topology, before).Topology; // else *** would count as a change
         var predicted = await whatIf.PredictAsync(there, p => p.Answer(new WhatIfQuestion { Seconds = Seconds }, topology), cancellationToken);
-        var planner = new ChangePlanner(status, before, topology, predicted.Groups);
+        var removal = new RemovalReview(status, before, topology, time.GetUtcNow());
+        var planner = new ChangePlanner(removal.Status, before, topology, removal.Correct(predicted.Groups));
         var timing = before.Timing == topology.Timing ? null : new TimingReview(before.Timing, topology.Timing, await LatenessAsync(there, cancellationToken));
         var (problems, notes) = askNodes ? await agents.ReviewAsync(there, topology, cancellationToken) : ([], []);
         notes = [.. planner.Restarts(), .. notes];
         return Answers.Ok(plan with
         {
-            Problems = [.. plan.Problems, .. problems, .. timing is null ? [] : TooTight(timing)],
+            Problems = [.. plan.Problems, .. problems, .. removal.Warnings, .. timing is null ? [] : TooTight(timing)],
             Nodes = planner.Nodes(),
             Moves = planner.Moves(),
             Hurt = planner.Hurt(),

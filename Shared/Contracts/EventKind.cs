@@ -154,6 +154,15 @@ public static class EventKind
     /// <summary>At its start the agent found a resource running that may not run here now, and stopped it (group, resource).</summary>
     public const string LeftOverStopped = "left-over-stopped";
 
+    /// <summary>A probe found resources running on a node that has no order to run them (group, resource).</summary>
+    public const string CopyFound = "copy-found";
+
+    /// <summary>The group starts on the node where they were found, and keeps them running (group, resource).</summary>
+    public const string CopyAdopted = "copy-adopted";
+
+    /// <summary>A resource turned up after its failed start while the group runs elsewhere, and was stopped (group, resource).</summary>
+    public const string CopyStopped = "copy-stopped";
+
     /// <summary>A new node changes nothing, because it has a predecessor or is on standby (predecessors).</summary>
     public const string ObservingStarted = "observing-started";
 

@@ -163,6 +163,9 @@ public sealed record MembershipReport
     /// <value>What is left of this node's promises to nodes outside its view.</value>
     public IReadOnlyDictionary<string, double> PromisesMs { get; init; } = new SortedDictionary<string, double>(StringComparer.Ordinal);
 
+    /// <value>Nodes that the topology no longer names and that may still run something; null: none.</value>
+    public IReadOnlyList<string>? Removed { get; init; }
+
     public bool Standby { get; init; }
 
     public bool Maintenance { get; init; }
@@ -229,6 +232,9 @@ public sealed record GroupReport
 
     /// <value>The resource that failed last; null without failures, or if an earlier agent process counted them.</value>
     public string? FailedResource { get; init; }
+
+    /// <value>True while the node warns that it has adopted a copy of the group; otherwise null.</value>
+    public bool? CopyAdopted { get; init; }
 
     /// <value>Why it is not as ordered, in the kernel's or program's words.</value>
     public string? Error { get; init; }

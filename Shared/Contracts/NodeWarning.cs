@@ -68,6 +68,12 @@ public static class NodeWarning
     /// <summary>(resource: why)</summary>
     public const string LeftOver = "left-over";
 
+    /// <summary>(resources, group and remedy)</summary>
+    public const string UnorderedCopy = "unordered-copy";
+
+    /// <summary>(resources, group and advice)</summary>
+    public const string CopyAdopted = "copy-adopted";
+
     /// <summary>(the kernel's words)</summary>
     public const string WatchdogRefused = "watchdog-refused";
 

@@ -56,11 +56,13 @@ public static class ReportState
 
     private static bool Same(MembershipReport a, MembershipReport b) =>
         All(a.Partition, b.Partition) && All(a.ViewMembers, b.ViewMembers) && a.PromisesMs.Count == b.PromisesMs.Count
+        && All(a.Removed ?? [], b.Removed ?? [])
         && b == a with
         {
             Partition = b.Partition,
             ViewMembers = b.ViewMembers,
             PromisesMs = b.PromisesMs,
+            Removed = b.Removed,
             LeaseRemainingMs = b.LeaseRemainingMs,
         };
 

@@ -16,6 +16,8 @@ public static class NodeFaults
 
         [NodeWarning.LeftOver] = "bad",
         [NodeWarning.ForeignAddress] = "warn",
+        [NodeWarning.UnorderedCopy] = "bad",
+        [NodeWarning.CopyAdopted] = "warn",
 
         [NodeWarning.WatchdogRefused] = "warn",
 

@@ -16,6 +16,7 @@ public static class PlacementWords
             "no-candidate" => "no node may run it",
             "cleanup" => $"it is blocked on {on} and may still run there",
             "fencing" => $"it may still run on {on}, which is not fenced yet",
+            "copy" => $"a copy that the cluster did not start runs on {on}",
             "watchdog" => $"the watchdog of {on} has not reset it yet",
             "promises" => $"the lease of {on} has not expired yet",
             "maintenance" => $"{on} is in maintenance",
@@ -71,7 +72,10 @@ public static class PlacementWords
         {
             "cleanup" when isRetried => $"fix the cause on {node}; the cluster tries again by itself",
             "cleanup" => $"fix the cause on {node}, then run: {program} cleanup {remedy.Group}",
+            "confirm-fenced" when plan.Remedies.Count == 1 =>
+                $"check that {node} is powered off, then run: {program} confirm-fenced {node}",
             "confirm-fenced" => $"or check that {node} is powered off, then run: {program} confirm-fenced {node}",
+            "stop-copy" => $"stop the copy of {remedy.Group} on {node} by hand; the cluster then goes on by itself",
             "power-on" => $"bring {node} back",
             "votes" => remedy.Count == 1 ? "1 more vote is needed" : $"{remedy.Count} more votes are needed",
             "online" => throughPortal ? $"run: clusterportal online {node}" : $"run on {node}: clusterportal-agent online",

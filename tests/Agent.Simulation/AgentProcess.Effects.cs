@@ -46,6 +46,8 @@ public sealed partial class AgentProcess : IEffectHandler
 
     void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
+    void IEffectHandler.Handle(ProbeGroup effect) => _groups.Probe(effect);
+
     void IEffectHandler.Handle(NotifyGroup effect) => _cluster.Notified?.Invoke(_machine.Name, effect);
 
     void IEffectHandler.Handle(ReplicaStatus effect)

@@ -378,7 +378,7 @@ public sealed partial class AgentProcess
         Boot = 0,
         LeaseReleased = false,
         AcceptsRelease = false,
-        Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default })],
+        Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default })],
     };
 
     /// <summary>One write after the other.</summary>

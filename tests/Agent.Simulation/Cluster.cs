@@ -170,7 +170,7 @@ public sealed class Cluster
         var kernel = process.Machine.Kernel;
         if (notStopped is []
             && kernel.Addresses.Select(address => address.ToString())
-                .Concat(maintained ? [] : kernel.Services.Except(unmanaged, StringComparer.Ordinal))
+                .Concat(maintained ? [] : kernel.Services.Except(unmanaged.Concat(kernel.ByHand), StringComparer.Ordinal))
                 .FirstOrDefault() is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 

@@ -54,6 +54,14 @@ public sealed partial class Machine
         }
     }
 
+    public void StartByHand(string resource)
+    {
+        cluster.Trace.Write(name, $"{resource} IS STARTED BY HAND");
+        var identity = Topology.Groups.SelectMany(group => group.Resources).First(r => r.Name == resource).Identity;
+        Kernel.Services.Add(identity);
+        Kernel.ByHand.Add(identity);
+    }
+
     public void SetLink(LinkState state)
     {
         if (state == Link)

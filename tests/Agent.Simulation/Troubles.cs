@@ -13,6 +13,9 @@ public sealed class Troubles
     /// <value>What a start or stop takes longer than usual.</value>
     public TimeSpan Takes { get; set; }
 
+    /// <value>How long a probe takes, by machine; otherwise no time.</value>
+    public Dictionary<string, TimeSpan> Probes { get; } = new(StringComparer.Ordinal);
+
     /// <value>How long a live migration takes at least.</value>
     public TimeSpan Migration { get; set; } = TimeSpan.FromMilliseconds(300);
 

@@ -162,6 +162,8 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
     public void Migrate(MigrateGroup order) =>
         programs.Migrate(order, error => ports.OnLoop(() => ports.Answer(new MigrationResult(order, error))));
 
+    public void Probe(ProbeGroup order) => programs.Probe(order, found => ports.OnLoop(() => ports.Answer(new ProbeResult(order, found))));
+
     public void Announce(string group)
     {
         if (_runs.TryGetValue(group, out var run))

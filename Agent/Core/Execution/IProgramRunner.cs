@@ -14,6 +14,9 @@ public interface IProgramRunner
     /// <param name="done">Gets null, or why the step failed; before the answer to any later start or stop of the group.</param>
     void Migrate(MigrateGroup order, Action<string?> done);
 
+    /// <param name="done">Gets the resources that run; never called if a later probe or start of the group has cut this one short.</param>
+    void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done);
+
     /// <summary>Until it is stopped: calls back each time that it turns unhealthy.</summary>
     void Monitor(string group, Resource resource, Action<GroupFailure> failed);
 

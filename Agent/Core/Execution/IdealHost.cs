@@ -40,6 +40,8 @@ public abstract class IdealHost : IEffectHandler
 
     public void Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
+    public void Handle(ProbeGroup effect) => _groups.Probe(effect);
+
     public void Handle(PersistState effect) => Answer(effect.State);
 
     public void Handle(NotifyGroup effect)

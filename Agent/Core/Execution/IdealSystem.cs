@@ -51,6 +51,8 @@ internal sealed class IdealSystem(Func<Instant> clock) : ILease, IVipFilter, IAd
 
     public void Migrate(MigrateGroup order, Action<string?> done) => done(null);
 
+    public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) => done([]);
+
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed) { }
 
     public void AwaitEnd(string group, Resource resource, Action ended) { }

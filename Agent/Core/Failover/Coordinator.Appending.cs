@@ -26,7 +26,7 @@ internal sealed partial class Coordinator
             return null;
         if (word.Eligibility.State is EligibilityState.Unready or EligibilityState.Pending)
             return new Wait("conditions", node.Name(keeper)); // a start that fails would stop the whole group
-        if ((HeldElsewhere(group, keeper) ?? _outsiders.MayRun(group)) is { } wait)
+        if ((HeldElsewhere(group, keeper) ?? _outsiders.MayRun(group) ?? Unordered(group, desk, keeper)) is { } wait)
             return wait;
         Give(group, desk, keeper, standing.Runners, starts: true);
         return new Wait("start", node.Name(keeper));

@@ -33,6 +33,7 @@ internal sealed partial class Coordinator
                 standing.Leaving = standing.Leaving.With(member);
         }
 
+        NoteRunners(desk, standing.Runners);
         return standing;
     }
 
@@ -107,7 +108,7 @@ internal sealed partial class Coordinator
     {
         if (_held.TryGetValue(member, out var held))
             return held;
-        _held[member] = held = new HeldIdentities();
+        _held[member] = held = new HeldIdentities(node);
         foreach (var word in last.Groups)
         {
             if (word.State is not (GroupState.Stopped or GroupState.Failed))
@@ -183,6 +184,7 @@ internal sealed partial class Coordinator
             Runner = Array.IndexOf(places, runner),
             RunnerIsRetry = runner >= 0 && desk.Retried == (runner, WordAt(runner, group.Name).FailCount),
             StopsElsewhere = standing.Keepers != standing.Runners,
+            BarredByCopies = BarredByCopies(standing, places),
             Candidates = candidates,
             Best = desk.Best,
             Runners = started,

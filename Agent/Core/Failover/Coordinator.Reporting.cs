@@ -40,6 +40,8 @@ internal sealed partial class Coordinator
     {
         { For: "no-candidate" } => Remedies.For(picture, placement),
         { For: "cleanup" } => [new RemedyReport("cleanup", wait.On, placement.Group.Declared.Name)],
+        { For: "copy" } => [new RemedyReport("stop-copy", wait.On, placement.Group.Declared.Name)],
+        { NeedsFencing: true } when picture.Nodes.All(n => n.Name != wait.On) => [new RemedyReport("confirm-fenced", wait.On)],
         { NeedsFencing: true } => [new RemedyReport("power-on", wait.On), new RemedyReport("confirm-fenced", wait.On)],
         _ => [],
     };

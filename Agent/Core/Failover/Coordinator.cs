@@ -175,6 +175,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
 
         var keeps = standing.Keeper == standing.Target && StateAt(standing.Keeper, group.Name) is GroupState.Started or GroupState.Starting
             && needed.TrueForAll(other => other.Stands);
+        if (StaysForCopy(group, standing) is { } copy)
+            return copy;
         if (!keeps && Dependent(group, standings) is { } dependent)
             return new Wait("dependents", dependent.Name);
         if (!keeps && WaitsWhileItRuns(group, standing) is { } outside)
@@ -229,7 +231,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
                 Give(group, desk, -1, standing.Runners, starts: false);
             if (group.Disabled || group.Unmanaged == true)
                 return Wait.None;
-            return StartingClone(group, standings) is { } clone ? new Wait("dependency", clone) : new Wait("no-candidate");
+            return StartingClone(group, standings) is { } clone ? new Wait("dependency", clone)
+                : CopyInTheWay(group, -1) ?? new Wait("no-candidate");
         }
 
         if (desk.Given && desk.Starts && desk.Target == target && !Obeyed(target, group.Name, desk.Number))
@@ -255,6 +258,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         var word = WordAt(target, group.Name);
         if (word.Eligibility.State == EligibilityState.Pending)
             return new Wait("conditions", node.Name(target));
+        if (Unordered(group, desk, target) is { } unordered)
+            return unordered;
         desk.Retried = word.FailCount >= Backoff.Threshold(group) ? (target, word.FailCount) : null;
         Give(group, desk, target, standing.Runners, starts: true);
         return new Wait("start", node.Name(target));
@@ -269,6 +274,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         desk.Target = target;
         desk.Starts = starts;
         desk.Number++;
+        desk.Probes = starts ? null : desk.Probes;
         desk.OrderedAtSequence = node.Sent.Next;
         node.Changed = true;
         var adopted = target >= 0 && runners.Contains(target);
@@ -315,6 +321,12 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
 
         /// <summary>The last start was ordered on this node in spite of so many failures.</summary>
         public (int Node, int Failures)? Retried { get; set; }
+
+        /// <summary>The probe round that the next start waits for, and until when.</summary>
+        public (uint Round, Instant Until)? Probes { get; set; }
+
+        /// <summary>The members that ran it last, and until when their stop counts as a probe.</summary>
+        public (NodeSet Nodes, Instant CountsUntil) Ran { get; set; } = (NodeSet.None, Instant.Past);
 
         /// <summary>Since when a promotion has waited for a copy whose start has not begun.</summary>
         public Instant AwaitsCopySince { get; set; } = Instant.Never;

@@ -5,9 +5,12 @@ namespace ClusterPortal.Agent.Core.Failover;
 /// <summary>
 /// What one node holds exclusively and under which group's name, indexed so that hundreds of groups can be asked about in one step.
 /// </summary>
-internal sealed class HeldIdentities
+internal sealed class HeldIdentities(NodeContext node)
 {
     private readonly Dictionary<string, List<string>> _holders = new(StringComparer.Ordinal);
+
+    /// <summary>Resources that the topology no longer has under their name. It may have them under another.</summary>
+    private readonly List<(string Group, string Nameless)> _dropped = [];
     private readonly List<string> _unknown = [];
 
     /// <param name="resources">Null: no revision known here says what the group consists of, so it may hold anything.</param>
@@ -22,12 +25,16 @@ internal sealed class HeldIdentities
             if (!_holders.TryGetValue(identity, out var groups))
                 _holders.Add(identity, groups = []);
             groups.Add(group);
+            if (!resource.EndsWithLease && !node.Declares(resource) && ResourceKeys.Nameless(resource) is { } nameless)
+                _dropped.Add((group, nameless));
         }
     }
 
     /// <summary>A group of another name holds, or may hold, something exclusive of this one.</summary>
     public bool Conflict(Group wanted) =>
         _unknown.Exists(group => group != wanted.Name)
+        || (_dropped.Count > 0 && _dropped.Exists(held =>
+            held.Group != wanted.Name && wanted.Resources.Any(resource => ResourceKeys.Nameless(resource) == held.Nameless)))
         || (_holders.Count > 0 && wanted.Resources.Any(resource =>
             resource.Exclusive && _holders.TryGetValue(resource.Identity, out var groups)
                 && groups.Exists(group => group != wanted.Name)));

@@ -42,9 +42,13 @@ public static class Holding
         return false;
     }
 
-    private static uint With(uint hash, Resource resource)
+    internal static uint Hash(string identity) => With(Basis, identity);
+
+    private static uint With(uint hash, Resource resource) => With(hash, resource.Exclusive ? resource.Identity : "");
+
+    private static uint With(uint hash, string identity)
     {
-        foreach (var letter in resource.Exclusive ? resource.Identity : "")
+        foreach (var letter in identity)
             hash = (hash ^ letter) * 16_777_619;
         return (hash ^ '\n') * 16_777_619;
     }

@@ -24,6 +24,7 @@ internal sealed class LocalGroup(string name)
         Holds = Idle ? 0 : _holds,
         Eligibility = Eligibility,
         Migration = Migration,
+        Probe = Probe.Word,
     };
 
     /// <summary>A coordinator of the first release does not read conditions, but it avoids a node that has failed.</summary>
@@ -83,6 +84,11 @@ internal sealed class LocalGroup(string name)
 
     /// <summary>Only fencing this node ends what it runs.</summary>
     public bool FenceMe { get; set; }
+
+    public LocalProbe Probe { get; } = new();
+
+    /// <summary>A restart from this resource on waits for the other candidates to answer this probe round.</summary>
+    public (string Resource, uint Round, Instant Until)? HeldRestart { get; set; }
 
     public MigrationWord Migration { get; set; }
 

@@ -8,14 +8,14 @@ internal sealed partial class LocalGroups
 {
     private IReadOnlyDictionary<string, Eligibility> _conditions = new Dictionary<string, Eligibility>(StringComparer.Ordinal);
 
-    /// <summary>When the next failure is old enough to be forgotten.</summary>
+    /// <summary>When the next failure is old enough to be forgotten, or a probe is due.</summary>
     public Instant NextDeadline
     {
         get
         {
             var next = Instant.Never;
             foreach (var group in _all)
-                next = Instant.Min(next, ForgottenAt(group));
+                next = Instant.Min(next, Instant.Min(ForgottenAt(group), ProbeDeadline(group)));
             return next;
         }
     }
@@ -83,7 +83,7 @@ internal sealed partial class LocalGroups
     {
         node.Emit(EventKind.GroupRestarting, EventSeverity.Warning,
             ("group", group.Name), ("resource", resource), ("failures", NodeContext.Text(group.FailCount)), ("threshold", NodeContext.Text(Declared(group.Name)!.MigrationThreshold)));
-        Again(group, resource);
+        RestartAfterProbes(group, resource);
     }
 
     private void Again(LocalGroup group, string resource)
@@ -106,7 +106,7 @@ internal sealed partial class LocalGroups
         if (CarriesPrimary(group))
             Stop(group, "operator");
         else
-            Again(group, first.Name);
+            RestartAfterProbes(group, first.Name);
     }
 
     /// <summary>What does not even start will not do so at the second try: the node is out at once (Pacemaker: start-failure-is-fatal).</summary>
@@ -114,6 +114,7 @@ internal sealed partial class LocalGroups
     {
         var threshold = Declared(group.Name)?.MigrationThreshold ?? 1;
         Count(group, result.Resource ?? "", result.Error ?? "", Math.Max(1, threshold - group.FailCount));
+        group.Probe.FailedStart = (result.Resource ?? "", node.Now + Recently);
     }
 
     private void StopFailed(LocalGroup group, GroupResult result)
@@ -158,6 +159,7 @@ internal sealed partial class LocalGroups
         if (!_groups.TryGetValue(name, out var group))
             return;
         (group.FailCount, group.Retries) = (0, 0);
+        group.Probe.Adopted = null;
         group.Error = null;
         group.FenceMe = false;
         if (group.State == GroupState.Failed)

@@ -14,7 +14,8 @@ internal sealed partial class LocalGroups
         var groups = new List<GroupHandover>(All.Count);
         foreach (var group in All)
         {
-            if ((!group.Idle && group.State != GroupState.Started) || IsIncomplete(group) || group.Migration != default)
+            if ((!group.Idle && group.State != GroupState.Started) || IsIncomplete(group) || group.Migration != default
+                || group.HeldRestart is not null)
                 return null;
             groups.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,
                 group.Obeyed.Number, group.FailCount, group.FailedAt, group.Error)

@@ -74,10 +74,12 @@ internal sealed partial class LocalGroups(NodeContext node)
     /// <summary>Forgets idle groups that are declared no more, stops the others, and restarts what is made of other resources now.</summary>
     public void Follow()
     {
+        _held = null;
         foreach (var group in node.Topology.Groups)
         {
             var local = Get(group.Name);
             ForgetFailuresOfChanged(local, group);
+            FollowProbes(local, group);
             (local.Threshold, local.Eligibility) = (Backoff.Threshold(group), _conditions.GetValueOrDefault(group.Name));
         }
 
@@ -179,6 +181,7 @@ internal sealed partial class LocalGroups(NodeContext node)
         var keeps = group.State == GroupState.Started ? group.Resources.Count : 0;
         _held?.Add(group.Name, declared.Resources);
         Retry(group);
+        AdoptCopies(group);
         group.State = GroupState.Starting;
         group.LeftRunning = false;
         group.Foreign = false;
@@ -210,6 +213,7 @@ internal sealed partial class LocalGroups(NodeContext node)
         group.StopHeldBack = reason;
         group.StillRuns = false;
         group.Kept = null;
+        group.HeldRestart = null;
         group.LeftRunning = false;
         node.Changed = true;
         node.Emit(EventKind.GroupStopping, reason == "ordered" ? EventSeverity.Info : EventSeverity.Warning, ("group", group.Name), ("reason", reason));
@@ -227,7 +231,7 @@ internal sealed partial class LocalGroups(NodeContext node)
     {
         if (_held is null)
         {
-            _held = new HeldIdentities();
+            _held = new HeldIdentities(node);
             foreach (var group in _all.Where(group => !group.Idle))
                 _held.Add(group.Name, group.Resources);
         }

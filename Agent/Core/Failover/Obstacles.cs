@@ -36,6 +36,7 @@ internal static class Obstacles
         var state = group.At(node).Eligibility.State;
         var ruledOut = state == EligibilityState.Faulted || (state == EligibilityState.Unready && !group.Runners.Contains(node));
         Add(ruledOut, state == EligibilityState.Faulted ? "condition" : "host");
+        Add(group.BarredByCopies.Contains(node), "copy-elsewhere");
         Add(group.FailCounts.Contains(StoppedByFailure), "stopped-by-failure");
         if (!ruledOut) // such a node reports failures that it has not had, for the sake of older coordinators
             Add(group.FailCount(node) >= Math.Max(1, declared.MigrationThreshold) && group.FailCount(node) != StoppedByFailure, "failed");

@@ -104,14 +104,17 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
     }
 
     /// <summary>
-    /// A node without a lease may go on running a service. Null: not this one. Who removes a node says that it runs none: nobody could fence it.
+    /// A node without a lease may go on running a service. Null: not this one.
     /// </summary>
     private Wait? MayStillRun(Group group, int other)
     {
         var name = node.Name(other);
-        if (node.Declared(other) is null || NeverCould(group, other) || SaidFarewell(other))
+        // Neither a shutdown nor the watchdog ends a copy that the agent did not start.
+        var hasCopy = node.Peer(other).WordOf(group.Name)?.Probe.Copies > 0 && GroupTakeover.DataOf(group) is not null;
+        if (node.Declared(other) is null ? !node.Removed.MayRun(other, group)
+            : NeverCould(group, other) || (!hasCopy && SaidFarewell(other)))
             return null;
-        var reset = ResetAt(other);
+        var reset = hasCopy ? Instant.Never : ResetAt(other);
         if (reset <= node.Now)
             return null;
         if (node.Declared(other) is { Maintenance: true })
@@ -130,7 +133,11 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
     private bool NeverCould(Group group, int other) =>
         node.Declared(other) is { } declared
         && (node.IsWitness(other) || (Obstacles.NeedsDirector(group) && !declared.Roles.Contains(NodeRole.Director)))
-        && node.Peer(other).WordOf(group.Name)?.State is null or GroupState.Stopped or GroupState.Failed;
+        && node.Peer(other).WordOf(group.Name)?.State is null or GroupState.Stopped or GroupState.Failed
+        && !RanUnderAnotherName(group, other);
+
+    private bool RanUnderAnotherName(Group group, int other) => node.Peer(other).Last is { } last
+        && ResourceKeys.Of(node, group.Resources) is var keys && ResourceKeys.Reported(node, last, keys).Intersect(keys).Any();
 
     /// <summary>Its agent has stopped everything and ended, and has not been started since.</summary>
     private bool SaidFarewell(int other) =>
@@ -178,7 +185,8 @@ internal sealed class Outsiders(NodeContext node, ViewAgreement views, Support s
     /// <summary>When the node's watchdog has surely reset it; never where it has none, or where it may hold a lease by its own vote.</summary>
     private Instant ResetAt(int other) =>
         node.Quorum.Exclusive && WatchdogOf(other) is { Ticks: > 0 } watchdog
-        && _leaseless.TryGetValue(other, out var since) && since.Lives.Holds(views.Accepted.Members)
+        && _leaseless.TryGetValue(other, out var since)
+        && (!node.Nodes.Contains(other) || since.Lives.Holds(views.Accepted.Members)) // a removed node gets no further lease
             ? since.At + LeaseMath.OnAnotherClock(watchdog) + WatchdogMargin
             : Instant.Never;
 }

@@ -76,6 +76,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>For a clone: the nodes that run it.</value>
     public NodeSet Runners { get; init; }
 
+    /// <value>The nodes on which a start would double a copy that runs elsewhere without an order.</value>
+    public NodeSet BarredByCopies { get; init; }
+
     /// <value>Where an operator wants it; -1: nowhere in particular.</value>
     public int Wish { get; init; } = -1;
 
@@ -92,5 +95,6 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     internal bool SameFacts(GroupFacts other) =>
         ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Runner == other.Runner && Runners == other.Runners && Wish == other.Wish
         && RunnerIsRetry == other.RunnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
+        && BarredByCopies == other.BarredByCopies
         && Candidates.SequenceEqual(other.Candidates);
 }

@@ -181,6 +181,8 @@ public readonly record struct GroupWord(string Group, GroupState State, ulong Ob
 
     public MigrationWord Migration { get; init; }
 
+    public ProbeWord Probe { get; init; }
+
     /// <summary>-1: there is no word of that group. Agents list groups by name, but the format does not require it.</summary>
     internal static int PositionIn(ReadOnlySpan<GroupWord> words, string group)
     {

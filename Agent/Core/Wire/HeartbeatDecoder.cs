@@ -74,6 +74,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             last = tag;
             var length = (int)_reader.Number(HeartbeatCodec.MaxLength);
+            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes)
+                _reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = _reader.Position + length;
             switch (tag)
             {
@@ -86,6 +88,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 case HeartbeatAdditions.Conditions: Conditions(groups, end); break;
                 case HeartbeatAdditions.Migrations: Migrations(groups, end); break;
                 case HeartbeatAdditions.Replicas: _replicas = ReplicaCodec.Read(ref _reader, end); break;
+                case HeartbeatAdditions.Probes: Probes(groups, end); break;
                 default: _reader.Take(length); break;
             }
 
@@ -121,6 +124,21 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             if (_reader.Refusal is null)
                 groups[group] = groups[group] with { Eligibility = eligibility };
+            last = group;
+        }
+    }
+
+    private void Probes(List<GroupWord> groups, int end)
+    {
+        for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
+        {
+            var group = _reader.Below(groups.Count);
+            var state = (ProbeState)_reader.Below((int)ProbeState.Pending + 1);
+            var probe = new ProbeWord(state, (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(ProbeWord.AllCopies));
+            if (group <= last || probe == default)
+                _reader.Refuse(HeartbeatCodec.Malformed);
+            if (_reader.Refusal is null)
+                groups[group] = groups[group] with { Probe = probe };
             last = group;
         }
     }

@@ -29,6 +29,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Conditions();
         Migrations();
         ReplicaCodec.Write(ref _writer, packet.Replicas);
+        Probes();
         Release();
         return _writer.Written;
     }
@@ -267,6 +268,22 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Wrap(HeartbeatAdditions.Conditions, start);
     }
 
+    private void Probes()
+    {
+        var start = _writer.Written;
+        for (var i = 0; i < packet.Groups.Length; i++)
+        {
+            if (packet.Groups[i].Probe is var probe && probe == default)
+                continue;
+            _writer.Byte((byte)i);
+            _writer.Byte((byte)probe.State);
+            _writer.Number(probe.Round);
+            _writer.Number((ulong)probe.Copies);
+        }
+
+        _writer.Wrap(HeartbeatAdditions.Probes, start);
+    }
+
     private void Migrations()
     {
         var start = _writer.Written;
@@ -353,4 +370,6 @@ internal static class HeartbeatAdditions
     public const byte Migrations = 7;
 
     public const byte Replicas = 8;
+
+    public const byte Probes = 9;
 }

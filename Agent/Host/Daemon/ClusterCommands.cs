@@ -64,14 +64,15 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
 
         bool HasFailed(NodeReport report) =>
-            report.Groups.Any(g => g.Group == command.Group && (g.FailCount > 0 || g.State == GroupState.Blocked));
+            report.Groups.Any(g => g.Group == command.Group && (g.FailCount > 0 || g.State == GroupState.Blocked || g.CopyAdopted == true));
     }
 
     /// <summary>Refused while any member that answers still hears the node.</summary>
     public ControlResponse ConfirmFenced(AgentCommand command)
     {
         var (own, target) = (status.Report(), command.Target);
-        if (own.Peers.All(peer => peer.Node != target))
+        if (own.Peers.All(peer => peer.Node != target)
+            && !NodeCommands.AwaitsRemoved(own, target) && !Survey(own).Reports.Any(report => NodeCommands.AwaitsRemoved(report, target)))
         {
             return new ControlResponse(false, Error: target == own.Node ? $"{target} is this node, so it is not off."
                 : $"There is no node {target} in revision {own.RevisionNumber}.");

@@ -58,6 +58,9 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
         report?.Peers.Any(p =>
             p.Node == node && (p.Up || p.Paths.Any(path => path.State is PathState.Up or PathState.ReceiveOnly))) == true;
 
+    public static bool AwaitsRemoved(NodeReport? report, string? node) =>
+        report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true;
+
     private CommandResult Move(AgentCommand command) =>
         NoCoordinator(command) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
 
@@ -81,7 +84,8 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
     /// <summary>Any member may take a move or a confirmation: its heartbeats carry them to the coordinator.</summary>
     private CommandResult? NoCoordinator(AgentCommand command)
     {
-        if (command.Target is { } target && memory.Topology?.Nodes.Any(n => n.Name == target) != true)
+        if (command.Target is { } target && memory.Topology?.Nodes.Any(n => n.Name == target) != true
+            && !(command.Verb == "confirm-fenced" && AwaitsRemoved(board.Latest, target)))
             return CommandResult.Refused($"There is no node {target} in revision {memory.Revision?.Number ?? 0}.");
         return board.Latest?.Membership.Coordinator is null
             ? CommandResult.Refused($"{Node} is not the coordinator, and the cluster has none right now.")

@@ -59,7 +59,7 @@ internal sealed class StatusReporter(
                 ? [ring.SendWith, .. ring.Keys.Select(k => (int)k.Id).Where(id => id != ring.SendWith)]
                 : [],
             LoopLateness = loop.Current?.Lateness.Buckets ?? [],
-            Warnings = warnings.Collect(),
+            Warnings = [.. report.Warnings, .. warnings.Collect()],
             Preflight = (memory.Topology, latest, loop.Current) is ({ } topology, { Peers: var peers }, { } current)
                 ? [.. sources.Machine.Findings, Preflight.OfPorts(topology, peers, current.PathWarnings)]
                 : [.. sources.Machine.Findings.Where(f => f.Check != PreflightCheck.Daemons || !sources.Observer.Observing)],

@@ -27,6 +27,8 @@ public sealed partial class AgentLoop : IEffectHandler
 
     void IEffectHandler.Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
+    void IEffectHandler.Handle(ProbeGroup effect) => _groups.Probe(effect);
+
     void IEffectHandler.Handle(NotifyGroup effect)
     {
         if (_parts.Inheritance.IsNews(effect))

@@ -47,6 +47,7 @@ public sealed partial class AgentLoop : IDisposable
     private bool _diskFails;
     private volatile bool _withdrawn;
     private Instant _farewellUntil;
+    private Instant _keepsPathsUntil = Instant.Never;
     private bool _ending;
 
     public AgentLoop(LoopParts parts, NodeStart start)
@@ -272,7 +273,24 @@ public sealed partial class AgentLoop : IDisposable
     private void Follow()
     {
         _parts.Gate.Install(_topology, _start.Name);
-        _paths.Apply(_topology, LeaseClock.Now);
+        // A removed node keeps its paths for a while: the others wait for its report that its services have stopped.
+        var removed = _topology.Nodes.All(n => n.Name != _start.Name);
+        _keepsPathsUntil = removed ? LeaseClock.Now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) : Instant.Never;
+        if (!removed)
+            _paths.Apply(_topology, LeaseClock.Now);
+    }
+
+    private void LeavePathsOnceStopped(NodeReport report, Instant now)
+    {
+        if (report.Groups.Any(group => group.State is not (GroupState.Stopped or GroupState.Failed)))
+        {
+            _keepsPathsUntil = now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) + ReportInterval;
+        }
+        else if (now >= _keepsPathsUntil)
+        {
+            _keepsPathsUntil = Instant.Never;
+            _paths.Apply(_topology, now);
+        }
     }
 
     private void Report(Instant now)
@@ -285,7 +303,10 @@ public sealed partial class AgentLoop : IDisposable
         _parts.Gate.Tidy(_parts.Keeper.Set);
         _reportedAt = now;
         _reportAt = now + ReportInterval;
-        _parts.Board.Publish(_node.Report(now) with { Addresses = _addresses.At(now, _topology) });
+        var report = _node.Report(now);
+        _parts.Board.Publish(report with { Addresses = _addresses.At(now, _topology) });
+        if (_keepsPathsUntil != Instant.Never)
+            LeavePathsOnceStopped(report, now);
         _allocatedByReports += GC.GetAllocatedBytesForCurrentThread() - before;
     }
 

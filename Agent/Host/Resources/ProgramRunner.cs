@@ -34,6 +34,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     private readonly ResourceHistory _history = new();
     private readonly ResourceFailures _failures = new();
     private readonly MigrationRunner _migrations = new();
+    private readonly ProbeRunner _probes = new();
 
     /// <value>Called on another thread when a route of that group was missing and is back.</value>
     public Action<string, Resource>? RouteRestored { get; init; }
@@ -65,12 +66,13 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     public void Start(string group, Resource resource, Action<string?> done)
     {
         ArgumentNullException.ThrowIfNull(resource);
+        _probes.Cancel(group);
         Of(group).Post(GroupConditions.IsStoredScript(resource) ? () => done(null) : () =>
         {
             Say(group, resource, GroupState.Starting, "");
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
-            refusal ??= Control(resource).Start(_end.Token);
+            refusal ??= _probes.TakeFound(group, resource) ? Control(resource).Adopt(_end.Token) : Control(resource).Start(_end.Token);
             Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal ?? "");
             done(refusal);
             if (refusal is null)
@@ -85,6 +87,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         if (_monitored.TryRemove(resource, out var monitoring))
             monitoring.Cancel(); // a status program that hangs would hold the stop up
         _migrations.Abort(group);
+        _probes.Cancel(group);
         Of(group).Post(() =>
         {
             Say(group, resource, GroupState.Stopping, "");
@@ -100,6 +103,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     public void Migrate(MigrateGroup order, Action<string?> done)
     {
         ArgumentNullException.ThrowIfNull(order);
+        _probes.Cancel(order.Group);
         var step = _migrations.Prepare(order, _end.Token);
         Of(order.Group).Post(() =>
         {
@@ -111,6 +115,17 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             }
 
             done(refusal);
+        });
+    }
+
+    public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done)
+    {
+        ArgumentNullException.ThrowIfNull(order);
+        var probe = _probes.Prepare(order, Control, _end.Token);
+        Of(order.Group).Post(() =>
+        {
+            if (probe() is { } found)
+                done(found);
         });
     }
 

@@ -55,6 +55,14 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         return resource is not CommandResource && IsStopped(word) ? Stopped() : Stop(cancellation);
     }
 
+    /// <summary>Where its group does not run. A status that fails shows no copy, and must not make a later stop doubtful.</summary>
+    public bool HasCopy(CancellationToken cancellation) =>
+        Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
+
+    /// <summary>As <see cref="Start"/>, of what a probe has found. A start program might launch a second daemon.</summary>
+    public string? Adopt(CancellationToken cancellation) =>
+        kind.StartsInBackground && Probe(cancellation) is { Condition: ResourceCondition.Running } ? null : Start(cancellation);
+
     /// <summary>Asks once, to find out.</summary>
     public ResourceWord? Probe(CancellationToken cancellation)
     {

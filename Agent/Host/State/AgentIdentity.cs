@@ -51,4 +51,7 @@ public sealed record CoreState(
 
     /// <value>Null: none.</value>
     public IReadOnlyList<Core.Replication.ReplicaRecord>? Replicas { get; init; }
+
+    /// <value>Removed nodes that may still run something; null: none.</value>
+    public IReadOnlyList<RemovedNode>? Removed { get; init; }
 }

@@ -169,6 +169,7 @@ public sealed class AgentMemory
         Forgetful = core.Forgetful,
         LastLives = core.LastLives ?? [],
         Replicas = core.Replicas ?? [],
+        Removed = core.Removed ?? [],
     };
 
     private bool Take(RevisionEnvelope revision, bool onDisk)

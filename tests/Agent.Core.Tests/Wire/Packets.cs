@@ -130,6 +130,7 @@ internal static class Packets
                 Holds = number,
                 Eligibility = eligibility,
                 Migration = migration,
+                Probe = fails % 4 == 3 ? default : new ProbeWord((ProbeState)(fails % 4), number, fails & ProbeWord.AllCopies),
             })
         from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Holds = number })
         select new Heartbeat

@@ -24,6 +24,9 @@ public sealed class Kernel
     /// <value>What runs beside addresses, routes included; no lease ends it.</value>
     public SortedSet<string> Services { get; } = new(StringComparer.Ordinal);
 
+    /// <value>Services that an administrator started. A start that finds one running adds no copy.</value>
+    public HashSet<string> ByHand { get; } = new(StringComparer.Ordinal);
+
     /// <value>Paused copies of virtual machines, each with the machine's age when it was copied. They outlive an agent.</value>
     public Dictionary<string, long> Copies { get; } = new(StringComparer.Ordinal);
 

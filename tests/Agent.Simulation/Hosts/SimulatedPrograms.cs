@@ -57,6 +57,14 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         });
     }
 
+    public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) =>
+        _cluster.Scheduler.After(_cluster.Troubles.Probes.GetValueOrDefault(_machine.Name), () => process.Guarded(() =>
+        {
+            if (order.Stops is { } late && _cluster.Troubles.Stop(_machine.Name, late.Name) is null)
+                _machine.Kernel.Services.Remove(late.Identity);
+            done([.. order.Resources.Where(resource => _machine.Kernel.Services.Contains(resource.Identity))]);
+        }));
+
     public void AwaitEnd(string group, Resource resource, Action ended) => _blocked[resource.Identity] = ended;
 
     /// <summary>The next probe of a blocked resource finds it stopped.</summary>
@@ -93,7 +101,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     private void Run(Resource service)
     {
-        var other = _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
+        var other = _machine.Kernel.ByHand.Remove(service.Identity) && _machine.Kernel.Services.Contains(service.Identity) ? null
+            : _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
         if (other is not null && service is PrimaryResource)
             throw new InvariantException($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
         if (other is not null && service is { Exclusive: true, OnEveryMember: false } && !MayRunTwice(service, other))

@@ -130,6 +130,8 @@ internal static class Actions
     {
         known.Add("the kernel of {node} refuses the next renewal", (s, a) => s.AgentOn(a[0])?.RefuseNextRenewal());
         known.Add("{resource} ends on {node}", (s, a) => s.Cluster[a[1]].End(a[0]));
+        known.Add("{resource} is started by hand on {nodes...}", (s, a) => Each(a[1], node => s.Cluster[node].StartByHand(a[0])));
+        known.Add("probes on {node} take {time...}", (s, a) => s.Cluster.Troubles.Probes[a[0]] = Words.Time(a[1]));
         known.Add("{clone} scores {number} on {node}", (s, a) => s.Cluster[a[2]].SetScore(a[0], Words.Number(a[1])));
         known.Add("{clone} has no score on {node}", (s, a) => s.Cluster[a[1]].SetScore(a[0], null));
         known.Add("cut the replication link of {node}", (s, a) => s.Cluster.Drbd!.Unplugged.Add(a[0]));

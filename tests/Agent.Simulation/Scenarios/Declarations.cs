@@ -120,6 +120,8 @@ internal sealed class Declarations
     private static Resource Resource(string text) => text.Split(' ') switch
     {
         ["service", var name] => new SystemdResource { Name = name, Unit = name },
+        ["command", var name, "running", var program] =>
+            new CommandResource { Name = name, Start = [program, "start"], Stop = [program, "stop"], Monitor = [program, "status"] },
         ["mount", var name] => new FilesystemResource { Name = name, Device = "/dev/" + name, Directory = "/" + name, FsType = "ext4" },
         ["vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml" },
         ["migrating", "vm", var name] => new VmResource { Name = name, Config = $"/etc/libvirt/{name}.xml", AllowMigrate = true },

@@ -36,6 +36,8 @@ internal static class Expectations
             Same($"{a[1]} {a[2]}", s.Placement(a[0]).Risk is { } risk ? $"{Nodes(risk.Nodes)} {risk.Reason}" : null));
         known.Add("the service {name} runs on {nodes...}", (s, a) => Same(a[1], Running(s, a[0])));
         known.Add("the service {name} runs nowhere", (s, a) => Same("", Running(s, a[0])));
+        known.Add("{node} warns of {codes...}", (s, a) => Same(a[1], Warnings(s, a[0])));
+        known.Add("{node} has no warning", (s, a) => Same("", Warnings(s, a[0])));
         known.Add("{node} is off", (s, a) => Same("off", s.Cluster[a[0]].Powered ? "on" : "off"));
         known.Add("{number} live migrations", (s, a) => Same(a[0], s.Cluster.LiveMigrations.ToString(CultureInfo.InvariantCulture)));
         known.Add("{group} nowhere", (s, a) => Same("", Nodes(s.Runners(a[0]))));
@@ -50,6 +52,9 @@ internal static class Expectations
     }
 
     private static string Nodes(IReadOnlyList<string> nodes) => string.Join(", ", nodes);
+
+    private static string Warnings(Stage stage, string node) =>
+        string.Join(", ", stage.Report(node).Warnings.Select(warning => warning.Split(' ')[0]));
 
     private static string Running(Stage stage, string service) =>
         Nodes([.. stage.Cluster.Machines.Where(m => m.Kernel.Services.Contains("systemd " + service)).Select(m => m.Name)]);

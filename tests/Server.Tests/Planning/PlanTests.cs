@@ -106,6 +106,26 @@ public sealed class PlanTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task Warns_of_removing_an_unresponsive_node_that_ran_a_service()
+    {
+        var group = _topology.Groups[0];
+        var service = new SystemdResource { Name = "app", Unit = "app" };
+        var topology = _topology with { Groups = [group with { Preferences = [], Resources = [.. group.Resources, service] }] };
+        var without = topology with { Nodes = [.. topology.Nodes.Where(n => n.Name != "lb1")] };
+        await portal.CreateAsync(topology);
+        await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
+        await using (await PlayedAgent.StartAsync(portal, topology, "lb1", "lb1"))
+        {
+            await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n.Report is not null) == 2);
+        }
+
+        await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n.Connected) == 1);
+        var plan = await PlanAsync(without);
+        Assert.Contains(plan.Problems, p => p is { Code: "removed-node-may-run", Severity: "warning" });
+        Assert.Empty(plan.Moves);
+    }
+
+    [Fact]
     public async Task Puts_how_late_heartbeats_were_beside_the_timing()
     {
         await portal.CreateAsync(_topology);

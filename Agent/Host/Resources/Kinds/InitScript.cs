@@ -31,7 +31,8 @@ internal static class InitScript
     public static ResourceWord ReadCode(ProgramEnd end) => end.ExitCode switch
     {
         0 => ResourceWord.Running($"0 (running)"),
-        3 when ShowsTransition(end.Output) => ResourceWord.Unknown(Detail(end, $"neither running nor stopped")) with { InTransition = true },
+        3 when ShowsTransition(end.Output) =>
+            ResourceWord.Unknown(Detail(end, $"neither running nor stopped")) with { InTransition = true },
         1 => ResourceWord.Stopped(Detail(end, $"dead, but its pid file exists")),
         2 => ResourceWord.Stopped(Detail(end, $"dead, but its lock file exists")),
         3 => ResourceWord.Stopped($"3 (not running)"),

@@ -90,9 +90,10 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
             .FirstOrDefault(m => m.Directory == directory ? IsOurs(m, device) : !IsBind && device.IsDiskOf(m));
         if (other is not null)
         {
-            return ResourceWord.Unknown(other.Holder is { } holder ? (Sentence)$"still mounted on {other.Directory} for {holder}"
+            var word = ResourceWord.Unknown(other.Holder is { } holder ? (Sentence)$"still mounted on {other.Directory} for {holder}"
                 : other.Directory == directory
                     ? (Sentence)$"something else is mounted over it on {directory}" : $"mounted on {other.Directory}");
+            return word with { InUse = true };
         }
 
         if (device.Trouble is { } trouble)
@@ -100,9 +101,10 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         if (device.IsMissing && top is not null && MountDevice.NumberOf(top) is not null)
             return ResourceWord.Unknown(
                 $"{_source} cannot be found, and {top.Source} on {directory} may be the same disk: unmount it or correct the device");
-        return !IsBind && device.InUse is { } name
-            ? ResourceWord.Unknown($"the file system on {name} is still in use after a lazy unmount: end the processes that use it")
-            : ResourceWord.Stopped($"not mounted");
+        if (IsBind || device.InUse is not { } name)
+            return ResourceWord.Stopped($"not mounted");
+        var busy = ResourceWord.Unknown($"the file system on {name} is still in use after a lazy unmount: end the processes that use it");
+        return busy with { InUse = true };
     }
 
     /// <summary>Only the monitor touches it: to everybody else a hung mount is still a mount.</summary>

@@ -27,6 +27,9 @@ public sealed record ResourceWord(ResourceCondition Condition, string Detail)
     /// <value>The service manager is starting or stopping it, so the answer is about to change.</value>
     public bool InTransition { get; init; }
 
+    /// <value>It does not run as declared, but this node uses its disk.</value>
+    public bool InUse { get; init; }
+
     /// <value>A server that it depends on does not answer this node. A restart here would only wait for that server.</value>
     public bool Unreachable { get; init; }
 

@@ -1,0 +1,59 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Planning;
+
+/// <summary>The groups that will go on waiting, because a change removes an unresponsive node that may still run their services.</summary>
+internal sealed class RemovalReview
+{
+    private readonly ClusterStatus _status;
+    private readonly List<NodeReport> _fresh;
+    private readonly List<(string Node, string Group)> _waiting;
+
+    public RemovalReview(ClusterStatus status, ClusterTopology before, ClusterTopology after, DateTimeOffset now)
+    {
+        _status = status;
+        _fresh = [.. status.Nodes.Where(node => Freshness.IsFresh(node, now)).Select(node => node.Report!)];
+        _waiting =
+        [
+            .. from node in status.Nodes
+               where after.Nodes.All(kept => kept.Name != node.Name) && !Freshness.IsFresh(node, now)
+               from declared in before.Groups
+               where NeedsProof(before, after.Groups.FirstOrDefault(g => g.Name == declared.Name) ?? declared)
+                   && MayRun(node, declared.Name)
+               select (node.Name, declared.Name),
+        ];
+    }
+
+    /// <summary>Without the last reports of those nodes, which will carry out nothing.</summary>
+    public ClusterStatus Status => _status with
+    {
+        Nodes = [.. _status.Nodes.Select(node => _waiting.Exists(w => w.Node == node.Name) ? node with { Connected = false } : node)],
+    };
+
+    public IEnumerable<ValidationProblem> Warnings => _waiting.GroupBy(w => w.Node, w => w.Group, StringComparer.Ordinal).Select(groups =>
+        ValidationProblem.Of("/nodes", "removed-node-may-run",
+            $"{groups.Key} does not report and may still run {string.Join(", ", groups)}. Removing it stops nothing there, so the cluster "
+            + $"keeps waiting. Power it off, then run confirm-fenced {groups.Key}.", "warning"));
+
+    /// <summary>A prediction starts from idle nodes, so it cannot see that wait.</summary>
+    public IReadOnlyList<PredictedGroup> Correct(IReadOnlyList<PredictedGroup> predicted) =>
+    [
+        .. predicted.Select(group =>
+            _waiting.Exists(w => w.Group == group.Group) ? group with { Before = null, After = null, GapMs = null } : group),
+    ];
+
+    private static bool NeedsProof(ClusterTopology topology, Group group) => topology.Quorum.NoQuorum != NoQuorumPolicy.Stop
+        || (group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(GroupTakeover.OutlivesAgent));
+
+    private bool MayRun(NodeStatus node, string group)
+    {
+        if (_fresh.Exists(report => report.Groups.Any(g => g.Group == group && g.State == GroupState.Started)))
+            return false;
+        var plan = _fresh.SelectMany(report => report.Placement).FirstOrDefault(placement => placement.Group == group);
+        return node.Report is { } last
+            ? last.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed))
+            : plan is { WaitingFor: "fencing" or "watchdog" or "maintenance" } && plan.WaitingOn == node.Name;
+    }
+}
