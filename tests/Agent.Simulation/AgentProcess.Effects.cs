@@ -54,7 +54,7 @@ public sealed partial class AgentProcess : IEffectHandler
     {
         var before = Replica;
         Replica = effect;
-        if (before?.Record.Current.SequenceEqual(effect.Record.Current) != true)
+        if (before?.Record.Lists(effect.Record.Current) != true)
             _machine.TellConditions();
     }
 

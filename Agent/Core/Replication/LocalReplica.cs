@@ -112,7 +112,7 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
     private void Write(ReplicatedDisk disk, IReadOnlyList<string> current, bool own = false)
     {
         var before = register.Read();
-        var unchanged = before.Current.SequenceEqual(current);
+        var unchanged = before.Lists(current);
         if (unchanged && register.IsOfThisView && (!own || before.Writer == Self))
             return;
         register.Write(current);

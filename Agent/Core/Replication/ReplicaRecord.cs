@@ -11,7 +11,9 @@ public sealed record ReplicaRecord(string Disk, ulong Term, ulong Number, string
     public bool Excludes(string node) => Current.Count > 0 && !Current.Contains(node, StringComparer.Ordinal);
 
     public bool Equals(ReplicaRecord? other) => other is not null
-        && (Disk, Term, Number, Writer) == (other.Disk, other.Term, other.Number, other.Writer) && Current.SequenceEqual(other.Current);
+        && (Disk, Term, Number, Writer) == (other.Disk, other.Term, other.Number, other.Writer) && Lists(other.Current);
+
+    public bool Lists(IReadOnlyList<string> nodes) => Current.SequenceEqual(nodes, StringComparer.Ordinal);
 
     public override int GetHashCode() => HashCode.Combine(Disk, Term, Number);
 

@@ -24,7 +24,7 @@ internal static class ReplicaCodec
                 continue;
             writer.Number(record.Number);
             writer.Byte((byte)names.IndexOf(record.Writer));
-            writer.Mask(record.Current.Aggregate(0UL, (bits, name) => bits | (1UL << names.IndexOf(name))), names.Count);
+            writer.Mask(Places(record.Current, names), names.Count);
             writer.Byte(stored ? (byte)1 : (byte)0);
         }
 
@@ -45,7 +45,7 @@ internal static class ReplicaCodec
             entries.Add(Entry(ref reader, last = disk, names));
         }
 
-        if (entries.Count == 0 || !names.SequenceEqual(NamesIn(entries)))
+        if (entries.Count == 0 || !names.SequenceEqual(NamesIn(entries), StringComparer.Ordinal))
             reader.Refuse(HeartbeatCodec.Malformed);
         return entries.ToImmutable();
     }
@@ -60,6 +60,9 @@ internal static class ReplicaCodec
             disk, term, number, names.ElementAtOrDefault(writer) ?? "", [.. names.Where((_, place) => ((current >> place) & 1) != 0)]);
         return new ReplicaEntry(record, Stored: reader.Below(2) == 1);
     }
+
+    private static ulong Places(IReadOnlyList<string> nodes, List<string> names) =>
+        nodes.Aggregate(0UL, (bits, name) => bits | (1UL << names.IndexOf(name)));
 
     private static List<string> NamesIn(IEnumerable<ReplicaEntry> entries) =>
     [
