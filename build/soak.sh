@@ -14,7 +14,8 @@ soak() {
     fuzz) soak_fuzz "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz; \"./portal help\" has their arguments." ;;
+    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz;" \
+      "\"./portal help\" has their arguments." ;;
   esac
 }
 

@@ -119,6 +119,8 @@ internal sealed partial class LocalGroups
 
     private void StopFailed(LocalGroup group, GroupResult result)
     {
+        // A restart in place leaves the VIPs before the failed resource open, so the end of the lease must still close them.
+        group.StillRuns = group.State == GroupState.Starting && group.Resources.Any(resource => resource.EndsWithLease);
         group.State = GroupState.Blocked;
         group.Error = result.Error;
         group.FenceMe = node.CanBeFenced(node.Self) && !IsUnmanaged(group) && !group.Foreign;

@@ -42,7 +42,8 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
         var obstacle = !register.CanWrite || register.Read().Term > views.Accepted.Id.Term ? ReplicaObstacle.NoMajority
             : writesAlone ? ExcludePeers(disk)
             : IncludeAll(disk);
-        var status = new ReplicaStatus(register.Read(), obstacle, writesAlone && obstacle == ReplicaObstacle.None ? _askedAt : Instant.Past);
+        var granted = writesAlone && obstacle == ReplicaObstacle.None ? _askedAt : Instant.Past;
+        var status = new ReplicaStatus(register.Read(), obstacle, granted);
         if (status != _reported)
             node.Effects.Add(_reported = status);
     }
@@ -100,7 +101,8 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
     {
         foreach (var member in views.Accepted.Members.Without(node.Self))
         {
-            if (disk.RoleGroups.Any(group => node.Peer(member).WordOf(group)?.State is not (null or GroupState.Stopped or GroupState.Failed)))
+            var peer = node.Peer(member);
+            if (disk.RoleGroups.Any(group => peer.WordOf(group)?.State is not (null or GroupState.Stopped or GroupState.Failed)))
                 return true;
         }
 
@@ -116,10 +118,11 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
         if (unchanged && register.IsOfThisView && (!own || before.Writer == Self))
             return;
         register.Write(current);
+        var (group, resource) = (("group", disk.Group), ("resource", disk.Resource.Name));
         var stale = string.Join(", ", disk.Nodes.Where(register.Record.Excludes));
         if (!unchanged && stale.Length > 0)
-            node.Emit(EventKind.ReplicaStale, EventSeverity.Warning, ("group", disk.Group), ("resource", disk.Resource.Name), ("nodes", stale));
+            node.Emit(EventKind.ReplicaStale, EventSeverity.Warning, group, resource, ("nodes", stale));
         else if (!unchanged && disk.Nodes.Any(before.Excludes))
-            node.Emit(EventKind.ReplicaInSync, EventSeverity.Info, ("group", disk.Group), ("resource", disk.Resource.Name));
+            node.Emit(EventKind.ReplicaInSync, EventSeverity.Info, group, resource);
     }
 }

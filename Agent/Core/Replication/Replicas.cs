@@ -24,7 +24,7 @@ internal sealed class Replicas
 
     public IReadOnlyList<ReplicaRecord> ToStore { get; private set; }
 
-    /// <summary>The record of a disk that a revision removes is kept while there is room, because a rollback may bring the disk back.</summary>
+    /// <summary>A removed disk's record is kept while there is room, because a rollback may bring the disk back.</summary>
     public void Follow()
     {
         _disks = ReplicatedDisk.In(_node.Topology);

@@ -33,6 +33,7 @@ internal static class SoleCopy
         return null;
 
         // A group is failed only after a proven stop.
-        bool HasCopy(NodeReport report) => report.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed));
+        bool HasCopy(NodeReport report) =>
+            report.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed));
     }
 }

@@ -64,12 +64,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new AddressGate(_inheritance, _lease, Events);
-        _duplicates = new DuplicateWatch(kernel, _keeper, _lease, Events, loggers.CreateLogger<DuplicateWatch>())
-        {
-            Foreign = new ForeignAddresses(kernel, _keeper,
-                () => Memory.Topology is { } topology && !_inheritance.IsPending ? AddressGate.VipsOf(topology, node) : [],
-                loggers.CreateLogger<ForeignAddresses>()),
-        };
+        _duplicates = ComposeDuplicateWatch(parts);
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
         {
@@ -90,15 +85,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
         _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
-        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, kernel), () => _director.Unusable)
-        {
-            DirectorWaitsFor = _director.FailbackWaitsFor,
-        };
-        _conditions = new ConditionWatch(node, kernel, needs, Events, time, PostToLoop)
-        {
-            Rating = copies.Rate,
-            Access = _fencing.Unfencing.Look,
-        };
+        _conditions = ComposeConditions(parts, copies);
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
 
@@ -106,14 +93,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _observer = new Observer(parts, Memory, _inheritance, _director, _programs, Events);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
-        var status = new StatusReporter(parts.IncarnationText, Memory, _loop, _board, _counters,
-            new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events),
-            new NodeWarnings(state, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
-            {
-                Disk = _diskWatch,
-                Replicas = _replicas,
-            },
-            time);
+        var status = ComposeStatus(parts, commands);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
             new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _gate, Events, _diskWatch, log);
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
@@ -184,6 +164,37 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Events.Dispose();
         _board.Dispose();
     }
+
+    private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
+        new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
+        {
+            Foreign = new ForeignAddresses(parts.Kernel, _keeper,
+                () => Memory.Topology is { } topology && !_inheritance.IsPending ? AddressGate.VipsOf(topology, parts.Identity.Node) : [],
+                parts.Loggers.CreateLogger<ForeignAddresses>()),
+        };
+
+    private ConditionWatch ComposeConditions(DaemonParts parts, PromotableCopies copies)
+    {
+        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => _director.Unusable)
+        {
+            DirectorWaitsFor = _director.FailbackWaitsFor,
+        };
+        return new ConditionWatch(parts.Identity.Node, parts.Kernel, needs, Events, parts.Time, PostToLoop)
+        {
+            Rating = copies.Rate,
+            Access = _fencing.Unfencing.Look,
+        };
+    }
+
+    private StatusReporter ComposeStatus(DaemonParts parts, NodeCommands commands) => new(
+        parts.IncarnationText, Memory, _loop, _board, _counters,
+        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events),
+        new NodeWarnings(parts.State, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
+        {
+            Disk = _diskWatch,
+            Replicas = _replicas,
+        },
+        parts.Time);
 
     private ProgramRunner ComposePrograms(DaemonParts parts, PromotableCopies copies) =>
         new(parts.Kernel, parts.Identity.Node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, parts.Time)

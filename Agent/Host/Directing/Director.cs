@@ -304,7 +304,7 @@ public sealed partial class Director : IAsyncDisposable
         Settle(drained);
     }
 
-    private void Settle(IReadOnlyList<Drained> drained)
+    private void Settle(List<Drained> drained)
     {
         _tell.Drained(drained);
         if (drained.Count > 0)

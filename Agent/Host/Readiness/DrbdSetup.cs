@@ -22,12 +22,14 @@ internal static partial class DrbdSetup
         if (settings["fencing"].LastOrDefault() != "resource-and-stonith")
             return Finding("bad", $"DRBD can lose acknowledged writes. Set fencing resource-and-stonith for {resource}.");
         if (!handler.SkipWhile(word => word != "drbd-fence-peer").Contains(group, StringComparer.Ordinal))
-            return Finding("bad", $"Set the fence-peer handler of {resource} to \"/usr/sbin/clusterportal-agent drbd-fence-peer {group}\".");
+            return Finding("bad",
+                $"Set the fence-peer handler of {resource} to \"/usr/sbin/clusterportal-agent drbd-fence-peer {group}\".");
         if (settings["protocol"].LastOrDefault("C") != "C")
             return Finding("warn", $"{resource} does not use protocol C, so a failover can lose the last acknowledged writes.");
         return version is null || DrbdReader.IsVersion8(version)
             ? Finding("good", $"fencing and the fence-peer handler are set")
-            : Finding("warn", $"ClusterPortal has not been tested with a kernel that runs DRBD {version}. Test a failover before you rely on it.");
+            : Finding("warn",
+                $"ClusterPortal has not been tested with a kernel that runs DRBD {version}. Test a failover before you rely on it.");
     }
 
     private static PreflightFinding Of(ReplicatedDisk disk) => WatchedDisk.ReaderOf(disk).Admin("dump") switch

@@ -16,13 +16,17 @@ internal static class ReplicaProblems
         _ => null,
     };
 
-    public static string Warning(string code, ReplicatedDisk disk, DrbdStatus drbd, ReplicaStatus? status) => NodeWarning.Of(code, code switch
+    public static string Warning(string code, ReplicatedDisk disk, DrbdStatus drbd, ReplicaStatus? status) =>
+        NodeWarning.Of(code, Detail(code, disk, drbd, status));
+
+    private static Sentence Detail(string code, ReplicatedDisk disk, DrbdStatus drbd, ReplicaStatus? status) => code switch
     {
         NodeWarning.ReplicaFrozen => $"{disk.Name} accepts no writes. {Obstacle(disk, status)}",
-        NodeWarning.ReplicaSplit => $"{disk.Name} is StandAlone, after a split-brain or a manual disconnect. Run drbdadm connect {disk.Name}",
+        NodeWarning.ReplicaSplit =>
+            $"{disk.Name} is StandAlone, after a split-brain or a manual disconnect. Run drbdadm connect {disk.Name}",
         _ when drbd.Connected => $"{disk.Name} is {drbd.Disks}. Wait for the resynchronisation, or replace the failed disk",
         _ => $"{disk.Name} is {drbd.Disks} without its peer. Start the other copy, or repair the replication link",
-    });
+    };
 
     /// <summary>Why the copy may not write without its peers, and what to do.</summary>
     public static Sentence Obstacle(ReplicatedDisk disk, ReplicaStatus? status) => status?.Obstacle switch

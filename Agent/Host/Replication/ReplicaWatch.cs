@@ -76,7 +76,8 @@ internal sealed class ReplicaWatch(string node, IEventSink events, Action<NodeIn
             if (disk.Problem == NodeWarning.ReplicaFrozen && before.Problem != disk.Problem)
             {
                 events.Emit(EventKind.ReplicaFrozen, EventSeverity.Error, ("group", disk.Declared.Group),
-                    ("resource", disk.Declared.Resource.Name), ("detail", Sentence.Text(ReplicaProblems.Obstacle(disk.Declared, StatusOf(disk)))));
+                    ("resource", disk.Declared.Resource.Name),
+                    ("detail", Sentence.Text(ReplicaProblems.Obstacle(disk.Declared, StatusOf(disk)))));
             }
 
             if (before != (disk.Problem, disk.Drbd?.Disks))

@@ -97,7 +97,7 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
                 primitive.Element.Warn(unsupported);
             else if (promotable && primitive.Agent.IsOcf("drbd"))
                 primitive.Element.Warn(
-                    $"Replace crm-fence-peer.sh (DRBD 8.4) or crm-fence-peer.9.sh (DRBD 9, untested) with clusterportal-agent drbd-fence-peer.");
+                    $"Replace crm-fence-peer.sh (DRBD 8.4) or .9.sh (DRBD 9, untested) with clusterportal-agent drbd-fence-peer.");
             else if (promotable && !primitive.Agent.IsOcf("conntrackd", "Stateful", "Dummy"))
                 primitive.Element.Warn($"{ocf.Type} can set its promotion score, but no other attribute of Pacemaker. Test its failover.");
             if (promotable)

@@ -34,7 +34,8 @@ public sealed class DrbdFencePeerTests
     [InlineData("cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   r-----", "replica-split", null)]
     [InlineData("cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s---F-", "replica-frozen", null)]
     [InlineData("cs:WFConnection ro:Secondary/Unknown ds:Consistent/DUnknown C r-----", "replica-degraded", null)]
-    [InlineData("cs:WFConnection ro:Secondary/Unknown ds:Outdated/DUnknown C r-----", "replica-degraded", "The local disk is not up to date.")]
+    [InlineData("cs:WFConnection ro:Secondary/Unknown ds:Outdated/DUnknown C r-----",
+        "replica-degraded", "The local disk is not up to date.")]
     [InlineData("cs:SyncSource ro:Primary/Secondary ds:UpToDate/Inconsistent C r-----", "replica-degraded", "The peer is connected again.")]
     [InlineData("cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----", null, "The peer is connected again.")]
     public void The_status_of_version_8_gives_the_problem_and_whether_the_handler_waits(string line, string? problem, string? refusal)

@@ -71,7 +71,7 @@ public sealed class UnorderedCopyTests : IDisposable
         _folder.Dispose();
     }
 
-    private GroupState? State(int host) => _hosts.Report(host)?.Groups.FirstOrDefault()?.State;
+    private GroupState? State(int host) => _hosts.Report(host)?.Groups is [var group, ..] ? group.State : null;
 
     private List<string> Faults(int host) => [.. NodeFaults.Of(_hosts.Report(host) is { } report ? [report] : []).Select(f => f.Code)];
 

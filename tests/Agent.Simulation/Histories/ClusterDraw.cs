@@ -187,7 +187,8 @@ internal sealed class ClusterDraw
         if (Groups.Count > 1 && _random.OneIn(2))
             rules.AddRange(DrawRelation());
         if (Copies > 0)
-            rules.AddRange(["group disks of drbd disk", $"disks runs only on {string.Join(", ", Nodes[..Copies])}", "vip1 runs with disks"]);
+            rules.AddRange(
+                ["group disks of drbd disk", $"disks runs only on {string.Join(", ", Nodes[..Copies])}", "vip1 runs with disks"]);
         else if (HasPrimary)
             rules.AddRange(["group disks of promotable disk", "vip1 runs with disks"]);
         else if (HasServices && NoQuorum == NoQuorumPolicy.Stop && _random.OneIn(2))

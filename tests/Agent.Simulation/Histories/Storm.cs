@@ -16,7 +16,8 @@ internal sealed partial class Storm
         (_tale, _random, _cluster) = (tale, random, cluster);
         Action[] always = [PowerLoss, Kill, StopAgent, Replace, Standby, Move, Slowness, Revise, SwapResources, Ping, Fail, Restart, Maintain];
         // Where two halves may run, exclusive is what a whole network leaves so.
-        Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, CrossOver, Deafen, Split, Bridge, Heal, Flap, Foul, LoseDisk, RestoreDisk, RotateKey, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
+        Action[] cutting = [CutOneWay, CutPair, CutPath, Isolate, CrossOver, Deafen, Split, Bridge, Heal, Flap, Foul, LoseDisk, RestoreDisk,
+            RotateKey, ChangeVotes, ChangeNodes, ChangePolicy, Freeze, FreezeInCall];
         Action[] fencing = [FenceTrouble, FenceByHand];
         AddSome([.. always, Append, Condition, Unmanage, DisableResource]);
         if (random.OneIn(2))

@@ -90,7 +90,7 @@ internal sealed class SimulatedDrbd
             else
             {
                 if (copy.Writes < Acknowledged)
-                    throw new InvariantException($"{copy.Machine.Name} is promoted with {copy.Writes} of {Acknowledged} acknowledged writes");
+                    throw new InvariantException($"{copy.Machine.Name} is promoted with {copy.Writes} of {Acknowledged} writes");
                 PromotionsAlone += copy.Peers.Exists(peer => !peer.IsConnected) ? 1 : 0;
                 copy.Disk = DiskState.UpToDate;
                 done(null);

@@ -24,7 +24,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
             : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
             : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? _cluster.RandomStartFailure();
-        if (error is null && resource is PrimaryResource && _cluster.Drbd is { } drbd && !_machine.Kernel.Services.Contains(resource.Identity))
+        if (error is null && resource is PrimaryResource && _cluster.Drbd is { } drbd
+            && !_machine.Kernel.Services.Contains(resource.Identity))
             drbd.Promote(process, Finish);
         else
             Finish(error);

@@ -17,7 +17,7 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
         cat >/etc/drbd.d/data.res <<'END'
         resource data {
           protocol C;
-          disk { fencing resource-and-stonith; }
+          disk { fencing resource-and-stonith; c-plan-ahead 0; c-min-rate 0; resync-rate 100M; al-extents 7; }
           handlers { fence-peer "/usr/sbin/clusterportal-agent drbd-fence-peer disks"; }
           device /dev/drbd0;
           disk /dev/ubdb;

@@ -21,7 +21,8 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
     private static readonly string Log = Path.Combine(MachineLab.Repository, "TestResults/database-soak.log");
 
     private readonly DatabaseCluster _database = new(output);
-    private readonly Random _random = new(int.Parse(Environment.GetEnvironmentVariable("PORTAL_SEED") ?? "1", CultureInfo.InvariantCulture));
+    private readonly Random _random =
+        new(int.Parse(Environment.GetEnvironmentVariable("PORTAL_SEED") ?? "1", CultureInfo.InvariantCulture));
     private readonly Queue<Kinds> _kinds = [];
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
 
@@ -46,7 +47,8 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
             primary = round % 3 == 0 ? Round(primary, first) : Round(primary, first, Draw(primary, first));
         }
 
-        Say($"{_database.AssertNoRowIsLost()} rows acknowledged, none lost; {string.Join(", ", _counts.Select(c => $"{c.Key}: {c.Value}"))}");
+        var counts = string.Join(", ", _counts.Select(count => $"{count.Key}: {count.Value}"));
+        Say($"{_database.AssertNoRowIsLost()} rows acknowledged, none lost; {counts}");
     }
 
     public void Dispose() => _database.Dispose();
@@ -119,12 +121,13 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
         return serving;
     }
 
-    private bool IsServiceDue(string primary, List<string> current, List<DatabaseFault> faults)
+    private static bool IsServiceDue(string primary, List<string> current, List<DatabaseFault> faults)
     {
         var away = faults.Where(fault => fault.KeepsNodeAway).Select(fault => fault.Node).ToHashSet(StringComparer.Ordinal);
         var barred = faults.Where(fault => fault.Kind is Kinds.Standby or Kinds.Maintenance).Select(fault => fault.Node).ToList();
         var isMaintained = faults.Exists(fault => fault.Kind == Kinds.Maintenance && fault.Node == primary);
-        var isDisturbed = faults.Exists(f => f.Node == primary && f.Kind is not (Kinds.Maintenance or Kinds.FullDisk or Kinds.ReplicationCut));
+        var isDisturbed =
+            faults.Exists(f => f.Node == primary && f.Kind is not (Kinds.Maintenance or Kinds.FullDisk or Kinds.ReplicationCut));
         return away.Count <= 1 && (isMaintained ? !isDisturbed : current.Except(away).Except(barred).Any());
     }
 

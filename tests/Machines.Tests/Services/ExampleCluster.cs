@@ -67,7 +67,7 @@ internal sealed class ExampleCluster : IDisposable
         WaitUntilWhole();
     }
 
-    /// <summary>Without a portal: one node reads the revision from its disk at a planned restart, and the others fetch it from there.</summary>
+    /// <summary>One node reads the revision from its disk at a planned restart, and the others fetch it from there.</summary>
     public void Revise(string node, ClusterTopology topology)
     {
         using var folder = new TemporaryFolder();

@@ -9,7 +9,6 @@ public sealed class RealServerTests(ITestOutputHelper output) : IDisposable
     private readonly ExampleCluster _cluster = new(ExampleCluster.Example("lvs-dr-nfs"), output, others: [("nfs", "192.0.2.30")]);
 
     [RootFact]
-    [Trait("Suite", "extended")]
     public void A_real_server_in_standby_leaves_the_other_serving() => Suffer(Fault.Standby);
 
     [RootFact]

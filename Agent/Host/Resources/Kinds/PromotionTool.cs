@@ -10,7 +10,7 @@ internal static class PromotionTool
 {
     public const string FileVariable = "CLUSTERPORTAL_SCORE_FILE";
 
-    /// <summary>The file beside the score that holds the last call that the tool refused. Only the options, as values may be secret.</summary>
+    /// <summary>Of the file that names the option that the tool last refused. Values are left out: they may be secret.</summary>
     public const string RefusalSuffix = ".refused";
 
     private const string Script = """
