@@ -15,8 +15,8 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
     /// <summary>Longer than a takeover needs, so that one which must not happen would be seen.</summary>
     private static readonly TimeSpan Watch = TimeSpan.FromSeconds(45);
 
-    /// <summary>Longer than deadtime and DRBD's timeout, so that a fault has had its effect.</summary>
-    private static readonly TimeSpan Effect = TimeSpan.FromSeconds(15);
+    /// <summary>A hung agent's VIP answers for 14 s, and the client counts as steady for 5 s after its last answer.</summary>
+    private static readonly TimeSpan Effect = TimeSpan.FromSeconds(21);
 
     private static readonly string Log = Path.Combine(MachineLab.Repository, "TestResults/database-soak.log");
 

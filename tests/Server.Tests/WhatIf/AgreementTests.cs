@@ -106,11 +106,12 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
 
     /// <summary>
     /// What-if assumes that none of this happens: starts, stops or fencing that fail or are slow, hung or dead agents,
-    /// a lossy network, old agents, lost disks, keys and revisions that have not reached every node. A scenario counts up to such a line.
+    /// a lossy network, old agents, lost disks, copies started by hand, keys and revisions that have not reached every node.
+    /// A scenario counts up to such a line.
     /// </summary>
     [GeneratedRegex(
         "cannot|stops take|takes up to|fencing takes|boot again|freeze the agent|kill the agent|stands still|the network (loses|delays)"
-        + "|first version|has no gate|the disk of|a clone of|the portal|publish:|revise on|by seed",
+        + "|first version|has no gate|the disk of|a clone of|the portal|publish:|revise on|by seed|started by hand",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 600_000)]
     private static partial Regex Unreported();
 
