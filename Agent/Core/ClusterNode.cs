@@ -395,6 +395,7 @@ public sealed partial class ClusterNode
             LastLives = _lastLives.Asked,
             Replicas = _replicas.ToStore,
             Removed = _node.Removed.Stored,
+            Nodes = _node.Removed.Nodes,
         }));
     }
 

@@ -24,7 +24,7 @@ internal sealed class NodeContext
                 Known = Known.With(promised);
         }
 
-        Removed = new RemovedNodes(this, start.Persisted?.Removed ?? []);
+        Removed = new RemovedNodes(this, start.Persisted, start.Topology);
     }
 
     public RemovedNodes Removed { get; }

@@ -60,6 +60,9 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestPromise) 
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
 
     public IReadOnlyList<RemovedNode> Removed { get; init; } = [];
+
+    /// <value>Those of the topology when <see cref="Removed"/> was written.</value>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
 }
 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>

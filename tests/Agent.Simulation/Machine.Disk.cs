@@ -17,6 +17,7 @@ public sealed partial class Machine
     /// <value>Votes, nodes and timing are as they were then. Else docs/operations.md has the core's state deleted after a restore.</value>
     public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestPromise == _disk.LongestPromise
         && _backup.LastLives.SequenceEqual(_disk.LastLives) && _backup.Replicas.SequenceEqual(_disk.Replicas)
+        && _backup.Nodes.SequenceEqual(_disk.Nodes, StringComparer.Ordinal)
         && _backup.Promised.SequenceEqual(_disk.Promised) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.Forgetful;
 
     /// <value>It refuses every write.</value>

@@ -12,11 +12,13 @@ internal sealed class RemovedNodes
 {
     private readonly NodeContext _node;
     private readonly SortedDictionary<int, RemovedNode> _records = [];
+    private ClusterTopology? _accounted;
 
-    public RemovedNodes(NodeContext node, IReadOnlyList<RemovedNode> onDisk)
+    public RemovedNodes(NodeContext node, StatePersisted? onDisk, ClusterTopology topology)
     {
-        (_node, Stored) = (node, onDisk);
-        foreach (var record in onDisk)
+        (_node, Stored) = (node, onDisk?.Removed ?? []);
+        Nodes = onDisk?.Nodes is [_, ..] stored ? stored : NamesIn(topology);
+        foreach (var record in Stored)
         {
             node.Learn(record.Node);
             if (node.Roster.IndexOf(record.Node) is >= 0 and var other)
@@ -26,6 +28,9 @@ internal sealed class RemovedNodes
 
     /// <summary>Those that may run something; as last written, or being written.</summary>
     public IReadOnlyList<RemovedNode> Stored { get; private set; }
+
+    /// <summary>The topology's nodes as of <see cref="Stored"/>, and written with it.</summary>
+    public IReadOnlyList<string> Nodes { get; private set; }
 
     public bool MayRun(int other, Group group) =>
         _records.TryGetValue(other, out var record) && ResourceKeys.Of(_node, group.Resources).Any(record.Resources.Contains);
@@ -65,8 +70,9 @@ internal sealed class RemovedNodes
     /// <summary>True when <see cref="Stored"/> has changed and must be written.</summary>
     public bool Update(Fencing fencing, LocalGroups local)
     {
+        var nodesChanged = AccountForNodes();
         if (_records.Count == 0)
-            return false;
+            return nodesChanged;
         HashSet<uint>? started = null;
         foreach (var (other, record) in _records.ToList())
         {
@@ -78,9 +84,29 @@ internal sealed class RemovedNodes
 
         List<RemovedNode> open = [.. _records.Values.Where(record => record.Resources.Count > 0)];
         if (open.Select(r => (r.Node, r.Resources)).SequenceEqual(Stored.Select(r => (r.Node, r.Resources))))
-            return false;
+            return nodesChanged;
         Stored = open;
         return true;
+    }
+
+    private static List<string> NamesIn(ClusterTopology topology) => [.. topology.Nodes.Select(n => n.Name)];
+
+    /// <summary>An agent that died between storing a revision and storing its records no longer knows what a removed node ran.</summary>
+    private bool AccountForNodes()
+    {
+        if (ReferenceEquals(_accounted, _node.Topology))
+            return false;
+        var (before, now) = (Nodes, NamesIn(_accounted = _node.Topology));
+        foreach (var name in before.Except(now, StringComparer.Ordinal))
+        {
+            _node.Learn(name);
+            var any = ResourceKeys.Of(_node, _node.Topology.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources));
+            if (_node.Roster.IndexOf(name) is >= 0 and var other && other != _node.Self)
+                _records.TryAdd(other, new RemovedNode(name, 0, 0, [.. any.Distinct()]));
+        }
+
+        Nodes = now;
+        return !before.SequenceEqual(now, StringComparer.Ordinal);
     }
 
     /// <summary>Whichever coordinator ordered these starts had its proof.</summary>

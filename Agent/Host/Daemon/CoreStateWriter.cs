@@ -45,6 +45,7 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
                 LastLives = state.LastLives is [] ? null : state.LastLives,
                 Replicas = state.Replicas is [] ? null : state.Replicas,
                 Removed = state.Removed is [] ? null : state.Removed,
+                Nodes = state.Nodes,
             };
             directory.WriteCore(stored);
             (_written, _refusal) = (stored, null);

@@ -54,4 +54,7 @@ public sealed record CoreState(
 
     /// <value>Removed nodes that may still run something; null: none.</value>
     public IReadOnlyList<RemovedNode>? Removed { get; init; }
+
+    /// <value>Those of the topology when <see cref="Removed"/> was written; null in the files of older agents.</value>
+    public IReadOnlyList<string>? Nodes { get; init; }
 }

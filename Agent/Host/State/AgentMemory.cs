@@ -170,6 +170,7 @@ public sealed class AgentMemory
         LastLives = core.LastLives ?? [],
         Replicas = core.Replicas ?? [],
         Removed = core.Removed ?? [],
+        Nodes = core.Nodes ?? [],
     };
 
     private bool Take(RevisionEnvelope revision, bool onDisk)

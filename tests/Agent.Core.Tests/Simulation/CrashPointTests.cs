@@ -14,11 +14,15 @@ public sealed class CrashPointTests(ITestOutputHelper output)
     /// <summary>Of all the points; <c>PORTAL_EXHAUSTIVE=1</c> takes each.</summary>
     private static readonly int Share = Exhaustive.Wanted ? 1 : 40;
 
+    /// <summary><c>PORTAL_SCENARIOS=removal/</c> takes only the scenarios whose names begin so.</summary>
+    private static readonly string Prefix = Environment.GetEnvironmentVariable("PORTAL_SCENARIOS") ?? "";
+
     [Fact]
     [Trait("Suite", "extended")]
     public void An_agent_killed_at_any_point_of_its_work_goes_on_from_there()
     {
-        var stories = ScenarioTests.Stories().Select(story => (story.Name, Scenario: new Scenario(story.Text))).ToList();
+        var stories = ScenarioTests.Stories().Where(story => story.Name.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(story => (story.Name, Scenario: new Scenario(story.Text))).ToList();
         var points = new ConcurrentBag<(string Name, Scenario Scenario, int Point, string Whole)>();
         Parallel.ForEach(stories, story =>
         {

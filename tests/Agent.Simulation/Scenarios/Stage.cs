@@ -134,6 +134,7 @@ internal sealed class Stage
             if (machine.Leaving || machine.Agent is null)
                 machine.EndAgent();
             machine.EndClone();
+            machine.SetDisk(fails: false);
             machine.SetLink(LinkState.Up);
             (machine.Standby, machine.Keys) = (false, Cluster.Keys);
             machine.TakeRevision(Cluster.Revisions.Count - 1);
@@ -170,10 +171,21 @@ internal sealed class Stage
         for (var i = 0; i < 2; i++)
         {
             Repair(); // once more for what failed on the way
+            ConfirmRemoved();
             Run(TimeSpan.FromSeconds(30));
         }
 
         return [.. Cluster.Topology.Groups.Where(group => Runners(group.Name).Count > 0).Select(group => group.Name)];
+    }
+
+    /// <summary>A removed node that could not report its stop needs an operator, who switches it off and says so.</summary>
+    private void ConfirmRemoved()
+    {
+        foreach (var removed in Cluster.Machines.Where(machine => Cluster.Topology.Nodes.All(node => node.Name != machine.Name)))
+        {
+            removed.PowerOff();
+            TellAll(new NodeFenced(removed.Name));
+        }
     }
 
     /// <summary>Where the group's address answers or its services run, whatever the agents believe.</summary>

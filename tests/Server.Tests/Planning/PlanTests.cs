@@ -108,9 +108,9 @@ public sealed class PlanTests(PortalFixture portal)
     [Fact]
     public async Task Warns_of_removing_an_unresponsive_node_that_ran_a_service()
     {
-        var group = _topology.Groups[0];
+        var group = _topology.Groups[0] with { Preferences = [], PreferredOnly = false };
         var service = new SystemdResource { Name = "app", Unit = "app" };
-        var topology = _topology with { Groups = [group with { Preferences = [], Resources = [.. group.Resources, service] }] };
+        var topology = _topology with { Groups = [group with { Resources = [.. group.Resources, service] }] };
         var without = topology with { Nodes = [.. topology.Nodes.Where(n => n.Name != "lb1")] };
         await portal.CreateAsync(topology);
         await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
