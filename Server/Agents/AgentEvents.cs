@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
@@ -29,7 +30,8 @@ public sealed class AgentEvents(
         if (heard is null && fit.Exists(AlertingEvents.IsInDoubt))
             return agents.LastSequence(agent.Id);
         var behind = heard is null ? TimeSpan.Zero : heard.ArrivedAt - heard.Report.At;
-        if (await writer.WriteAsync(new(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit) { Behind = behind }))
+        var batch = new EventBatch(agent.ClusterId, cluster.Head.Name, agent.Id, agent.Node, fit);
+        if (await writer.WriteAsync(batch with { IsAlert = e => AlertingEvents.IsDue(e, behind) }))
             agents.Stored(agent.Id, history.Max(e => e.Sequence));
         return agents.LastSequence(agent.Id);
     }

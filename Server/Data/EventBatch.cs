@@ -6,6 +6,6 @@ namespace ClusterPortal.Server.Data;
 /// <param name="Agent">Null for the portal's own events.</param>
 public sealed record EventBatch(Guid ClusterId, string Cluster, Guid? Agent, string Node, IReadOnlyList<NodeEvent> Events)
 {
-    /// <value>How far the clock that stamped the events is behind the portal's.</value>
-    public TimeSpan Behind { get; init; }
+    /// <value>Selects the events to send as alerts. They are marked in the insert, so that no restart loses one.</value>
+    public Func<NodeEvent, bool> IsAlert { get; init; } = static _ => false;
 }

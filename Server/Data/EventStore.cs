@@ -35,12 +35,12 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
     }
 
     /// <summary>The same for one batch, in the caller's transaction.</summary>
-    public async Task<IReadOnlyList<ClusterEvent>> AddAsync(NpgsqlTransaction transaction, (Guid Id, string Name) of, Guid? agent,
-        string node, IReadOnlyList<NodeEvent> events, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ClusterEvent>> AddAsync(
+        NpgsqlTransaction transaction, EventBatch batch, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await using var commands = new NpgsqlBatch(transaction.Connection, transaction);
-        return [.. (await AddAsync(commands, [new(of.Id, of.Name, agent, node, events)], cancellationToken))[of.Id]];
+        return [.. (await AddAsync(commands, [batch], cancellationToken))[batch.ClusterId]];
     }
 
     /// <summary>The newest of each cluster by <see cref="NodeEvent.Order"/>, in no order.</summary>
@@ -177,7 +177,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             Array.ConvertAll(rows, r => (int)r.Event.Severity),
             Array.ConvertAll(rows, r => JsonSerializer.Serialize(r.Event.Data)),
             Array.ConvertAll(rows, r => r.Event.KeyedData is { } keyed ? StoredJson.Write(keyed) : null),
-            Array.ConvertAll(rows, r => AlertingEvents.IsDue(r.Event, r.Of.Behind)),
+            Array.ConvertAll(rows, r => r.Of.IsAlert(r.Event)),
             Notifications.Channel, Notifications.Events, replica.Id,
         ];
         var insert = new NpgsqlBatchCommand(InsertText);

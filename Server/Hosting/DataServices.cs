@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;

@@ -4,6 +4,7 @@ using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
+using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Traffic;

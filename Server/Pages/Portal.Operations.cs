@@ -22,7 +22,7 @@ public sealed partial class Portal
         AsAsync(Roles.Viewer, _ => whatIf.AskAsync(cluster, question, cancellationToken));
 
     public Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default) =>
-        Task.FromResult(live.Find(cluster) is { } there ? Server.WhatIf.DrillPresets.Of(there.Snapshots.Now) : []);
+        Task.FromResult(live.Find(cluster) is { } there ? Drills.DrillPresets.Of(there.Snapshots.Now) : []);
 
     public Task<Answer<ClusterOperation>> Drill(string cluster, DrillPlan plan, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => drills.StartAsync(actor, cluster, plan, cancellationToken));

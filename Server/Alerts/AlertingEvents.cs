@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Server.Data;
+namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Which events are sent as alerts. They are marked as they are stored, so that no restart loses one.</summary>
 public static class AlertingEvents
@@ -17,6 +17,9 @@ public static class AlertingEvents
             EventKind.FenceDeviceDistrusted, EventKind.AlertOpened, EventKind.AlertResolved,
         ],
         StringComparer.Ordinal);
+
+    /// <summary>For an event that the portal's clock stamped.</summary>
+    public static bool IsDue(NodeEvent e) => IsDue(e, TimeSpan.Zero);
 
     /// <param name="behind">How far the node's clock is behind the portal's.</param>
     public static bool IsDue(NodeEvent e, TimeSpan behind)

@@ -1,7 +1,7 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Server.WhatIf;
+namespace ClusterPortal.Server.Drills;
 
 /// <summary>Drills that fit a cluster as it is.</summary>
 public static class DrillPresets

@@ -2,9 +2,10 @@ using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Server.WhatIf;
+namespace ClusterPortal.Server.Drills;
 
 /// <summary>
 /// Lets agents drop heartbeats step by step and puts what happened beside what was predicted. Each command says for how long it is good,

@@ -1,9 +1,10 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;
 
-namespace ClusterPortal.Server.Data;
+namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Open alerts. Opening or resolving one stores its event in the same transaction, and that event is what is sent.</summary>
 public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore events, Replica replica, TimeProvider time)
@@ -54,9 +55,8 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
                 ? alert.Data
                 : alert.Data.Where(d => d.Key is "reason" or "subject" or "fault").ToDictionary(StringComparer.Ordinal),
         };
-        var stored = await events.AddAsync(
-            (NpgsqlTransaction)transaction.GetDbTransaction(), (cluster.Id, cluster.Name), agent: null,
-                "portal", [said], cancellationToken);
+        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [said]) { IsAlert = AlertingEvents.IsDue };
+        var stored = await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return stored;
