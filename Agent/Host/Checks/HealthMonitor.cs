@@ -31,7 +31,8 @@ public sealed class HealthMonitor : IAsyncDisposable
         _changed = changed;
         var budget = CheckBudget.Within(ProcessLimits.CurrentOpenFiles);
         _around = new CheckSurroundings(
-            events, time, new SemaphoreSlim(budget.Conversations), new SemaphoreSlim(budget.Programs), Changed, HasOthers);
+            events, time, new SemaphoreSlim(budget.Conversations), new SemaphoreSlim(budget.Programs), new HostProbe(budget.HostProbes),
+            Changed, HasOthers);
         _rounds = new ConnectRounds(time, budget.Connects);
     }
 

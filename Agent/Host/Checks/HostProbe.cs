@@ -5,12 +5,25 @@ using System.Net.Sockets;
 namespace ClusterPortal.Agent.Host.Checks;
 
 /// <summary>Tells a host that is off from a service that is slow: a running kernel answers a connect or a ping at once.</summary>
-internal static class HostProbe
+/// <param name="atOnce">The most probes under way.</param>
+internal sealed class HostProbe(int atOnce)
 {
-    /// <summary>False also when it is cancelled first.</summary>
-    public static async Task<bool> AnswersAsync(IPEndPoint server, TimeSpan timeout, CancellationToken cancellationToken) =>
-        (await Task.WhenAll(ConnectsAsync(server, cancellationToken), EchoesAsync(server.Address, timeout, cancellationToken)))
-            .Contains(true);
+    private int _underWay;
+
+    /// <summary>False also when it is cancelled first. True beyond the limit: a probe that was not made is no evidence.</summary>
+    public async Task<bool> AnswersAsync(IPEndPoint server, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Interlocked.Increment(ref _underWay) > atOnce
+                || (await Task.WhenAll(ConnectsAsync(server, cancellationToken), EchoesAsync(server.Address, timeout, cancellationToken)))
+                    .Contains(true);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _underWay);
+        }
+    }
 
     private static async Task<bool> ConnectsAsync(IPEndPoint server, CancellationToken cancellationToken)
     {

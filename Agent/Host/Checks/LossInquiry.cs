@@ -92,7 +92,7 @@ internal sealed class LossInquiry(ServerWatch watch, NodeLoss? loss, CheckSurrou
         if (await Task.WhenAny(attempt, Task.Delay(Prompt, around.Time, _end.Token)) == attempt)
             return false;
         using var probing = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        var alive = HostProbe.AnswersAsync(watch.Target.Server, ShortTimeout, probing.Token);
+        var alive = around.Hosts.AnswersAsync(watch.Target.Server, ShortTimeout, probing.Token);
         await Task.WhenAny(attempt, timeout);
         await probing.CancelAsync();
         _end.Token.ThrowIfCancellationRequested();

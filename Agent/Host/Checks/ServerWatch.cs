@@ -216,5 +216,5 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
 /// <param name="Changed">The verdict about a server of this service changed.</param>
 /// <param name="HasOthers">Whether another server of the same service takes connections.</param>
 internal sealed record CheckSurroundings(
-    EventLog Events, TimeProvider Time, SemaphoreSlim Sockets, SemaphoreSlim Processes, Action<string> Changed,
+    EventLog Events, TimeProvider Time, SemaphoreSlim Sockets, SemaphoreSlim Processes, HostProbe Hosts, Action<string> Changed,
         Func<ServerWatch, bool> HasOthers);

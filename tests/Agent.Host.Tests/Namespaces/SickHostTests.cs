@@ -140,8 +140,13 @@ public sealed class SickHostTests(ITestOutputHelper output)
         LabCluster.Wait(() => cluster.Run(2, "ss -Htn state syn-sent").Count(c => c == '\n') > 200, cluster.Logs);
 
         cluster[1].Kill();
-        LabCluster.Wait(() => cluster.Events(2, EventKind.GroupStarted).Count > 0, cluster.Logs);
-        Assert.InRange(Directory.GetFileSystemEntries($"/proc/{cluster[2].Id}/fd").Length, 200, 800);
+        var most = 0;
+        // The loss of a node adds a burst of checks and host probes, which ends with the first verdicts.
+        LabCluster.Wait(
+            () => (most = Math.Max(most, Directory.GetFileSystemEntries($"/proc/{cluster[2].Id}/fd").Length)) > 0
+                && cluster.Events(2, EventKind.GroupStarted).Count > 0 && cluster.Events(2, EventKind.CheckFailed).Count > 0,
+            cluster.Logs);
+        Assert.InRange(most, 200, 900);
         Assert.DoesNotContain("Too many open files", cluster.Logs(), StringComparison.Ordinal);
     }
 
