@@ -25,7 +25,8 @@ public sealed partial class PriorityGuardTests
             scheduled = RealTime.TryRaise().Scheduled;
             for (var time = Stopwatch.StartNew(); scheduled && seen.Count < expected.Length && time.Elapsed < LongestSpin;)
             {
-                if (Policy() is var policy && (seen.Count == 0 || policy != seen[^1]))
+                // Locking the memory may have used up the first share of the CPU already.
+                if (Policy() is var policy && policy != seen.LastOrDefault(Batch))
                     seen.Add(policy);
                 if (policy == Batch)
                     time.Restart(); // an ordinary thread may have to wait long on a busy machine

@@ -15,7 +15,8 @@ public sealed class RealTimeTests
         var thread = new Thread(() =>
         {
             outcome = RealTime.TryRaise();
-            policy = Policy();
+            // The guard suspends the priority for a moment whenever the thread has used its share of the CPU.
+            SpinWait.SpinUntil(() => (policy = Policy()) == RoundRobin || !outcome.Scheduled, TimeSpan.FromSeconds(20));
         });
         thread.Start();
         thread.Join();
