@@ -30,7 +30,8 @@ public sealed class ExistingClientPairTests : IDisposable
         _clients.Connect(40);
         Lose("web1");
         PowerOn("web1");
-        WaitUntilWhole();
+        // The least-connection scheduler now sends every new client to web1.
+        _agents.Wait(() => _agents.HaveAllVotes && _network.Answering() == "web1", "web1 is back");
         _agents.Wait(() => _clients.AreKnownTo(_network.Hosts[Backup]), "the backup knows the connections");
         Lose(Master);
         FailBack();
@@ -52,9 +53,14 @@ public sealed class ExistingClientPairTests : IDisposable
     private List<string> WaitUntilAllAreServed()
     {
         List<string> servers = [];
-        _agents.Wait(() => !(servers = _clients.Servers()).Contains("nobody"), "every persistent client and flow is answered");
+        _agents.Wait(() => !(servers = _clients.Servers()).Contains("nobody"),
+            () => $"every persistent client and flow is answered: {string.Join(' ', servers)}\n{Flows(Master)}\n{Flows(Backup)}",
+            TimeSpan.FromSeconds(75));
         return servers;
     }
+
+    private string Flows(string director) => $"{director}:\n" + string.Join('\n',
+        _network.Hosts[director].Do(_network.Hosts[director].Kernel.Ipvs.Connections).Where(c => c.Protocol != "TCP"));
 
     private void Lose(string node)
     {
@@ -95,7 +101,7 @@ public sealed class ExistingClientPairTests : IDisposable
             },
             "the group is back");
         var took = clock.Elapsed;
-        _agents.WaitUntilWhole();
+        _agents.Wait(() => _agents.HaveAllVotes && _network.Answering().Contains(Master, StringComparison.Ordinal), "the master serves");
         var (moved, broken) = (before.Zip(WaitUntilAllAreServed()).Count(p => p.First != p.Second), _clients.BrokenConnections());
         _output.WriteLine($"failback {took.TotalSeconds:0.0} s after the boot: {moved} of {before.Count} persistent clients and flows "
             + $"moved; {broken} of {_clients.Connections} idle connections broke. The status said:\n{string.Join('\n', waits)}");

@@ -47,6 +47,31 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
     public void A_udp_flow_leaves_its_server(string how, bool mark) => AssertFlowLeaves(how, mark);
 
     [Fact]
+    public void A_udp_flow_leaves_a_server_that_a_serving_standby_removed_before_the_owner()
+    {
+        var service = Cluster.Service(Cluster.Real(1)) with { Protocol = IpvsProtocol.Udp, Port = UdpPort };
+        var failed = service with { RealServers = [Cluster.Real(0), Cluster.Real(1) with { Check = new() { Type = CheckType.Off } }] };
+        var director = new DirectorResource { Name = "lvs", SyncDaemon = new SyncDaemon { Interface = "eth1" } };
+        var standby = _cluster.Network["d2"];
+        _cluster.Begin(Cluster.Topology(service, director), "d1", "r1");
+        _cluster.Start("d2").Director.Follow(Cluster.Topology(failed, director));
+        foreach (var host in (LabHost[])[standby, _cluster.Network["r1"]])
+        {
+            Soon.Assert(() => host.Kernel.Addresses.List().Any(a => a.Address.ToString() == Cluster.Vip), $"{host.Name} has the VIP");
+            host.ServeDatagrams(IPAddress.Parse(Cluster.Vip), UdpPort);
+        }
+
+        using var flow = new DatagramFlow(_cluster.Client, Cluster.Vip, UdpPort);
+        Soon.Assert(
+            () => flow.Ask() == "r1"
+                && standby.Do(standby.Kernel.Ipvs.Connections).Any(c => c.Destination.Address.ToString() == Cluster.Real(1).Address),
+            "the standby knows the flow");
+
+        _cluster["d1"].Director.Follow(Cluster.Topology(failed, director));
+        Soon.Assert(() => flow.Ask() == "d2", "the flow has left r1");
+    }
+
+    [Fact]
     public void A_persistent_client_leaves_a_removed_server_whose_connections_go_on_until_it_fails()
     {
         var service = Service() with { Persistence = new Persistence(1_800) };

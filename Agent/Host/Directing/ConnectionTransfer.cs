@@ -25,6 +25,9 @@ internal sealed partial class ConnectionTransfer : IDisposable
     /// <summary>Messages between two pauses of a millisecond: a backup daemon's socket holds about ninety.</summary>
     private const int Burst = 8;
 
+    /// <summary>Corrections read the whole connection table for as long as a server is down, so they get a twentieth of the time.</summary>
+    private const int CorrectionPauseFactor = 19;
+
     private const int MostSenders = 64;
 
     private readonly SyncChannel _channel;
@@ -41,6 +44,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
     private HashSet<string> _requested = new(StringComparer.Ordinal);
     private volatile IReadOnlySet<string> _owned = new HashSet<string>(StringComparer.Ordinal);
     private Instant _nextAnswer = Instant.Past;
+    private Instant _nextCorrection = Instant.Past;
     private volatile bool _ended;
 
     /// <param name="entries">Reads the connections of some groups.</param>
@@ -76,7 +80,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
         _deadlines.PostAt(LeaseClock.Now + LongestHandOver, Finish);
         _handOvers.Post(() =>
         {
-            Try(() => SendEntries(new HashSet<string>(StringComparer.Ordinal) { group }));
+            Try(() => SendEntries(_entries(new HashSet<string>(StringComparer.Ordinal) { group }), _channel.Send));
             Finish();
         });
 
@@ -86,6 +90,16 @@ internal sealed partial class ConnectionTransfer : IDisposable
                 done();
         }
     }
+
+    /// <summary>Gives entries to this host's own backup daemon, unless the last correction was too recent. Does not block.</summary>
+    public void Correct(Func<IEnumerable<SyncEntry>> entries) => _answers.Post(() =>
+    {
+        var began = LeaseClock.Now;
+        if (began < _nextCorrection)
+            return;
+        Try(() => SendEntries(entries(), _channel.SendLocally));
+        _nextCorrection = LeaseClock.Now + ((LeaseClock.Now - began) * CorrectionPauseFactor);
+    });
 
     public void Dispose()
     {
@@ -168,7 +182,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
         Try(() =>
         {
             Send(new SyncMarker(SyncMarkerKind.Begin));
-            var messages = SendEntries(groups);
+            var messages = SendEntries(_entries(groups), _channel.Send);
             foreach (var group in groups)
                 Send(new SyncMarker(SyncMarkerKind.End, group, messages));
         });
@@ -176,15 +190,15 @@ internal sealed partial class ConnectionTransfer : IDisposable
         _nextAnswer = now + TimeSpan.FromTicks(Math.Max(ShortestPause.Ticks, (now - began).Ticks * PauseFactor));
     }
 
-    private uint SendEntries(HashSet<string> groups)
+    private uint SendEntries(IEnumerable<SyncEntry> entries, Action<byte[]> send)
     {
         var sent = 0u;
-        foreach (var message in SyncMessage.Of(_entries(groups), _channel.SyncId, _channel.MaxLength))
+        foreach (var message in SyncMessage.Of(entries, _channel.SyncId, _channel.MaxLength))
         {
             // Two transfers at once share the pace.
             lock (_sending)
             {
-                _channel.Send(message);
+                send(message);
                 if (++sent % Burst == 0)
                     Thread.Sleep(1);
             }

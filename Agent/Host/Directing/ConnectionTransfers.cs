@@ -48,6 +48,18 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
         }
     }
 
+    /// <summary>Replaces entries of this standby's own table.</summary>
+    /// <param name="groups">Each with a function that gives the replacement of an entry, or null.</param>
+    public void Correct(IEnumerable<(string Group, Func<IpvsConnection, IpvsConnection?> Replacement)> groups)
+    {
+        foreach (var same in groups.GroupBy(group => Of(group.Group)))
+        {
+            same.Key?.Correct(() => Entries(
+                same.Select(group => group.Group).ToHashSet(StringComparer.Ordinal),
+                connection => same.Select(group => group.Replacement(connection)).FirstOrDefault(found => found is not null)));
+        }
+    }
+
     public void Dispose() => Keep(DeclaredServices.None, new HashSet<string>(StringComparer.Ordinal));
 
     private ConnectionTransfer? Open(IpvsSyncDaemon daemon, int index, List<string> trouble)
@@ -64,10 +76,12 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
         }
     }
 
-    private IEnumerable<SyncEntry> Entries(IReadOnlySet<string> groups)
+    private IEnumerable<SyncEntry> Entries(IReadOnlySet<string> groups) => Entries(groups, connection => connection);
+
+    private IEnumerable<SyncEntry> Entries(IReadOnlySet<string> groups, Func<IpvsConnection, IpvsConnection?> select)
     {
         var services = _services;
         var entries = new SyncEntries(kernel.Ipvs.Read().Table, key => services.Find(key) is { } s && groups.Contains(s.Group.Name));
-        return kernel.Ipvs.EnumerateConnections().SelectMany(entries.Of);
+        return kernel.Ipvs.EnumerateConnections().Select(select).OfType<IpvsConnection>().SelectMany(entries.Of);
     }
 }

@@ -41,6 +41,7 @@ public sealed partial class Director : IAsyncDisposable
     private readonly Transitions _transitions;
     private readonly RemovedServers _removed = new();
     private readonly ServiceShaper _shaper;
+    private readonly StaleFlows _staleFlows = new();
     private readonly ConnectionTransfers _transfers;
     private readonly FailbackReadiness _readiness;
     private readonly HashSet<string> _outdated = new(StringComparer.Ordinal);
@@ -364,6 +365,7 @@ public sealed partial class Director : IAsyncDisposable
         _shaper.Look(Services, findings.Reading, began, _ipvs);
         _tell.Found(findings);
         KeepDaemons();
+        _transfers.Correct(_staleFlows.Find(Services, findings.Reading.Table, _running, _shaper.IsLeaving, began));
         Remember();
         var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf, TimeProvider.System.GetUtcNow()) with
         {

@@ -42,8 +42,11 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     public void Look(DeclaredServices services, IpvsReading reading, Instant at, IIpvs ipvs)
     {
         (_reading, _readAt) = (reading, at);
-        _flows.Look(services, reading, ipvs, (declared, key) => Server(declared, key) is { Drain: true } || HasFailed(declared, key));
+        _flows.Look(services, reading, ipvs, IsLeaving);
     }
+
+    public bool IsLeaving(DeclaredService declared, IpvsDestinationKey key) =>
+        Server(declared, key) is { Drain: true } || HasFailed(declared, key);
 
     /// <param name="standbyAddresses">This node's addresses if it is a real server of the service and does not run the group.</param>
     public IpvsServiceEntry Shape(

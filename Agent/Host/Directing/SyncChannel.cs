@@ -19,6 +19,7 @@ internal sealed class SyncChannel : IDisposable
     private readonly IPEndPoint _group;
     private readonly Socket _receiver;
     private readonly Socket _sender; // with a port of its own, so that a receiver can count its messages
+    private readonly Socket _localSender;
 
     /// <exception cref="SocketException">The interface cannot join the group.</exception>
     public SyncChannel(IpvsSyncDaemon daemon, int interfaceIndex)
@@ -30,12 +31,14 @@ internal sealed class SyncChannel : IDisposable
         try
         {
             _sender = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { SendTimeout = 1_000 };
+            _localSender = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { SendTimeout = 1_000 };
             var ipv6 = address.AddressFamily is AddressFamily.InterNetworkV6;
             var level = ipv6 ? SocketOptionLevel.IPv6 : SocketOptionLevel.IP;
-            foreach (var socket in (Socket[])[_receiver, _sender])
+            foreach (var socket in (Socket[])[_receiver, _sender, _localSender])
                 socket.SetRawSocketOption(SolSocket, SoBindToDevice, Encoding.UTF8.GetBytes(daemon.Interface + '\0'));
             _sender.SetSocketOption(level, SocketOptionName.MulticastLoopback, false);
             _sender.SetSocketOption(level, SocketOptionName.MulticastTimeToLive, Math.Max(1, daemon.Ttl));
+            _localSender.SetSocketOption(level, SocketOptionName.MulticastTimeToLive, 0);
             _receiver.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             _receiver.Bind(_group);
             _receiver.SetSocketOption(level, SocketOptionName.AddMembership,
@@ -45,6 +48,7 @@ internal sealed class SyncChannel : IDisposable
         {
             _receiver.Dispose();
             _sender?.Dispose();
+            _localSender?.Dispose();
             throw;
         }
     }
@@ -54,6 +58,9 @@ internal sealed class SyncChannel : IDisposable
     public int MaxLength { get; }
 
     public void Send(byte[] message) => _sender.SendTo(message, _group);
+
+    /// <summary>Only to this host's backup daemon: with a time to live of 0 the message does not leave the host.</summary>
+    public void SendLocally(byte[] message) => _localSender.SendTo(message, _group);
 
     /// <summary>Blocks until a message arrives or the channel is disposed.</summary>
     public (int Length, EndPoint From) Receive(byte[] buffer)
@@ -66,5 +73,6 @@ internal sealed class SyncChannel : IDisposable
     {
         _receiver.Dispose();
         _sender.Dispose();
+        _localSender.Dispose();
     }
 }

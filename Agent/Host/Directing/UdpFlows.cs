@@ -66,6 +66,6 @@ internal sealed class UdpFlows
         }
     }
 
-    private static IpvsServiceKey Key(IPEndPoint service) =>
+    public static IpvsServiceKey Key(IPEndPoint service) =>
         new(IpvsProtocol.Udp, service.Address, (ushort)service.Port, 0, service.Address.GetAddressBytes().Length > 4);
 }

@@ -46,6 +46,9 @@ internal sealed class PairAgents : IDisposable
     /// <value>What all agents have printed, each line after the name of its node.</value>
     public IReadOnlyCollection<string> Log => _log;
 
+    /// <value>Both directors see all four nodes.</value>
+    public bool HaveAllVotes => HearsAll(Status(PairNetwork.Master)) && HearsAll(Status(PairNetwork.Backup));
+
     public void Start(string node)
     {
         // The published agent is compiled ahead of time. The built one optimises every method first, which takes minutes when emulated.
@@ -101,13 +104,15 @@ internal sealed class PairAgents : IDisposable
         }
     }
 
-    public void Wait(Func<bool> condition, string what)
+    public void Wait(Func<bool> condition, string what) => Wait(condition, () => what, Patience);
+
+    public void Wait(Func<bool> condition, Func<string> what, TimeSpan patience)
     {
         // Not a busy loop: the agents need the lab's processor.
         for (var waiting = Stopwatch.StartNew(); !condition(); Thread.Sleep(100))
         {
-            if (waiting.Elapsed > Patience)
-                Assert.Fail($"Still not true: {what}\n{string.Join('\n', _agents.Keys.Select(Status))}\n{string.Join('\n', _log)}");
+            if (waiting.Elapsed > patience)
+                Assert.Fail($"Still not true: {what()}\n{string.Join('\n', _agents.Keys.Select(Status))}\n{string.Join('\n', _log)}");
         }
     }
 
