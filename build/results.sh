@@ -45,6 +45,18 @@ explain_skips() { # methods
   say "On a machine that cannot run them, PORTAL_ALLOW_SKIPS=1 ./portal test accepts the skips."
 }
 
+# stage_of RESULTS NAME COMMAND...: runs the command and records how long it took.
+stage_of() {
+  local stage_began; stage_began=$(now)
+  "${@:3}"
+  printf '%5d s  %s\n' $(($(now) - stage_began)) "$2" >>"$1/stages"
+}
+
+print_stages() { # results
+  step "Time of each stage"
+  awk '{ print; total += $1 } END { printf "%5d s  in all\n", total }' "$1/stages"
+}
+
 # Ends with the one line of figures. Non-zero if a test failed or was skipped unexpectedly, a project crashed, or nothing ran.
 sum_results() { # results
   local all unexpected file passed failed skipped

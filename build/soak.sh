@@ -11,12 +11,19 @@ soak() {
     guests) soak_guests "$@" ;;
     clients) soak_clients "$@" ;;
     starts) soak_starts "$@" ;;
+    tests) soak_tests "$@" ;;
     fuzz) soak_fuzz "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz;" \
+    *) fail "usage: ./portal soak tests | simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz;" \
       "\"./portal help\" has their arguments." ;;
   esac
+}
+
+# The tests that take too long for CI.
+soak_tests() { # project
+  local suite=soak
+  run_suite "$@"
 }
 
 # TCP, persistent and UDP clients through real IPVS while servers leave and directors change.

@@ -6,10 +6,10 @@ test_usage() {
 usage: ./portal test [extended | all] [NAME [FILTER]]
 
   ./portal test             analyzers, format check and the standard suite: every layer, in about ten minutes
-  ./portal test extended    the long suites, with the self-contained agent
-  ./portal test all         both, as CI runs them
+  ./portal test extended    the long suite, with the released agent
+  ./portal test all         both in one pass, with the released agent, as CI runs them
   ./portal test NAME        one project, without analyzers; "extended" or "all" before NAME selects its suite
-  ./portal test NAME FILTER the tests of that project, in either suite, whose full name contains FILTER
+  ./portal test NAME FILTER the tests of that project, in any suite, whose full name contains FILTER
 
 TEXT
   say "Projects: $(test_projects | sed 's/\.Tests$//' | paste -sd' ')"
@@ -17,28 +17,46 @@ TEXT
 
 test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
 
-# Two lanes, one for each core. The second has the tests with real agents, whose timing suffers if two such projects run at once.
-first_lane=(Shared.Tests Agent.Core.Tests Client.Tests Lab Server.Tests)
+# These only compute, so they can share the cores with a compiler.
+computing=(Shared.Tests Agent.Core.Tests Client.Tests)
+# The others have real agents and deadlines, and run in two lanes of about equal length, one for each core. Guests take both cores.
+first_lane=(Lab Server.Tests)
+guests=Machines.Tests
 
 test_verb() {
-  local suites=(standard) projects only='' suite results status=0
+  local suite=standard
   case ${1:-} in
     -h | --help | help) test_usage; return ;;
-    extended) suites=(extended); shift ;;
-    all) suites=(standard extended); shift ;;
+    extended | all) suite=$1; shift ;;
   esac
+  run_suite "$@"
+}
+
+# Runs the caller's suite. A test is in the standard suite unless it has the trait Suite=extended or Suite=soak.
+run_suite() { # project, filter
+  local projects only=${2:-} results status=0 whole=$(($# == 0))
   [ $# -le 2 ] || { test_usage >&2; fail "Too many arguments."; }
   mapfile -t projects < <(test_projects | if [ $# -gt 0 ]; then grep -ixF -e "${1%/}" -e "$1.Tests"; else cat; fi)
   [ ${#projects[@]} -gt 0 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
-  [ $# -lt 2 ] || only=$2 suites=(selected)
+  [ $# -lt 2 ] || suite=selected
   export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
   cd "$root"
   check_sdk
   check_space "$root" 4000
-  if [ $# -gt 0 ]; then prepare_project "${projects[0]}"; else prepare_all "${suites[0]}"; fi
   results=$(mktemp -d)
-  for suite in "${suites[@]}"; do run_suite "$results" "${projects[@]}"; done
-  again "$results"
+  if ((whole)); then
+    export CI=true
+    stage_of "$results" "installation" prepare_all
+    stage_of "$results" "build with analyzers" build_all
+  else
+    stage_of "$results" "build" prepare_project "${projects[0]}"
+  fi
+  mapfile -t projects < <(for project in "${projects[@]}"; do if has_suite "$project"; then say "$project"; fi; done)
+  stage_of "$results" "programs, static checks and computing tests" run_computing
+  stage_of "$results" "tests with real agents and servers" run_real
+  if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
+  stage_of "$results" "retries" again "$results"
+  print_stages "$results"
   sum_results "$results" || status=1
   keep_results "$results"
   return "$status"
@@ -65,52 +83,75 @@ build_tests() { # project
   dotnet build "tests/$1" "${quick_build[@]}" -v quiet </dev/null || fail "$1 does not build: see the messages above."
 }
 
-prepare_all() { # first suite
-  export CI=true
+prepare_all() {
   prepare_machine
   step "Restoring exactly what the lock files name"
   twice dotnet tool restore
   twice dotnet restore ClusterPortal.sln
+}
+
+build_all() {
   step "Building; a warning is an error"
   dotnet build ClusterPortal.sln -c Release --no-restore -nologo -v minimal
-  [ "$1" != standard ] || static_checks
 }
 
 static_checks() {
-  local format
   step "Format, scripts and migrations"
-  dotnet format whitespace ClusterPortal.sln --verify-no-changes --no-restore &
-  format=$!
+  dotnet format whitespace ClusterPortal.sln --verify-no-changes --no-restore
   shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
   shellcheck build/machines/{boot,qemu-root,client,arm64-init}
   shellcheck build/packaging/{link,install.sh,*/setup,server/clusterportal-server}
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
-  wait "$format"
 }
 
 # A registry may fail to answer once.
 twice() { "$@" || { say "once more: $*"; "$@"; }; }
 
-# Runs the caller's suite. A test is in the standard suite unless it has the trait Suite=extended; Suite=both puts it in both.
-run_suite() { # results, projects...
-  local results=$1 project first=() second=() beside; shift
-  for project in "${first_lane[@]}"; do
-    if [[ " $* " == *" $project "* ]] && has_suite "$project"; then first+=("$project"); fi
-  done
-  for project in "$@"; do
-    if [[ " ${first_lane[*]} Machines.Tests " != *" $project "* ]] && has_suite "$project"; then second+=("$project"); fi
-  done
-  prepare_programs " ${first[*]} ${second[*]} "
-  step "Tests: $suite"
-  run_lane "$results" "${first[@]}" &
+is_chosen() { [[ " ${projects[*]} " == *" $1 "* ]]; } # project
+
+has_suite() { # project
+  case $suite in
+    extended | soak) grep -rqsF --include='*.cs' "Trait(\"Suite\", \"$suite\")" "tests/$1" ;;
+    standard) [ "$1" != "$guests" ] ;;
+  esac
+}
+
+run_computing() {
+  local beside
+  run_lane "${computing[@]}" &
   beside=$!
-  run_lane "$results" "${second[@]}"
-  wait "$beside"
-  # Guests take both cores. Their tests without the trait belong to "./portal soak guests".
-  if [[ " $* " == *" Machines.Tests "* && $suite != standard ]]; then
-    prepare_guests
-    run_lane "$results" Machines.Tests
+  if ((whole)) && [[ $suite == standard || $suite == all ]]; then static_checks; fi
+  if is_chosen EndToEnd.Tests; then
+    build_programs
+    export PORTAL_SKIP_BUILD=1 # "up" in the end-to-end tests takes these
   fi
+  if needs_released_agent; then publish_agent; fi
+  wait "$beside"
+}
+
+# It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
+needs_released_agent() {
+  case $suite in
+    standard) false ;;
+    selected) is_chosen Lab ;;
+    *) is_chosen Lab || is_chosen EndToEnd.Tests || is_chosen Agent.Host.Tests ;;
+  esac
+}
+
+run_real() {
+  local project second=() beside
+  for project in "${projects[@]}"; do
+    [[ " ${computing[*]} ${first_lane[*]} $guests " == *" $project "* ]] || second+=("$project")
+  done
+  run_lane "${first_lane[@]}" &
+  beside=$!
+  run_lane "${second[@]}"
+  wait "$beside"
+}
+
+run_guests() {
+  prepare_guests
+  run_lane "$guests"
 }
 
 prepare_guests() {
@@ -122,27 +163,20 @@ prepare_guests() {
   publish_agent
 }
 
-has_suite() { [ "$suite" != extended ] || grep -rqsE --include='*.cs' 'Trait\("Suite", "(extended|both)"\)' "tests/$1"; }
-
-prepare_programs() { # projects, with a space on either side
-  if [[ $1 == *" EndToEnd.Tests "* ]]; then
-    build_programs
-    export PORTAL_SKIP_BUILD=1 # "up" in the end-to-end tests takes these
-  fi
-  # Several agents that compile themselves would stall the lab's single processor.
-  if [[ $suite == extended && $1 =~ \ (Lab|EndToEnd.Tests|Agent.Host.Tests)\  || $suite == selected && $1 == *" Lab "* ]]; then
-    publish_agent
-  fi
+filter_of() { # project
+  case $suite in
+    standard) say 'Suite!=extended&Suite!=soak' ;;
+    all) if [ "$1" = "$guests" ]; then say Suite=extended; else say 'Suite!=soak'; fi ;; # the others belong to "soak guests"
+    selected) say "FullyQualifiedName~$only" ;;
+    *) say "Suite=$suite" ;;
+  esac
 }
 
-run_lane() { # results, projects...
-  local results=$1 project filter; shift
-  case $suite in
-    standard) filter='Suite!=extended' ;;
-    extended) filter='(Suite=extended|Suite=both)' ;;
-    selected) filter="FullyQualifiedName~$only" ;;
-  esac
+run_lane() { # projects; it leaves out those that are not chosen
+  local project filter
   for project in "$@"; do
+    is_chosen "$project" || continue
+    filter=$(filter_of "$project")
     case $project in
       Lab) run_lab "$results" "$filter" ;;
       Agent.Core.Tests) simulating run_project "$results" "$project" --filter "$filter" ;;

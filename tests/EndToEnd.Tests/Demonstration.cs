@@ -42,6 +42,7 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
         var complete = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var start = new ProcessStartInfo("setsid", [script, "up"]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["PORTAL_PORT"] = $"{Address.Port}";
+        start.Environment["CLUSTERPORTAL_AGENT"] = ""; // the agent that a new user's "up" runs
         _up = new Process { StartInfo = start, EnableRaisingEvents = true };
         _up.OutputDataReceived += (_, e) => Hear(e.Data, complete);
         _up.ErrorDataReceived += (_, e) => Hear(e.Data, complete);

@@ -9,7 +9,6 @@ namespace ClusterPortal.EndToEnd.Tests;
 
 /// <summary>What a new user does and sees, from the first link to a failover nobody watched.</summary>
 [Collection(DemonstrationCollection.Name)]
-[Trait("Suite", "both")]
 public sealed class StoryTests(Demonstration demonstration)
 {
     private const string Cluster = "/clusters/lvs-dr-pair";

@@ -14,7 +14,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Every_invariant_holds_in_a_sample_of_histories() => Play(1, Sample);
 
     [Fact]
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     public void Every_invariant_holds_in_every_history() => Play(Sample + 1, 2_000);
 
     [Fact]

@@ -8,7 +8,6 @@ namespace ClusterPortal.Agent.Host.Tests.Namespaces;
 public sealed class FailoverTests(ITestOutputHelper output)
 {
     [RootFact]
-    [Trait("Suite", "both")]
     public void The_address_follows_the_living() => Tell(hosts: 4, cluster =>
     {
         cluster.WaitForOwner(1);

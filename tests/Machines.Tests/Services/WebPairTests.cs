@@ -9,7 +9,6 @@ public sealed class WebPairTests(ITestOutputHelper output) : IDisposable
     private readonly ExampleCluster _cluster = new(ExampleCluster.Example("web-nfs"), output);
 
     [RootFact]
-    [Trait("Suite", "extended")]
     public void A_power_cut_fails_over_and_back() => Suffer(Fault.PowerCut);
 
     [RootFact]
