@@ -251,6 +251,7 @@ public sealed partial class ClusterNode
         _connectivity.Invalidate();
         _groups.Follow();
         _coordinator.Moves.Follow();
+        _coordinator.Causes.ForgetUndeclared();
         _replicas.Follow();
         if (_node.Declared(_node.Self) is null)
             _groups.StopAll("revision");

@@ -60,7 +60,12 @@ public sealed partial class AgentProcess : IEffectHandler
 
     void IEffectHandler.Handle(PersistState effect) => Persist(effect);
 
-    void IEffectHandler.Handle(EmitEvent effect) => _cluster.Listener?.Invoke(_machine.Name, effect);
+    void IEffectHandler.Handle(EmitEvent effect)
+    {
+        if (effect.Kind == Shared.Contracts.EventKind.OrderGiven && effect.Data.TryGetValue("cause", out var cause))
+            _cluster.Causes.Add((effect.Data["group"], $"{effect.Data["reason"]} {cause}"));
+        _cluster.Listener?.Invoke(_machine.Name, effect);
+    }
 
     void IEffectHandler.Handle(HandoverDone effect) => Cluster.HandedOver(this, effect.NotStopped);
 

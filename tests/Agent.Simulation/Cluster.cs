@@ -74,6 +74,9 @@ public sealed class Cluster
     /// <value>Hears every event that an agent says, and whose.</value>
     public Action<string, EmitEvent>? Listener { get; set; }
 
+    /// <value>The orders that named a cause, such as "stop standby", oldest first.</value>
+    public List<(string Group, string Order)> Causes { get; } = [];
+
     /// <value>Called before each piece of work that an agent does on its machine; it may be killed there.</value>
     public Action<Machine>? BeforeWork { get; set; }
 

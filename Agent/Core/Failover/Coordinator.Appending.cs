@@ -28,7 +28,7 @@ internal sealed partial class Coordinator
             return new Wait("conditions", node.Name(keeper)); // a start that fails would stop the whole group
         if ((HeldElsewhere(group, keeper) ?? _outsiders.MayRun(group) ?? Unordered(group, desk, keeper)) is { } wait)
             return wait;
-        Give(group, desk, keeper, standing.Runners, starts: true);
+        Give(group, desk, keeper, standing, starts: true);
         return new Wait("start", node.Name(keeper));
     }
 }

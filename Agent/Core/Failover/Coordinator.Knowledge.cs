@@ -214,6 +214,8 @@ internal sealed partial class Coordinator
     {
         public Group Group { get; } = group;
 
+        public Placement? Placement { get; set; }
+
         public NodeSet Runners { get; set; }
 
         public NodeSet StartedAt { get; set; }

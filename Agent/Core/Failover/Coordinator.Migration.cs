@@ -28,7 +28,7 @@ internal sealed partial class Coordinator
         }
 
         if (target >= 0)
-            Give(group, desk, target, standing.Runners, starts: false); // a new view has no order yet, and an older source needs one
+            Give(group, desk, target, standing, starts: false); // a new view has no order yet, and an older source needs one
         return target >= 0 ? new Wait("migration", node.Name(target))
             : source >= 0 ? new Wait("stop-elsewhere", node.Name(source))
             : null;
@@ -52,7 +52,7 @@ internal sealed partial class Coordinator
             return wait.For == "dependency" ? wait : null;
         if (WordAt(target, group.Name).Eligibility.State == EligibilityState.Pending)
             return new Wait("conditions", node.Name(target));
-        Give(group, desk, target, standing.Runners, starts: false);
+        Give(group, desk, target, standing, starts: false);
         return new Wait("migration", node.Name(target));
     }
 }

@@ -9,10 +9,11 @@ internal sealed partial class Coordinator
     /// <summary>Since when a group needs a person, and for what, by group; told once that has lasted.</summary>
     private readonly Dictionary<string, (string For, Instant Since, bool Told)> _stuck = new(StringComparer.Ordinal);
 
-    private void Report(Picture picture, Placement placement, Wait wait)
+    private void Report(Picture picture, Placement placement, Wait wait, MoveCause? cause)
     {
         var (group, target) = (placement.Group.Declared, placement.Target);
-        if (_reports.TryGetValue(group.Name, out var last) && ReferenceEquals(last.Placement, placement) && last.Wait == wait)
+        if (_reports.TryGetValue(group.Name, out var last) && ReferenceEquals(last.Placement, placement) && last.Wait == wait
+            && last.Report.Cause == cause?.Code())
         {
             Tell(group.Name, wait, last.Report.Remedies);
             return;
@@ -26,6 +27,7 @@ internal sealed partial class Coordinator
             Target = target >= 0 ? picture.Nodes[target].Name : null,
             WaitingFor = wait.For,
             WaitingOn = wait.On,
+            Cause = cause?.Code(),
             Remedies = remedies,
             Risk = Risk(placement),
             Candidates = [.. placement.Candidates.Select((c, i) => new CandidateReport(picture.Nodes[i].Name, c.Verdict, c.Score, c.Reason)

@@ -42,6 +42,8 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
 
     public Moves Moves { get; } = new(node);
 
+    public MoveCauses Causes { get; } = new(node, views, local);
+
     public void Work()
     {
         NextDeadline = Instant.Never;
@@ -50,6 +52,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         NextDeadline = fencing.NextDeadline;
         if (!views.Coordinates)
         {
+            Causes.FollowOrders();
             LayDown();
             return;
         }
@@ -93,6 +96,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             standing.Target = placement.Target < 0 ? -1 : node.Roster.IndexOf(picture.Nodes[placement.Target].Name);
             if (_desks[standing.Group.Name] is var desk && desk.Best.Node != placement.Best)
                 desk.Best = (placement.Best, node.Now);
+            standing.Placement = placement;
             standing.MayStay = runner >= 0 && placement.Candidates[runner].Obstacles.Count == 0;
         }
 
@@ -101,7 +105,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         {
             var group = placement.Group.Declared;
             var wait = group.OnEveryMember ? Wait.None : Decide(group, standings);
-            Report(picture, placement, wait);
+            Report(picture, placement, wait, CurrentCause(standings[group.Name], wait));
         }
 
         NextDeadline = Instant.Min(NextDeadline, Instant.Min(_outsiders.NextDeadline, fencing.NextDeadline));
@@ -185,7 +189,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return migration;
         if (keeps && Append(group, desk, standing) is { } appending)
             return appending;
-        Give(group, desk, keeps ? standing.Keeper : -1, standing.Runners, starts: false);
+        Give(group, desk, keeps ? standing.Keeper : -1, standing, starts: false);
         if (!keeps)
             return new Wait("stop-elsewhere", node.Name(node.First(standing.Runners)));
         if (standing.Runners.Count == 1 && !desk.Starts && Resume(group, desk, standing) is { } wait)
@@ -207,7 +211,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
             return new Wait("revision", node.Name(standing.Keeper));
         var wait = HeldElsewhere(group, standing.Keeper) ?? _outsiders.MayRun(group with { Resources = [.. group.Resources.Where(resource => resource.EndsWithLease)] });
         if (wait is null)
-            Give(group, desk, standing.Keeper, standing.Runners, starts: true);
+            Give(group, desk, standing.Keeper, standing, starts: true);
         return wait;
     }
 
@@ -228,7 +232,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         if (target < 0)
         {
             if (!desk.Given || desk.Target >= 0)
-                Give(group, desk, -1, standing.Runners, starts: false);
+                Give(group, desk, -1, standing, starts: false);
             if (group.Disabled || group.Unmanaged == true)
                 return Wait.None;
             return StartingClone(group, standings) is { } clone ? new Wait("dependency", clone)
@@ -240,7 +244,7 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         if (desk.Given && desk.Target >= 0 && desk.Target != target)
         {
             // The old order may still be on its way: take it back, and hear that everyone knows.
-            Give(group, desk, -1, standing.Runners, starts: false);
+            Give(group, desk, -1, standing, starts: false);
             return new Wait("reports", node.Name(desk.Target));
         }
 
@@ -261,14 +265,15 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         if (Unordered(group, desk, target) is { } unordered)
             return unordered;
         desk.Retried = word.FailCount >= Backoff.Threshold(group) ? (target, word.FailCount) : null;
-        Give(group, desk, target, standing.Runners, starts: true);
+        Give(group, desk, target, standing, starts: true);
         return new Wait("start", node.Name(target));
     }
 
-    private void Give(Group group, Desk desk, int target, NodeSet runners, bool starts)
+    private void Give(Group group, Desk desk, int target, Standing standing, bool starts)
     {
         if (desk.Given && desk.Target == target && !starts)
             return;
+        var runners = standing.Runners;
         desk.Concerned = Concerned(group, runners, desk.Target, target);
         desk.Given = true;
         desk.Target = target;
@@ -278,11 +283,49 @@ internal sealed partial class Coordinator(NodeContext node, ViewAgreement views,
         desk.OrderedAtSequence = node.Sent.Next;
         node.Changed = true;
         var adopted = target >= 0 && runners.Contains(target);
-        node.Emit(EventKind.OrderGiven, adopted ? EventSeverity.Debug : EventSeverity.Info,
+        var cause = Explain(standing, target, starts);
+        (string, string)[] data =
+        [
             ("group", group.Name),
             ("target", node.Name(target)),
             ("from", node.Names(runners.Without(target < 0 ? node.Self : target))),
-            ("reason", adopted ? "adopt" : target < 0 ? "stop" : starts ? "start" : "migrate"));
+            ("reason", adopted ? "adopt" : target < 0 ? "stop" : starts ? "start" : "migrate"),
+        ];
+        node.Emit(EventKind.OrderGiven, adopted ? EventSeverity.Debug : EventSeverity.Info,
+            cause is { } known ? [.. data, ("cause", known.Code())] : data);
+    }
+
+    /// <summary>Null for an order that changes nothing.</summary>
+    private MoveCause? Explain(Standing standing, int target, bool starts)
+    {
+        var group = standing.Group;
+        MoveCause? cause = target < 0 || !standing.Runners.Contains(target) ? CauseOfDeparture(standing)
+            : starts && standing.StartedAt.Contains(target) ? MoveCause.Topology
+            : standing.StartedAt.Count > 1 ? MoveCause.Duplicate
+            : null;
+        if (target >= 0)
+            Causes.Assigned(group, target, cause);
+        else if (cause == MoveCause.FirstStart)
+            return null;
+        else
+            Causes.Revoked(group, standing.Keeper, cause!.Value);
+        return cause;
+    }
+
+    private MoveCause CauseOfDeparture(Standing standing) =>
+        Causes.OfDeparture(standing.Placement!, standing.Keeper, standing.LosesDependency);
+
+    /// <summary>Null unless the group is on its way, or waits.</summary>
+    private MoveCause? CurrentCause(Standing standing, Wait wait)
+    {
+        if (wait.For is null && standing.Started && standing.Placement!.Best == standing.Placement.Target)
+            Causes.Assigned(standing.Group, standing.Keeper, cause: null);
+        if (wait.For is null || !standing.Silent.IsEmpty)
+            return null;
+        return _desks[standing.Group.Name] is { Given: true, Target: >= 0 } desk && desk.Target == standing.Target
+            && (wait.For is "start" or "migration" || standing.Started)
+                ? Causes.OfArrival(standing.Group)
+                : standing.Started ? null : CauseOfDeparture(standing);
     }
 
     private void PublishOrders()

@@ -19,6 +19,9 @@ internal static class Expectations
         known.Add("{group} waits for nothing", (s, a) => Same(null, s.Placement(a[0]).WaitingFor));
         known.Add("{group} waits for {word} {on}", (s, a) => Same($"{a[1]} {a[2]}", $"{s.Placement(a[0]).WaitingFor} {s.Placement(a[0]).WaitingOn}"));
         known.Add("{group} waits for {word}", (s, a) => Same(a[1], s.Placement(a[0]).WaitingFor));
+        known.Add("orders for {group}: {orders...}", (s, a) => Same(a[1], TakeOrders(s, a[0])));
+        known.Add("{group} is held up after {cause}", (s, a) => Same(a[1], s.Placement(a[0]).Cause));
+        known.Add("the plan gives no cause for {group}", (s, a) => Same(null, s.Placement(a[0]).Cause));
         known.Add("what helps {group}: {remedies...}", (s, a) => Same(a[1], string.Join(", ", s.Placement(a[0]).Remedies.Select(Text))));
         known.Add("{node} is ruled out for {group}: {reason}", (s, a) => Same($"ruled-out {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{node} is possible for {group}: {reason}", (s, a) => Same($"possible {a[2]}", Verdict(s, a[0], a[1])));
@@ -49,6 +52,14 @@ internal static class Expectations
     {
         if (expected != actual)
             throw new InvariantException($"it is \"{actual}\"");
+    }
+
+    /// <summary>Those since the last such expectation.</summary>
+    private static string TakeOrders(Stage stage, string group)
+    {
+        var orders = string.Join(", ", stage.Cluster.Causes.Where(given => given.Group == group).Select(given => given.Order));
+        stage.Cluster.Causes.RemoveAll(given => given.Group == group);
+        return orders;
     }
 
     private static string Nodes(IReadOnlyList<string> nodes) => string.Join(", ", nodes);
