@@ -34,7 +34,7 @@ public sealed class AgentDaemonTests : IDisposable
         state.WriteCore(new CoreState(7, 9_000));
         daemon.Start(new AgentHandover(Process: 1, Revision: 1, Node: null));
         Assert.Equal(7ul, daemon.Memory.Core?.TermCeiling);
-        Scripts.Until(() => daemon.Duties.Status.Report().Membership.Standby);
+        Wait.Until(() => daemon.Duties.Status.Report().Membership.Standby);
     }
 
     [Fact]
@@ -66,10 +66,10 @@ public sealed class AgentDaemonTests : IDisposable
             Groups = [Group(1), Group(2)],
         }), kernel);
         daemon.Start();
-        Scripts.Until(() => kernel.Answers(Address(1)) && kernel.Answers(Address(2)));
+        Wait.Until(() => kernel.Answers(Address(1)) && kernel.Answers(Address(2)));
 
         kernel.RemoveLink("eth2");
-        Scripts.Until(() => Stopped(daemon).Contains("g2"));
+        Wait.Until(() => Stopped(daemon).Contains("g2"));
         Assert.DoesNotContain("g1", Stopped(daemon));
         Assert.True(kernel.Answers(Address(1)));
     }
@@ -86,7 +86,7 @@ public sealed class AgentDaemonTests : IDisposable
             Groups = [Group(1)],
         }), kernel);
         daemon.Start();
-        Scripts.Until(() => kernel.Answers(Address(1)));
+        Wait.Until(() => kernel.Answers(Address(1)));
 
         Assert.True(daemon.Replacement.GivePlace(replacesFilter: false).Ok);
         Assert.False(daemon.Replacement.TryKeepPlace());

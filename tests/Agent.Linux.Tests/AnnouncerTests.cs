@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux.Announce;
 using ClusterPortal.Agent.Linux.Tests.Contract;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Linux.Tests;
 
@@ -54,7 +53,7 @@ public sealed class AnnouncerTests
                 return true;
             });
             Assert.True(
-                SpinWait.SpinUntil(() => TwoHosts.Tool("ip", $"-n {client} neigh show {vip} dev eth0").Contains("02:99:00:00:00:01", StringComparison.Ordinal), 5000),
+                SpinWait.SpinUntil(() => TwoHosts.Command("ip", $"-n {client} neigh show {vip} dev eth0").Contains("02:99:00:00:00:01", StringComparison.Ordinal), 5000),
                 $"the client did not learn {vip}");
         }
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Linux.Ping;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Linux.Tests;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Linux.Tests;

@@ -45,7 +45,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         await using var server = new HostileServer(Behaviour.Silent, "");
         var hanging = Connect with { Type = CheckType.Negotiate, Service = "http", TimeoutMs = OneHour };
         _monitor.Follow([.. Enumerable.Range(0, 100).Select(i => Service(server, Connect) with { Name = $"www{i}", RealServers = [Real(server, hanging), Real(server) with { Port = 2001, Check = Connect with { Port = 2000 } }] })]);
-        await Until(() => _monitor.Reports().Count(r => r.State == CheckState.Up) == 100);
+        await Wait.UntilAsync(() => _monitor.Reports().Count(r => r.State == CheckState.Up) == 100);
         Assert.Equal(100, _monitor.Reports().Count(r => r.State == CheckState.Unknown));
         Assert.True(_changes >= 100);
     }
@@ -69,7 +69,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
             }
             var endpoint = (IPEndPoint)server.LocalEndPoint!;
             _monitor.Follow([new VirtualService { Name = "www", Address = "192.0.2.1", Port = 2000, Check = Connect with { IntervalMs = 100, TimeoutMs = 200 }, RealServers = [new RealServer { Address = $"{endpoint.Address}" }] }]);
-            await Until(() => Only.State == CheckState.Down);
+            await Wait.UntilAsync(() => Only.State == CheckState.Down);
             Assert.Equal("no answer within 200 ms", Only.Detail);
             while (Only.State != CheckState.Up)
                 (await server.AcceptAsync()).Dispose();
@@ -104,13 +104,13 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         var asked = Path.Combine(_folder, "asked");
         var check = new HealthCheck { Type = CheckType.Command, Command = ["/bin/sh", "-c", $"echo >>{asked}"], IntervalMs = OneHour, TimeoutMs = 60_000 };
         _monitor.Follow([Service(server, check)]);
-        await Until(() => Only.State == CheckState.Up);
+        await Wait.UntilAsync(() => Only.State == CheckState.Up);
         var before = Only;
 
         _monitor.Follow([Service(server, check with { Command = [.. check.Command] }) with { Scheduler = "rr" }]);
         Assert.Equal(before, Only);
         _monitor.Follow([Service(server, check with { FailureCount = 2 })]);
-        await Until(() => Only.At != before.At);
+        await Wait.UntilAsync(() => Only.At != before.At);
         Assert.Equal(2, (await File.ReadAllLinesAsync(asked)).Length);
     }
 
@@ -121,14 +121,14 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         var service = Service(server, Connect with { Port = 1 });
         Assert.Null(_monitor.IsUp(service, service.RealServers[0]));
         _monitor.Follow([service]);
-        await Until(() => Only.State == CheckState.Down);
+        await Wait.UntilAsync(() => Only.State == CheckState.Down);
 
         var hanging = Service(server, Connect with { Type = CheckType.Negotiate, Service = "http" });
         _monitor.Follow([hanging]);
         Assert.False(_monitor.IsUp(hanging, hanging.RealServers[0]));
 
         _monitor.Follow([Service(server, Connect)]);
-        await Until(() => Only.State == CheckState.Up);
+        await Wait.UntilAsync(() => Only.State == CheckState.Up);
         Assert.Equal([EventKind.CheckFailed, EventKind.CheckRecovered, EventKind.PoolLow, EventKind.PoolRestored], (await Events(4)).Order());
     }
 
@@ -137,13 +137,13 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     {
         await using var server = new HostileServer(Behaviour.Silent, "");
         _monitor.Follow([Service(server, Connect with { IntervalMs = 100, MaintenanceFolder = _folder })]);
-        await Until(() => Only.State == CheckState.Up);
+        await Wait.UntilAsync(() => Only.State == CheckState.Up);
         var marker = Path.Combine(_folder, server.EndPoint.ToString());
         await File.WriteAllTextAsync(marker, "");
-        await Until(() => Only.State == CheckState.Down);
+        await Wait.UntilAsync(() => Only.State == CheckState.Down);
         Assert.Equal("maintenance: " + marker, Only.Detail);
         File.Delete(marker);
-        await Until(() => Only.State == CheckState.Up);
+        await Wait.UntilAsync(() => Only.State == CheckState.Up);
     }
 
     /// <summary>This server takes connections, and fails whoever negotiates: two good connects in a row bring it back, and the next negotiation takes it out.</summary>
@@ -162,9 +162,9 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         var told = Path.Combine(_folder, "told");
         string[] command = ["/bin/sh", "-c", $"echo $* >>{told}", "sh"];
         _monitor.Follow([Service(server, Connect with { Port = 1 }) with { FallbackCommand = command }]);
-        await Until(() => File.Exists(told));
+        await Wait.UntilAsync(() => File.Exists(told));
         _monitor.Follow([Service(server, Connect) with { FallbackCommand = command }]);
-        await Until(() => File.ReadAllLines(told).Length == 2);
+        await Wait.UntilAsync(() => File.ReadAllLines(told).Length == 2);
         Assert.Equal(["start 192.0.2.1:80 tcp", "stop 192.0.2.1:80 tcp"], await File.ReadAllLinesAsync(told));
     }
 
@@ -177,7 +177,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         {
             var check = new HealthCheck { Type = CheckType.Negotiate, Service = "https", Request = "lvs_testpage.html", VirtualHost = Authority.Name, IntervalMs = 100, TimeoutMs = 60_000, Port = Nginx.Tls };
             _monitor.Follow([new VirtualService { Name = "www", Address = "192.0.2.1", Port = 443, Check = check, RealServers = [new RealServer { Address = nginx.EndPoint.Address.ToString() }] }]);
-            await Until(() => Only.CertificateEnds is not null);
+            await Wait.UntilAsync(() => Only.CertificateEnds is not null);
             Assert.Equal([EventKind.CertificateEnding], await Events(1));
         }
         finally
@@ -196,13 +196,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
 
     private async Task<IEnumerable<string>> Events(int count)
     {
-        await Until(() => _events.Pending >= count);
+        await Wait.UntilAsync(() => _events.Pending >= count);
         return _events.Batch(100, 100_000).Select(e => e.Kind);
-    }
-
-    private static async Task Until(Func<bool> condition)
-    {
-        for (var since = Stopwatch.StartNew(); !condition(); await Task.Delay(20))
-            Assert.True(since.Elapsed < TimeSpan.FromSeconds(120), "It did not come to that.");
     }
 }

@@ -40,24 +40,24 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
         await FollowAsync(_server, _other);
         _server.Status = 503;
         Lose();
-        await Until(() => _checks.First.State == CheckState.Down);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Down);
         _server.Status = 200;
         _checks.Monitor.Suspect(new Dictionary<(string, string), NodeLoss>());
-        await Until(() => _checks.First.State == CheckState.Up);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Up);
     }
 
     [Fact]
     public async Task A_frozen_server_is_not_added_then_taken_out_and_back_with_its_first_answer()
     {
         await FollowAsync(_server, _other);
-        await Until(() => _checks.First.DurationMs < 100 || Recheck());
+        await Wait.UntilAsync(() => _checks.First.DurationMs < 100 || Recheck());
         _server.Hold();
         Lose();
         Assert.False(_checks.Monitor.IsUp(_service, _service.RealServers[0], held: null));
-        await Until(() => _checks.First.State == CheckState.Down);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Down);
         Assert.Equal("no answer within 500 ms after web1 was lost", _checks.First.Detail);
         _server.Release();
-        await Until(() => _checks.First.State == CheckState.Up);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Up);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
         await FollowAsync(_server);
         _server.Hold();
         Lose();
-        await Until(() => _checks.Monitor.IsUp(_service, _service.RealServers[0], held: null));
+        await Wait.UntilAsync(() => _checks.Monitor.IsUp(_service, _service.RealServers[0], held: null));
         Assert.Equal(CheckState.Up, _checks.First.State);
     }
 
@@ -76,10 +76,10 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
         await FollowAsync(_server);
         var since = _checks.First.Since;
         Lose();
-        await Until(() => _server.Requests >= 3);
+        await Wait.UntilAsync(() => _server.Requests >= 3);
         Assert.Equal((CheckState.Up, since), (_checks.First.State, _checks.First.Since));
         _server.Dispose();
-        await Until(() => _checks.First.State == CheckState.Down);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Down);
     }
 
     [Fact]
@@ -87,9 +87,9 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
     {
         await File.WriteAllTextAsync(Path.Combine(_checks.Folder, _server.Address), "");
         _checks.Monitor.Follow([Service(Patient with { MaintenanceFolder = _checks.Folder, RecoveryCount = 1 }, _server)]);
-        await Until(() => _checks.First.State == CheckState.Down);
+        await Wait.UntilAsync(() => _checks.First.State == CheckState.Down);
         Lose();
-        await Until(() => _checks.First.FailuresInARow > 1);
+        await Wait.UntilAsync(() => _checks.First.FailuresInARow > 1);
         Assert.Equal(0, _server.Requests);
     }
 
@@ -105,7 +105,7 @@ public sealed class LostNodeTests : IAsyncLifetime, IDisposable
     private async Task FollowAsync(params PacedServer[] servers)
     {
         _checks.Monitor.Follow([_service = Service(Patient, servers)]);
-        await Until(() => _checks.Monitor.Reports().All(r => r.State == CheckState.Up));
+        await Wait.UntilAsync(() => _checks.Monitor.Reports().All(r => r.State == CheckState.Up));
     }
 
     // The first check of a process is slow. A changed check is run again at once.

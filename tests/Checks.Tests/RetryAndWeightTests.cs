@@ -16,7 +16,7 @@ public sealed class RetryAndWeightTests
         await using var checks = new Monitored();
         checks.Monitor.Follow(
             [Service(new HealthCheck { Type = type, Service = "http", IntervalMs = 3_600_000, FailureCount = 4, RetryIntervalMs = 100 })]);
-        await Until(() => checks.First is { State: CheckState.Down, FailuresInARow: 4 });
+        await Wait.UntilAsync(() => checks.First is { State: CheckState.Down, FailuresInARow: 4 });
     }
 
     [Fact]
@@ -38,11 +38,11 @@ public sealed class RetryAndWeightTests
         foreach (var (exit, weight) in new[] { (12, 10), (2, 0), (0, 5), (255, 253) })
         {
             await File.WriteAllTextAsync(code, $"{exit}");
-            await Until(() => checks.First.State == CheckState.Up && checks.Monitor.Weigh(service, held).RealServers[0].Weight == weight);
+            await Wait.UntilAsync(() => checks.First.State == CheckState.Up && checks.Monitor.Weigh(service, held).RealServers[0].Weight == weight);
         }
 
         await File.WriteAllTextAsync(code, "1");
-        await Until(() => checks.First.State == CheckState.Down);
+        await Wait.UntilAsync(() => checks.First.State == CheckState.Down);
     }
 
     private static VirtualService Service(HealthCheck check) => new()

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using ClusterPortal.Benchmarks.Failover;
+using ClusterPortal.Tests.Support;
 
 namespace ClusterPortal.EndToEnd.Tests;
 
@@ -35,7 +36,7 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         File.SetUnixFileMode(Folder, (UnixFileMode)0b111_101_101);
-        Address = new Uri($"http://127.0.0.1:{FreePort()}");
+        Address = new Uri($"http://127.0.0.1:{Ports.Reserve()}");
         Environment.SetEnvironmentVariable("PORTAL_DATA", Folder);
         var script = Path.Combine(Repository, "portal");
         Lab = new Lab(script);
@@ -146,13 +147,6 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
         {
             return ""; // it ended meanwhile
         }
-    }
-
-    private static int FreePort()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
 
     private void Hear(string? line, TaskCompletionSource complete)

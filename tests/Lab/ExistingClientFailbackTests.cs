@@ -59,7 +59,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
             var inner = new IpResource { Name = "inner", Address = "10.77.1.50" };
             topology = topology with { Groups = [group with { Resources = [.. group.Resources, inner] }] };
             foreach (var real in (string[])["r1", "r2"])
-                LabNetwork.Batch(["-n", _cluster.Network[real].Namespace], ["link set eth0 down"]);
+                Tool.Ip(_cluster.Network[real].Namespace, ["link set eth0 down"]);
         }
 
         foreach (var director in service.Fwmark is null ? [] : (string[])["d1", "d2"])
@@ -71,7 +71,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
         var early = way == "persistence" ? service with { RealServers = [Cluster.Real(1)] } : service;
         _cluster.Begin(topology with { VirtualServices = [early] }, "d1", "r1", "r2");
         addresses.ForEach(a => _cluster["d1"].Hold(a.Address, held: true, a.On));
-        Soon.Assert(() => _cluster.Client.Ask(vip, 80, 2).All(name => name[0] == 'r'), "the real servers answer");
+        Wait.Until(() => _cluster.Client.Ask(vip, 80, 2).All(name => name[0] == 'r'), "the real servers answer");
         // Whatever the kernel's daemon would still send of them must not count.
         _cluster.Network["d1"].Run("sh", "-c", "echo 1000 0 >/proc/sys/net/ipv4/vs/sync_threshold");
         var idle = Open(vip, way == "many" ? 2_000 : 10);
@@ -80,7 +80,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
         var late = _cluster.Start("d2").Director;
         Assert.NotNull(late.FailbackWaitsFor(DirectorRun.Group));
         late.Follow(topology);
-        Soon.Assert(() => late.FailbackWaitsFor(DirectorRun.Group) is null, "d2 is ready");
+        Wait.Until(() => late.FailbackWaitsFor(DirectorRun.Group) is null, "d2 is ready");
         AssertKnown(idle);
 
         var newest = Open(vip, 10);
@@ -88,7 +88,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
         Assert.True(_cluster["d1"].Director.HandOver(DirectorRun.Group, () => { }));
         AssertKnown(newest);
         addresses.ForEach(a => _cluster["d2"].Hold(a.Address, held: true, a.On));
-        Soon.Assert(() => _cluster.Network["d2"].Kernel.Ipvs.SyncDaemons() is [{ State: IpvsSyncState.Master }], "d2 directs");
+        Wait.Until(() => _cluster.Network["d2"].Kernel.Ipvs.SyncDaemons() is [{ State: IpvsSyncState.Master }], "d2 directs");
 
         Assert.DoesNotContain(_talks, talk => !talk.Goes("after"));
         if (service.Persistence is not null)
@@ -102,7 +102,7 @@ public sealed class ExistingClientFailbackTests : IAsyncLifetime
         return talks;
     }
 
-    private void AssertKnown(List<Conversation> talks) => Soon.Assert(
+    private void AssertKnown(List<Conversation> talks) => Wait.Until(
         () => _cluster.Network["d2"].Do(_cluster.Network["d2"].Kernel.Ipvs.Connections).Select(c => c.Client.Port).ToHashSet()
             .IsSupersetOf(talks.Select(talk => talk.Port)),
         "d2 knows the connections");

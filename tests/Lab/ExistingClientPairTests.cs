@@ -31,8 +31,8 @@ public sealed class ExistingClientPairTests : IDisposable
         Lose("web1");
         PowerOn("web1");
         // The least-connection scheduler now sends every new client to web1.
-        _agents.Wait(() => _agents.HaveAllVotes && _network.Answering() == "web1", "web1 is back");
-        _agents.Wait(() => _clients.AreKnownTo(_network.Hosts[Backup]), "the backup knows the connections");
+        _agents.Until(() => _agents.HaveAllVotes && _network.Answering() == "web1", "web1 is back");
+        _agents.Until(() => _clients.AreKnownTo(_network.Hosts[Backup]), "the backup knows the connections");
         Lose(Master);
         FailBack();
     }
@@ -47,15 +47,14 @@ public sealed class ExistingClientPairTests : IDisposable
     private void WaitUntilWhole()
     {
         _agents.WaitUntilWhole();
-        _agents.Wait(() => !_agents.Status(Backup).Contains(" settling", StringComparison.Ordinal), "the backup is ready");
+        _agents.Until(() => !_agents.Status(Backup).Contains(" settling", StringComparison.Ordinal), "the backup is ready");
     }
 
     private List<string> WaitUntilAllAreServed()
     {
         List<string> servers = [];
-        _agents.Wait(() => !(servers = _clients.Servers()).Contains("nobody"),
-            () => $"every persistent client and flow is answered: {string.Join(' ', servers)}\n{Flows(Master)}\n{Flows(Backup)}",
-            TimeSpan.FromSeconds(75));
+        _agents.Until(() => !(servers = _clients.Servers()).Contains("nobody"),
+            () => $"every persistent client and flow is answered: {string.Join(' ', servers)}\n{Flows(Master)}\n{Flows(Backup)}");
         return servers;
     }
 
@@ -91,7 +90,7 @@ public sealed class ExistingClientPairTests : IDisposable
         var waits = new SortedSet<string>(StringComparer.Ordinal);
         var clock = Stopwatch.StartNew();
         PowerOn(Master);
-        _agents.Wait(
+        _agents.Until(
             () =>
             {
                 var lines = _agents.Status(Master).Split('\n');
@@ -101,7 +100,7 @@ public sealed class ExistingClientPairTests : IDisposable
             },
             "the group is back");
         var took = clock.Elapsed;
-        _agents.Wait(() => _agents.HaveAllVotes && _network.Answering().Contains(Master, StringComparison.Ordinal), "the master serves");
+        _agents.Until(() => _agents.HaveAllVotes && _network.Answering().Contains(Master, StringComparison.Ordinal), "the master serves");
         var (moved, broken) = (before.Zip(WaitUntilAllAreServed()).Count(p => p.First != p.Second), _clients.BrokenConnections());
         _output.WriteLine($"failback {took.TotalSeconds:0.0} s after the boot: {moved} of {before.Count} persistent clients and flows "
             + $"moved; {broken} of {_clients.Connections} idle connections broke. The status said:\n{string.Join('\n', waits)}");

@@ -57,18 +57,18 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
         _cluster.Start("d2").Director.Follow(Cluster.Topology(failed, director));
         foreach (var host in (LabHost[])[standby, _cluster.Network["r1"]])
         {
-            Soon.Assert(() => host.Kernel.Addresses.List().Any(a => a.Address.ToString() == Cluster.Vip), $"{host.Name} has the VIP");
+            Wait.Until(() => host.Kernel.Addresses.List().Any(a => a.Address.ToString() == Cluster.Vip), $"{host.Name} has the VIP");
             host.ServeDatagrams(IPAddress.Parse(Cluster.Vip), UdpPort);
         }
 
         using var flow = new DatagramFlow(_cluster.Client, Cluster.Vip, UdpPort);
-        Soon.Assert(
+        Wait.Until(
             () => flow.Ask() == "r1"
                 && standby.Do(standby.Kernel.Ipvs.Connections).Any(c => c.Destination.Address.ToString() == Cluster.Real(1).Address),
             "the standby knows the flow");
 
         _cluster["d1"].Director.Follow(Cluster.Topology(failed, director));
-        Soon.Assert(() => flow.Ask() == "d2", "the flow has left r1");
+        Wait.Until(() => flow.Ask() == "d2", "the flow has left r1");
     }
 
     [Fact]
@@ -80,11 +80,11 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
         var (first, other) = (established.Server, Other(established.Server));
 
         Follow(service with { RealServers = [Real(other)] });
-        Soon.Assert(() => _cluster.Client.Ask(Cluster.Vip, 80, 1) is [var name] && name == other, "new connections go elsewhere");
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 1) is [var name] && name == other, "new connections go elsewhere");
         Assert.True(established.Goes("still here"));
 
         _servers[first].Dispose();
-        Soon.Assert(() => Table().Destinations.Count == 1, "the failed server has left before its drain time");
+        Wait.Until(() => Table().Destinations.Count == 1, "the failed server has left before its drain time");
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
         foreach (var scheduler in (string[])["sh", "mh"])
         {
             Follow(service with { Scheduler = scheduler, SchedulerFlags = [scheduler + "-port"] });
-            Soon.Assert(() => Table() is var t && t.Service.Scheduler == scheduler && t.Destinations.Any(d => d.Weight == 0), "r1 is out");
+            Wait.Until(() => Table() is var t && t.Service.Scheduler == scheduler && t.Destinations.Any(d => d.Weight == 0), "r1 is out");
             Assert.All(_cluster.Client.Ask(Cluster.Vip, 80, 24), name => Assert.Equal("r2", name));
         }
     }
@@ -131,16 +131,16 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
             _servers[first].Dispose();
         else
             Follow(service with { RealServers = how == "removed" ? [Real(other)] : [Real(first) with { Drain = true }, Real(other)] });
-        Soon.Assert(() => flow.Ask() == other, $"the flow has left {first}");
+        Wait.Until(() => flow.Ask() == other, $"the flow has left {first}");
         output.WriteLine($"The flow left the {how} server after {clock.Elapsed.TotalSeconds:0.0} s.");
         if (service.Quiescent)
-            Soon.Assert(() => Table().Destinations.Any(d => d.Weight == 0), "the server is back with weight 0");
+            Wait.Until(() => Table().Destinations.Any(d => d.Weight == 0), "the server is back with weight 0");
     }
 
     private void Begin(VirtualService service)
     {
         _cluster.Begin(Cluster.Topology(service), ["d1", .. Reals]);
-        Soon.Assert(
+        Wait.Until(
             () => _cluster["d1"].Row("web") is { Destinations.Count: 2 }
                 && Reals.All(r => _cluster.Network[r].Kernel.Addresses.List().Any(a => a.Address.ToString() == Cluster.Vip)),
             "director and real servers are set up");

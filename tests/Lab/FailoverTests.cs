@@ -67,7 +67,7 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
                 more.Add(new IpResource { Name = "inner", Address = "10.77.1.50" });
                 _addresses.Add(("10.77.1.50", "eth1"));
                 foreach (var real in Reals)
-                    LabNetwork.Batch(["-n", _cluster.Network[real].Namespace], ["link set eth0 down"]);
+                    Tool.Ip(_cluster.Network[real].Namespace, ["link set eth0 down"]);
                 break;
             case "ipv6":
                 service = service with { Address = Cluster.Vip6, RealServers = [Cluster.Real(1, network: "fd77::"), Cluster.Real(2, network: "fd77::")] };
@@ -87,7 +87,7 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
         var group = topology.Groups[0];
         _cluster.Begin(topology with { Groups = [group with { Resources = [.. group.Resources, .. more] }] }, ["d1", "d2", .. Reals]);
         _addresses.ForEach(a => _cluster["d1"].Hold(a.Address, held: true, a.On));
-        Soon.Assert(() => _cluster.Client.Ask(_addresses[0].Address, 80, 4).All(n => n[0] == 'r'), "the real servers answer");
+        Wait.Until(() => _cluster.Client.Ask(_addresses[0].Address, 80, 4).All(n => n[0] == 'r'), "the real servers answer");
         AssertRoles(master: "d1", backup: "d2");
         var before = _cluster.Client.Ask(_addresses[0].Address, 80, 1);
         MoveUnderLoad("d1", "d2");
@@ -101,7 +101,7 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
     {
         var service = Cluster.Service(Cluster.Real(1), Cluster.Real(2)) with { Protocol = IpvsProtocol.Udp, Port = 5353, OnePacket = true };
         _cluster.Begin(Cluster.Topology(service), ["d1", "d2", .. Reals]);
-        Soon.Assert(() => Reals.All(r => _cluster.Network[r].Kernel.Addresses.List().Any(a => a.Address.Equals(IPAddress.Parse(Cluster.Vip)))), "the real servers hold the address");
+        Wait.Until(() => Reals.All(r => _cluster.Network[r].Kernel.Addresses.List().Any(a => a.Address.Equals(IPAddress.Parse(Cluster.Vip)))), "the real servers hold the address");
         foreach (var real in Reals)
             _cluster.Network[real].ServeDatagrams(IPAddress.Parse(Cluster.Vip), 5353);
         AssertBothAnswer();
@@ -109,7 +109,7 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
         _cluster["d2"].Hold(Cluster.Vip, held: true);
         AssertBothAnswer();
 
-        void AssertBothAnswer() => Soon.Assert(() => _cluster.Client.AskByDatagram(Cluster.Vip, 5353, 4).ToHashSet().SetEquals(Reals), "packets of one socket go to both servers");
+        void AssertBothAnswer() => Wait.Until(() => _cluster.Client.AskByDatagram(Cluster.Vip, 5353, 4).ToHashSet().SetEquals(Reals), "packets of one socket go to both servers");
     }
 
     /// <summary>lvs-dr-pair: each director is a real server too, and balances only what it receives as director.</summary>
@@ -120,13 +120,13 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
         var service = Cluster.Service(Cluster.Real(-1), Cluster.Real(0), Cluster.Real(1));
         _cluster.Begin(Cluster.Topology(service, Director), "d1", "d2", "r1");
         AssertAllServe();
-        Soon.Assert(() => Servers("d2").SequenceEqual(["10.77.0.2:80"]), "the other director holds itself alone");
+        Wait.Until(() => Servers("d2").SequenceEqual(["10.77.0.2:80"]), "the other director holds itself alone");
         MoveUnderLoad("d1", "d2");
         AssertAllServe();
-        Soon.Assert(() => Servers("d1").SequenceEqual(["10.77.0.1:80"]), "the former director holds itself alone");
+        Wait.Until(() => Servers("d1").SequenceEqual(["10.77.0.1:80"]), "the former director holds itself alone");
     }
 
-    private void AssertAllServe() => Soon.Assert(() => _cluster.Client.Ask(Cluster.Vip, 80, 6).Order(StringComparer.Ordinal).SequenceEqual(["d1", "d1", "d2", "d2", "r1", "r1"]), "all three serve alike");
+    private void AssertAllServe() => Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 6).Order(StringComparer.Ordinal).SequenceEqual(["d1", "d1", "d2", "d2", "r1", "r1"]), "all three serve alike");
 
     private IEnumerable<string> Servers(string node) => _cluster.Network[node].Kernel.Ipvs.Read().Table.Services.SelectMany(s => s.Destinations).Select(d => IpvsCompiler.Endpoint(d.Key));
 
@@ -143,8 +143,8 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
         {
             // What the master tells (sync_threshold: after the third packet) has to arrive.
             Assert.All(talks, t => Assert.True(t.Goes("one") && t.Goes("two")));
-            Soon.Assert(() => Knows(to, talks), $"{to} knows the connections");
-            Soon.Assert(() => WithoutTimes(_cluster.Network[to].Run("ipvsadm", "-Lnc")) == WithoutTimes(IpvsadmTools.Connections(Known(to), IpvsadmNames.Numeric)), "ipvsadm lists the same connections");
+            Wait.Until(() => Knows(to, talks), $"{to} knows the connections");
+            Wait.Until(() => WithoutTimes(_cluster.Network[to].Run("ipvsadm", "-Lnc")) == WithoutTimes(IpvsadmTools.Connections(Known(to), IpvsadmNames.Numeric)), "ipvsadm lists the same connections");
             _addresses.ForEach(a => _cluster[from].Hold(a.Address, held: false, a.On));
             _addresses.ForEach(a => _cluster[to].Hold(a.Address, held: true, a.On));
             var broken = talks.Where(t => !t.Goes("three")).Select(t => t.Server).ToList();
@@ -172,8 +172,8 @@ public sealed class FailoverTests(ITestOutputHelper output) : IAsyncLifetime
 
     private void AssertRoles(string master, string backup)
     {
-        Soon.Assert(() => Roles(master).SequenceEqual([IpvsSyncState.Master]), $"{master} tells");
-        Soon.Assert(() => Roles(backup).SequenceEqual([IpvsSyncState.Backup]), $"{backup} hears");
+        Wait.Until(() => Roles(master).SequenceEqual([IpvsSyncState.Master]), $"{master} tells");
+        Wait.Until(() => Roles(backup).SequenceEqual([IpvsSyncState.Backup]), $"{backup} hears");
     }
 
     private IEnumerable<IpvsSyncState> Roles(string node) => _cluster.Network[node].Kernel.Ipvs.SyncDaemons().Select(d => d.State);

@@ -42,14 +42,14 @@ public sealed class FixtureTests
                 agents[^1].Director.Follow(topology with { Nodes = [.. reals.Append("director").Select(n => new Node { Name = n, Roles = [n == "director" ? NodeRole.Director : NodeRole.RealServer] })] });
                 // A single director of masquerading has an address inside that the servers are told as their gateway, by hand as ever.
                 if (routed && name != "director")
-                    LabNetwork.Batch(["-n", network[name].Namespace], [$"route add default via {inside}.9"]);
+                    Tool.Ip(network[name].Namespace, [$"route add default via {inside}.9"]);
             }
 
             agents[0].Hold(vip, held: true);
             foreach (var group in topology.Groups)
                 agents[0].Director.Directing(group.Name, running: true);
             var expected = reals.Select(r => r == director ? "director" : r).ToHashSet(StringComparer.Ordinal);
-            Soon.Assert(() => network["client"].Ask(vip, port, reals.Length * 2).ToHashSet(StringComparer.Ordinal).SetEquals(expected), $"all of {servers} answer for {vip}:{port}");
+            Wait.Until(() => network["client"].Ask(vip, port, reals.Length * 2).ToHashSet(StringComparer.Ordinal).SetEquals(expected), $"all of {servers} answer for {vip}:{port}");
             Assert.Equal([network["director"].Hardware], network["client"].WhoHas(vip));
         }
         finally

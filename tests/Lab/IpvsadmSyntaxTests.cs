@@ -60,9 +60,7 @@ public sealed class IpvsadmSyntaxTests : IDisposable
     [Trait("Suite", "extended")]
     public void The_program_takes_the_syntax_after_ipvs_and_through_a_link()
     {
-        var agent = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published
-            ? published
-            : Path.Combine(AppContext.BaseDirectory, "clusterportal-agent");
+        var agent = AgentProgram.Released ?? Path.Combine(AppContext.BaseDirectory, "clusterportal-agent");
         var folder = Directory.CreateTempSubdirectory("cplab-");
         try
         {

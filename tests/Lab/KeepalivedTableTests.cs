@@ -30,7 +30,7 @@ public sealed class KeepalivedTableTests
         using var network = new LabNetwork(("lb", ["192.0.2.1/24"], []));
         using var keepalived = new Keepalived(network["lb"], file);
         var theirs = new HashSet<string>(StringComparer.Ordinal);
-        Soon.Assert(
+        Wait.Until(
             () => (theirs = Lines(network["lb"].Kernel.Ipvs.Read().Table))
                 .Any(line => line.StartsWith("-a -t 198.19.", StringComparison.Ordinal)),
             "keepalived has added the last service");

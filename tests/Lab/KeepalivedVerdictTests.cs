@@ -40,7 +40,7 @@ public sealed class KeepalivedVerdictTests
         using var agent =
             new PairAgents(network, topology with { Nodes = [new Node { Name = PairNetwork.Backup, Roles = [NodeRole.Director] }] });
         foreach (var host in (string[])[PairNetwork.Master, PairNetwork.Backup])
-            agent.Wait(() => Table(network.Hosts[host]) == expected, $"the table of {host} is {expected}");
+            agent.Until(() => Table(network.Hosts[host]) == expected, $"the table of {host} is {expected}");
     }
 
     private static string Http(string lines) => $"HTTP_GET {{\n{Web}url {{\npath /\n{lines}\n}}\n}}";

@@ -33,7 +33,7 @@ public sealed class LdirectordOracleTests
         var exported =
             Exporter.Ldirectord(topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s with { Check = check })] });
         Same(expected, Programmed(network["d2"], exported[0].Text, expected));
-        LabHost.Run("ip", ["netns", "exec", network["d3"].Namespace, "ipvsadm", "-R"], Exporter.Ipvsadm(topology)[0].Text);
+        Tool.Feed(Exporter.Ipvsadm(topology)[0].Text, "ip", "netns", "exec", network["d3"].Namespace, "ipvsadm", "-R");
         Same(expected, Text(network["d3"].Kernel.Ipvs.Read().Table));
     }
 

@@ -32,12 +32,12 @@ public sealed class PairTests(ITestOutputHelper output)
         var before = agents.Log.Count;
         var clock = Stopwatch.StartNew();
         agents.PowerOff(Master);
-        agents.Wait(() => network.Lists(Backup, "web1"), "the backup directs");
+        agents.Until(() => network.Lists(Backup, "web1"), "the backup directs");
         Assert.False(network.Lists(Backup, Master));
-        agents.Wait(() => network.Answering() == "lvs-backup web1 web2", "the three remaining servers answer");
+        agents.Until(() => network.Answering() == "lvs-backup web1 web2", "the three remaining servers answer");
         output.WriteLine($"served again within {clock.Elapsed.TotalSeconds:0.0} s of the power loss");
         Assert.Equal([network.Hosts[Backup].Hardware], network.Hosts["client"].WhoHas(Vip));
-        agents.Wait(() =>
+        agents.Until(() =>
             Told(agents, before, Backup, "check-failed", "after lvs-master was lost"), "the loss of the node fails its check");
         Assert.False(Told(agents, before, Backup, "server-added", Address(Master)), string.Join('\n', agents.Log));
     }
@@ -52,7 +52,7 @@ public sealed class PairTests(ITestOutputHelper output)
             foreach (var director in (string[])[Master, Backup])
                 network.Hosts[director].Run("nft", filtered ? ["-f", "/etc/nftables.conf"] : ["flush", "ruleset"]);
             Assert.DoesNotContain("nobody", network.Answering(), StringComparison.Ordinal);
-            agents.Wait(
+            agents.Until(
                 () => !filtered || network.Hosts[Master].Run("nft", "list", "ruleset").Contains(Vip, StringComparison.Ordinal),
                 "the VIP filter is back");
         }
@@ -64,8 +64,8 @@ public sealed class PairTests(ITestOutputHelper output)
     private static void StopAgent(PairNetwork network, PairAgents agents)
     {
         agents.Kill("web2");
-        agents.Wait(() => agents.Status(Master).Contains("web2 DOWN", StringComparison.Ordinal), "the director misses web2");
-        agents.Wait(() => network.Answering() == "lvs-backup lvs-master web1 web2", "web2 serves without its agent");
+        agents.Until(() => agents.Status(Master).Contains("web2 DOWN", StringComparison.Ordinal), "the director misses web2");
+        agents.Until(() => network.Answering() == "lvs-backup lvs-master web1 web2", "web2 serves without its agent");
         agents.Start("web2");
         agents.WaitUntilWhole();
     }

@@ -80,7 +80,7 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
 
         network.Hosts[Master].Run("ip", "address", "add", Vip + "/32", "dev", "eth0");
         using var keepalived = new Keepalived(network.Hosts[Master], Configuration());
-        Soon.Assert(() => network.Answering() == "lvs-backup lvs-master web1 web2", "keepalived balances");
+        Wait.Until(() => network.Answering() == "lvs-backup lvs-master web1 web2", "keepalived balances");
         return Measure("keepalived", network, () => network.Hosts.Disconnect("web1"), []);
     }
 

@@ -28,15 +28,15 @@ public sealed class SelfTestTests : IAsyncLifetime
         Set("arp_announce", 2);
         Real.Kernel.Addresses.Set(OnLoopback, lifetime: null);
         _cluster.Begin(Cluster.Topology(Cluster.Service(Cluster.Real(1)) with { Port = 80 }), "d1");
-        Soon.Assert(() => _cluster.Client.Ask(Cluster.Vip, 80, 1)[0] == "r1", "it serves");
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 1)[0] == "r1", "it serves");
         await _cluster.AssertSelfTestAsync(ok: true, "Only this node answers", "answers requests");
 
         Set("arp_announce", 0);
-        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) also answers ARP for 10.77.0.50");
+        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:88:00:00:00:03) also answers ARP for 10.77.0.50");
         Set("arp_announce", 2);
 
         Set("arp_ignore", 0);
-        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:77:00:00:00:03) also answers ARP for 10.77.0.50");
+        await _cluster.AssertSelfTestAsync(ok: false, "The real server 10.77.0.3 (02:88:00:00:00:03) also answers ARP for 10.77.0.50");
         Set("arp_ignore", 1);
 
         Real.Kernel.Addresses.Remove(OnLoopback);

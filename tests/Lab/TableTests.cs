@@ -30,29 +30,29 @@ public sealed class TableTests : IAsyncLifetime
 
         _cluster["d1"].Director.Follow(With(TableDrift.Ignore));
         SetWeight(6);
-        Soon.Assert(() => _cluster["d1"].Director.Report.Drift.SequenceEqual([$"{Web}, server 10.77.0.3:80: weight is 6, expected 1"]), "the drift is shown, field by field");
+        Wait.Until(() => _cluster["d1"].Director.Report.Drift.SequenceEqual([$"{Web}, server 10.77.0.3:80: weight is 6, expected 1"]), "the drift is shown, field by field");
         Assert.Equal(6u, Weight());
 
         // An agent that was away sees the same, and changes nothing.
         await _cluster.StopAsync("d1");
         var before = Host.Run("ipvsadm", "-Sn");
         _cluster.Begin(With(TableDrift.Ignore), "d1");
-        Soon.Assert(() => _cluster["d1"].Director.Report.Drift.Count == 1, "the drift is known after a restart");
+        Wait.Until(() => _cluster["d1"].Director.Report.Drift.Count == 1, "the drift is known after a restart");
         Assert.Equal(before, Host.Run("ipvsadm", "-Sn"));
 
         _cluster["d1"].Director.Follow(With(TableDrift.Adopt));
-        Soon.Assert(() => _cluster["d1"].Director.Report is { Drift.Count: 0, Services.Count: 2 }, "adopted drift is none");
+        Wait.Until(() => _cluster["d1"].Director.Report is { Drift.Count: 0, Services.Count: 2 }, "adopted drift is none");
         Assert.Equal(6u, Weight());
 
         await _cluster.StopAsync("d1");
         _cluster.Begin(With(TableDrift.Adopt), "d1");
-        Soon.Assert(() => _cluster["d1"].Director.Report is { Drift.Count: 0, Services.Count: 2 }, "nor after a restart");
+        Wait.Until(() => _cluster["d1"].Director.Report is { Drift.Count: 0, Services.Count: 2 }, "nor after a restart");
         Assert.Equal(6u, Weight());
 
         // Its declaration went while the agent was down: it is still ours, and the foreign one is not.
         await _cluster.StopAsync("d1");
         _cluster.Start("d1").Director.Follow(With(TableDrift.Repair) with { VirtualServices = [] });
-        Soon.Assert(() => Host.Run("ipvsadm", "-Sn") == "-A -t 10.77.0.99:25 -s rr\n", "only the foreign service stays");
+        Wait.Until(() => Host.Run("ipvsadm", "-Sn") == "-A -t 10.77.0.99:25 -s rr\n", "only the foreign service stays");
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class TableTests : IAsyncLifetime
         var good = Cluster.Service(Cluster.Real(1));
         var topology = Cluster.Topology(good);
         _cluster.Begin(topology with { VirtualServices = [good with { Name = "bad", Port = 81, Scheduler = "nosuch" }, good] }, "d1");
-        Soon.Assert(() => _cluster["d1"].Row("bad") is { Refused.Count: 1 }, "the refusal stands at its service");
+        Wait.Until(() => _cluster["d1"].Row("bad") is { Refused.Count: 1 }, "the refusal stands at its service");
         Assert.Contains("the kernel has no scheduler nosuch", _cluster["d1"].Row("bad")!.Refused[0], StringComparison.Ordinal);
         Assert.Empty(_cluster["d1"].Row("web")!.Refused);
         Assert.Equal(1u, Weight());
@@ -74,12 +74,12 @@ public sealed class TableTests : IAsyncLifetime
         var service = Cluster.Service(Cluster.Real(1));
         var director = new DirectorResource { Name = "lvs", Conntrack = true, SyncDaemon = new SyncDaemon { Interface = "eth1", MaxLength = 500 } };
         _cluster.Start("d1").Director.Follow(Cluster.Topology(service, director));
-        Soon.Assert(() => _cluster["d1"].Director.Warnings.Any(w => w.Contains("backup sync daemon (mcast=eth1, syncid=0, maxlen=1024", StringComparison.Ordinal)), "what the kernel keeps otherwise is said");
+        Wait.Until(() => _cluster["d1"].Director.Warnings.Any(w => w.Contains("backup sync daemon (mcast=eth1, syncid=0, maxlen=1024", StringComparison.Ordinal)), "what the kernel keeps otherwise is said");
         Assert.Equal("1", Conntrack());
         await _cluster.StopAsync("d1");
         Assert.Single(Host.Kernel.Ipvs.SyncDaemons());
         _cluster.Start("d1").Director.Follow(Cluster.Topology(service));
-        Soon.Assert(() => Host.Kernel.Ipvs.SyncDaemons().Count == 0 && Conntrack() == "0", "both are as before");
+        Wait.Until(() => Host.Kernel.Ipvs.SyncDaemons().Count == 0 && Conntrack() == "0", "both are as before");
     }
 
     [Fact]
@@ -94,16 +94,16 @@ public sealed class TableTests : IAsyncLifetime
         using var talk = Enumerable.Range(0, 4).Select(_ => _cluster.Client.Connect(Cluster.Vip, 80)).First(c => c!.Server == "r1")!;
         var drained = service with { RealServers = [service.RealServers[0] with { Drain = true }, service.RealServers[1]] };
         _cluster["d1"].Director.Follow(Cluster.Topology(drained));
-        Soon.Assert(() => Weight() == 0, "no new connections");
+        Wait.Until(() => Weight() == 0, "no new connections");
         Assert.Equal(["r2", "r2", "r2"], _cluster.Client.Ask(Cluster.Vip, 80, 3));
         Assert.True(talk.Goes("still there?"));
 
         // The kernel keeps a closed connection for two minutes (TIME_WAIT): the deadline ends the wait.
         _cluster["d1"].Director.Follow(Cluster.Topology(drained with { DrainSeconds = 1 }));
-        Soon.Assert(() => Weight() is null, "it has left the table");
+        Wait.Until(() => Weight() is null, "it has left the table");
         _cluster["d1"].Director.Follow(Cluster.Topology(service));
-        Soon.Assert(() => Weight() is > 0 and < 100, "it begins with little");
-        Soon.Assert(() => Weight() == 100, "it has its weight again");
+        Wait.Until(() => Weight() is > 0 and < 100, "it begins with little");
+        Wait.Until(() => Weight() == 100, "it has its weight again");
     }
 
     private string? Conntrack() => Host.Do(() => Host.Kernel.Settings.Read("net/ipv4/vs/conntrack"));
@@ -113,7 +113,7 @@ public sealed class TableTests : IAsyncLifetime
     private uint? Weight() => Host.Kernel.Ipvs.Read().Table.Services.FirstOrDefault(s => s.Service.Key.Port == 80)
         ?.Destinations.FirstOrDefault(d => d.Key.Address.Equals(IPAddress.Parse("10.77.0.3")))?.Weight;
 
-    private void AssertWeight(uint weight) => Soon.Assert(() => Weight() == weight, $"the weight is {weight}");
+    private void AssertWeight(uint weight) => Wait.Until(() => Weight() == weight, $"the weight is {weight}");
 
     private void SetWeight(int weight) => Host.Run("ipvsadm", "-e", "-t", Web, "-r", "10.77.0.3:80", "-g", "-w", weight.ToString(provider: null));
 }

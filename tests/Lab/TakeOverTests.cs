@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Lab.Tests.Pair;
 using ClusterPortal.Shared.CutOver;
@@ -61,7 +60,7 @@ public sealed class TakeOverTests : IDisposable
         server.Serve(80);
         using var keepalived = new Keepalived(director, $"virtual_server {Vip} 80 {{\nlb_algo rr\nlb_kind NAT\nprotocol TCP\nalpha\n"
             + "delay_loop 1\n" + string.Concat(Ports.Select(p => $"real_server 10.77.1.2 {p} {{\nTCP_CHECK {{\n}}\n}}\n")) + "}\n");
-        Soon.Assert(() => director.Run("ipvsadm", "-Sn").Contains("10.77.1.2:80", StringComparison.Ordinal), "keepalived's table");
+        Wait.Until(() => director.Run("ipvsadm", "-Sn").Contains("10.77.1.2:80", StringComparison.Ordinal), "keepalived's table");
         var table = director.Run("ipvsadm", "-Sn");
         using var connection = _network["client"].Connect(Vip, 80)!;
 
@@ -97,9 +96,7 @@ public sealed class TakeOverTests : IDisposable
         state.WriteIdentity(portal.Identity(host.Name));
         state.WriteKeyRing(Samples.Keys());
         state.WriteRevision(portal.Revision(topology: Topology));
-        string[] agent = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published
-            ? [published]
-            : ["env", "DOTNET_TieredCompilation=1", Path.Combine(AppContext.BaseDirectory, "clusterportal-agent")];
+        string[] agent = ["env", "DOTNET_TieredCompilation=1", .. AgentProgram.Command];
         _agent = Process.Start("ip", ["netns", "exec", host.Namespace, .. agent, "run", "--state-dir", _state]);
     }
 }

@@ -36,7 +36,7 @@ public sealed class TrafficTests : IAsyncLifetime
     {
         // The real servers know the inner network alone, and a way out of it that does not lead through the director.
         foreach (var real in Reals)
-            LabNetwork.Batch(["-n", _cluster.Network[real].Namespace], ["link set eth0 down", "route add default via 10.77.1.99"]);
+            Tool.Ip(_cluster.Network[real].Namespace, ["link set eth0 down", "route add default via 10.77.1.99"]);
         var service = Cluster.Service(Cluster.Real(1, ForwardingMethod.Masq, "10.77.1."), Cluster.Real(2, ForwardingMethod.Masq, "10.77.1."));
         var topology = Cluster.Topology(service);
         var group = topology.Groups[0];
@@ -47,7 +47,7 @@ public sealed class TrafficTests : IAsyncLifetime
         await AssertSelfTestAsync(service);
         foreach (var real in Reals)
             _cluster[real].Director.Follow(topology with { VirtualServices = [] });
-        Soon.Assert(() => Reals.All(r => _cluster.Network[r].Run("ip", "route", "show", "default").StartsWith("default via 10.77.1.99 ", StringComparison.Ordinal)), "both have their way out again");
+        Wait.Until(() => Reals.All(r => _cluster.Network[r].Run("ip", "route", "show", "default").StartsWith("default via 10.77.1.99 ", StringComparison.Ordinal)), "both have their way out again");
     }
 
     [Fact]
@@ -59,12 +59,12 @@ public sealed class TrafficTests : IAsyncLifetime
         _cluster.AssertServed();
 
         _cluster.Begin(Cluster.Topology(marked with { Persistence = new Persistence(60) }), "d1");
-        Soon.Assert(() => _cluster.Client.Ask(Cluster.Vip, 80, 6).Distinct().Count() == 1, "one client keeps one server");
+        Wait.Until(() => _cluster.Client.Ask(Cluster.Vip, 80, 6).Distinct().Count() == 1, "one client keeps one server");
 
         _cluster.Begin(Cluster.Topology(marked with { OnePacket = true }), "d1");
         foreach (var real in Reals)
             _cluster.Network[real].ServeDatagrams(IPAddress.Parse(Cluster.Vip), 5353);
-        Soon.Assert(() => _cluster.Client.AskByDatagram(Cluster.Vip, 5353, 4).ToHashSet().SetEquals(["r1", "r2"]), "packets of one socket go to both servers");
+        Wait.Until(() => _cluster.Client.AskByDatagram(Cluster.Vip, 5353, 4).ToHashSet().SetEquals(["r1", "r2"]), "packets of one socket go to both servers");
     }
 
     private static readonly Comparer<IpvsDestination> ByAddress = Comparer<IpvsDestination>.Create((a, b) => string.CompareOrdinal(a.Key.ToString(), b.Key.ToString()));
@@ -76,7 +76,7 @@ public sealed class TrafficTests : IAsyncLifetime
         service = service with { DrainSeconds = 1 }; // the servers of the way before leave soon
         _cluster.Begin(Cluster.Topology(service), "d1", "r1", "r2");
         var wanted = IpvsCompiler.Compile(service, (_, _) => true);
-        Soon.Assert(() => _cluster.Network["d1"].Kernel.Ipvs.Read().Table.Services.Any(s => s.Service == wanted.Service && s.Destinations.Order(ByAddress).SequenceEqual(wanted.Destinations)), "the table is as declared");
+        Wait.Until(() => _cluster.Network["d1"].Kernel.Ipvs.Read().Table.Services.Any(s => s.Service == wanted.Service && s.Destinations.Order(ByAddress).SequenceEqual(wanted.Destinations)), "the table is as declared");
         _cluster.AssertServed(service.Address!);
         await AssertSelfTestAsync(service);
     }

@@ -21,11 +21,11 @@ public sealed class VrfTests
     [Fact]
     public void Heartbeats_use_the_VRF_of_their_address()
     {
-        LabHost.Run("modprobe", ["vrf"], input: "");
+        Tool.Run("modprobe", "vrf");
         using var network = new LabNetwork(("a", ["10.77.0.1/24"], ["10.77.1.1/24"]), ("b", ["10.77.0.2/24"], ["10.77.1.2/24"]));
         foreach (var (i, node) in Nodes.Index())
         {
-            LabNetwork.Batch(["-n", network[node.Name].Namespace],
+            Tool.Ip(network[node.Name].Namespace,
             [
                 "link add red type vrf table 10", "link set red up", "link set eth0 master red",
                 $"address add fd77::{i + 1}/64 dev eth0 nodad",
@@ -38,7 +38,7 @@ public sealed class VrfTests
         {
             using var here = network["a"].Do(() => UdpPath.Open(path, "a", Nodes));
             using var there = network["b"].Do(() => UdpPath.Open(path, "b", Nodes));
-            Soon.Assert(() => Arrives(here, there, 1) && Arrives(there, here, 2), $"{path.Name} works in both directions");
+            Wait.Until(() => Arrives(here, there, 1) && Arrives(there, here, 2), $"{path.Name} works in both directions");
         }
     }
 

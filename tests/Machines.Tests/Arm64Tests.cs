@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using static ClusterPortal.Machines.Tests.PackagedPair;
 
 namespace ClusterPortal.Machines.Tests;

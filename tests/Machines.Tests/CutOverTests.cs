@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;

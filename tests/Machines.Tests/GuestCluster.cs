@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -81,14 +81,8 @@ internal sealed class MachineLab : IDisposable
     public string Console(int guest) => Must("console", guest);
 
     /// <summary>A failure shows the end of each guest's console and journal.</summary>
-    public void Until(Func<bool> condition, string otherwise)
-    {
-        for (var waiting = Stopwatch.StartNew(); !condition(); Thread.Sleep(500))
-        {
-            if (waiting.Elapsed > Patience)
-                Assert.Fail($"After {Patience.TotalSeconds} s {otherwise}.\n{string.Join('\n', Guests.Select(Describe))}");
-        }
-    }
+    public void Until(Func<bool> condition, string otherwise) =>
+        Wait.Until(condition, () => $"{otherwise}.\n{string.Join('\n', Guests.Select(Describe))}", Patience, pauseMs: 500);
 
     public void Dispose() => Must("down", 1);
 

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Machines.Tests.GuestCluster;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using static ClusterPortal.Machines.Tests.PackagedPair;
 
 namespace ClusterPortal.Machines.Tests;

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Tests;
 
 namespace ClusterPortal.Machines.Tests;
 
@@ -33,7 +32,7 @@ internal sealed class PackagedPair : IDisposable
         Lab = new MachineLab(File.ReadAllText(_data["run/lab"]).Trim(), 4);
     }
 
-    public int Port { get; } = FreePort();
+    public int Port { get; } = Ports.Reserve();
 
     public MachineLab Lab { get; }
 
@@ -85,13 +84,6 @@ internal sealed class PackagedPair : IDisposable
         _up.Dispose();
         Lab.Dispose();
         _data.Dispose();
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
     private string[] Answers() => [.. File.ReadAllLines(_data["log/client.log"]).Select(line => line.Split(' ')[^1])];

@@ -71,7 +71,7 @@ public sealed class PastTests(PortalFixture portal)
         Task ShownAsync(LiveCluster of, Func<ClusterStatus, bool> isSo, TimeSpan meanwhile = default)
         {
             var at = time.GetUtcNow() + second;
-            return Eventually.TrueAsync(
+            return Wait.UntilAsync(
                 async () =>
                 {
                     time.Advance(meanwhile);

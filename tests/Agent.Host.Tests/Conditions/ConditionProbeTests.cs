@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Linux.Memory;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -47,7 +46,7 @@ public sealed class ConditionProbeTests : IDisposable
         using var process = Process.Start(program, ["600", "1"]);
         try
         {
-            Scripts.Until(() => Read(byName).Passes);
+            Wait.Until(() => Read(byName).Passes);
             ProcessCondition[] passing =
             [
                 byLine with { FullCommand = true }, byLine with { Arguments = ["600", "1"] },
@@ -68,7 +67,7 @@ public sealed class ConditionProbeTests : IDisposable
             process.Kill();
         }
 
-        Scripts.Until(() => !Read(byName).Passes);
+        Wait.Until(() => !Read(byName).Passes);
     }
 
     [RootFact]

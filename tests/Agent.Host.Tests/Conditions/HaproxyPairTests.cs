@@ -1,6 +1,5 @@
 using System.Text;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 
@@ -29,14 +28,14 @@ public sealed class HaproxyPairTests
     {
         using var hosts = new SeparateHosts(2);
         var seen = new List<string>();
-        foreach (var host in hosts.Lab.Hosts)
+        foreach (var host in hosts.Network.Hosts)
         {
             Write(hosts, host);
             Haproxy(hosts, host, running: true);
         }
 
         if (imported)
-            hosts.StartAgents(Import(hosts));
+            hosts.StartAll(Import(hosts));
         else
             Array.ForEach([1, 2], host => Keepalived(hosts, host, running: true));
         Expect(owner: 1, served: true);
@@ -57,8 +56,6 @@ public sealed class HaproxyPairTests
 
         hosts.PowerOff(1);
         Expect(owner: 2, served: true, compareRoleOf: 2);
-        if (imported)
-            Assert.Empty(hosts.Observer.Doubles);
         return seen;
 
         void Standby(bool on)
@@ -73,7 +70,7 @@ public sealed class HaproxyPairTests
         {
             hosts.WaitForOwner(owner);
             hosts.Until(() => Fetch(hosts) == (served ? $"lb{owner}" : ""), $"the client does not get its page from lb{owner}");
-            foreach (var host in compareRoleOf is { } only ? [only] : hosts.Lab.Hosts)
+            foreach (var host in compareRoleOf is { } only ? [only] : hosts.Network.Hosts)
             {
                 var role = host == owner ? "MASTER" : "BACKUP";
                 hosts.Until(() => hosts.Lines(host, "roles") is [.., var last]
@@ -91,7 +88,7 @@ public sealed class HaproxyPairTests
         {
             Name = "lab",
             AcceptSplitRisk = true,
-            Files = [.. hosts.Lab.Hosts.Select(host =>
+            Files = [.. hosts.Network.Hosts.Select(host =>
                 new ImportFile($"keepalived-lb{host}.conf", File.ReadAllBytes(hosts.Own(host, "keepalived.conf"))))],
         });
         Assert.DoesNotContain(report.Lines, line => line.Outcome is ImportOutcome.Error or ImportOutcome.Warning);

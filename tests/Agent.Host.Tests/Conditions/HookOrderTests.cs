@@ -28,7 +28,7 @@ public sealed class HookOrderTests : IDisposable
             (NotifyEvent.Shutdown, "echo gone"));
         Run(hooks, NotifyEvent.Start, NotifyEvent.Stop);
         hooks.Shutdown(TimeSpan.Zero);
-        Scripts.Until(() => Log.Length == 4);
+        Wait.Until(() => Log.Length == 4);
         Assert.Equal(["master", "second", "backup", "gone"], Log);
     }
 
@@ -45,11 +45,11 @@ public sealed class HookOrderTests : IDisposable
         using var first = Runner(Short, scripts);
         using var second = Runner(Short, scripts);
         Run(first, NotifyEvent.Start);
-        Scripts.Until(() => Log.Length == 1);
+        Wait.Until(() => Log.Length == 1);
         if (agentRestarts)
             first.Dispose();
         Run(agentRestarts ? second : first, NotifyEvent.Stop);
-        Scripts.Until(() => Log.Length == 2);
+        Wait.Until(() => Log.Length == 2);
         Assert.Equal(["master", "backup"], Log);
     }
 
@@ -61,7 +61,7 @@ public sealed class HookOrderTests : IDisposable
         for (var i = 0; i < 100; i++)
             Run(hooks, NotifyEvent.Start, NotifyEvent.Stop);
         Run(hooks, NotifyEvent.Fault);
-        Scripts.Until(() => Log.Length == 1);
+        Wait.Until(() => Log.Length == 1);
         Assert.Equal(["fault"], Log);
     }
 

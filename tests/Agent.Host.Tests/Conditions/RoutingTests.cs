@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Conditions;
@@ -13,7 +12,7 @@ public sealed class RoutingTests
         using var hosts = new SeparateHosts(3);
         hosts.Run(2, "ip link set eth0 down; ip link set eth0 name ens33; ip link set ens33 up");
         hosts.Run(1, "ip route add 10.78.0.0/24 via 10.88.0.100");
-        var vip = LabCluster.Vip.ToString();
+        var vip = AgentCluster.Vip.ToString();
         var topology = SeparateHosts.Trio(new Group
         {
             Name = "web",
@@ -32,7 +31,7 @@ public sealed class RoutingTests
         // An instance without addresses, whose script claims one from a cloud provider.
         var hook = new NotifyHook { On = NotifyEvent.Start, Command = ["/bin/touch", hosts.Here + "/claimed"] };
         topology = topology with { Groups = [.. topology.Groups, new Group { Name = "cloud", Notify = [hook] }] };
-        hosts.StartAgents(topology);
+        hosts.StartAll(topology);
         Routed(1, "eth0");
         hosts.Run(1, "ip rule del priority 1000");
         Routed(1, "eth0");

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -13,14 +12,14 @@ public sealed class SelfHealingTests
     private const int Client = 4;
 
     private static readonly IpResource Vip =
-        new() { Name = "vip", Address = LabCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
+        new() { Name = "vip", Address = AgentCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
 
     [RootFact]
     public void An_interface_that_comes_late_or_again_makes_its_node_a_candidate()
     {
         const string make = "ip link add link eth0 name svc0 type macvlan mode bridge; ip link set svc0 up";
         using var hosts = new SeparateHosts(3);
-        hosts.StartAgents(
+        hosts.StartAll(
             SeparateHosts.Trio(new Group { Name = "web", Resources = [Vip with { Interface = "svc0", PrefixLength = 32 }] }));
         hosts.WaitForStatus(1, "web vip failing, rules this node out: there is no interface svc0");
         hosts.WaitForStatus(1, "a ruled-out (host vip); b ruled-out (host vip)");
@@ -56,15 +55,15 @@ public sealed class SelfHealingTests
         };
         var route = new RouteResource { Name = "back", Destination = "10.78.0.0/24", Via = "10.88.0.100" };
         var group = new Group { Name = "web", Resources = [service, Vip, route] };
-        hosts.StartAgents(SeparateHosts.Trio(group));
+        hosts.StartAll(SeparateHosts.Trio(group));
         hosts.WaitForStatus(1, "the cluster tries again by itself");
         File.WriteAllText(hosts.Own(2, "repaired"), "");
         hosts.WaitForOwner(2);
         hosts.WaitForStatus(2, "web started");
-        var (calls, failures) = (hosts.Lines(2, "calls"), hosts.Events(2, EventKind.GroupFailed));
+        var (calls, failures) = (hosts.Lines(2, "calls"), hosts.Events(2, EventKind.GroupFailed).Count);
 
         hosts.Run(2, "ip route flush 10.78.0.0/24");
-        hosts.Until(() => hosts.Events(2, EventKind.RouteRestored) == 1, "the route is not restored");
+        hosts.Until(() => hosts.Events(2, EventKind.RouteRestored).Count == 1, "the route is not restored");
         Assert.Contains("via 10.88.0.100", hosts.Run(2, "ip route show 10.78.0.0/24"), StringComparison.Ordinal);
 
         hosts.Revise(3,
@@ -72,7 +71,6 @@ public sealed class SelfHealingTests
         hosts.Until(() =>
             hosts.Run(Client, "ping -c 1 -W 1 10.88.0.51 || true").Contains(" 1 received", StringComparison.Ordinal), "no second VIP");
         Assert.Equal(calls, hosts.Lines(2, "calls"));
-        Assert.Equal((2, 0, failures), (hosts.Owner, hosts.Events(2, EventKind.AddressRemoved), hosts.Events(2, EventKind.GroupFailed)));
-        Assert.Empty(hosts.Observer.Doubles);
+        Assert.Equal((2, 0, failures), (hosts.Owner, hosts.Events(2, EventKind.AddressRemoved).Count, hosts.Events(2, EventKind.GroupFailed).Count));
     }
 }

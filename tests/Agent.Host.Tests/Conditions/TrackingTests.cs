@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -10,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Tests.Conditions;
 public sealed class TrackingTests
 {
     private static readonly IpResource Vip =
-        new() { Name = "vip", Address = LabCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
+        new() { Name = "vip", Address = AgentCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
 
     [RootFact]
     public void Scripts_files_and_interfaces_move_the_group_and_a_hook_that_hangs_delays_nothing()
@@ -19,7 +18,7 @@ public sealed class TrackingTests
         // "once" fails a single run, "hang" every run by its timeout.
         var script = $"cd {hosts.Here}; echo >>runs; test ! -e hang || sleep 600; ! rm once 2>/dev/null && test ! -e broken";
         hosts.Run(1, "ip link add uplink type veth peer name far; ip link set uplink up; ip link set far up");
-        hosts.StartAgents(SeparateHosts.Trio(new Group
+        hosts.StartAll(SeparateHosts.Trio(new Group
         {
             Name = "web",
             Resources = [Vip],
@@ -50,7 +49,7 @@ public sealed class TrackingTests
         hosts.Until(() => !File.Exists(hosts.Own(1, "once")), "the script does not run");
         var runs = hosts.Lines(1, "runs").Length;
         hosts.Until(() => hosts.Lines(1, "runs").Length > runs + 3, "the script does not run");
-        Assert.Equal((1, 0), (hosts.Owner, hosts.Events(1, EventKind.GroupStopping)));
+        Assert.Equal((1, 0), (hosts.Owner, hosts.Events(1, EventKind.GroupStopping).Count));
 
         File.WriteAllText(hosts.Own(1, "hang"), "");
         hosts.WaitForOwner(2);
@@ -69,8 +68,7 @@ public sealed class TrackingTests
         hosts.Run(1, "ip link set far down");
         hosts.WaitForOwner(2);
         Assert.Empty(hosts.Lines(3, "runs").Concat(hosts.Lines(3, "roles")));
-        Assert.Equal(0, hosts.Events(1, EventKind.GroupFailed) + hosts.Events(2, EventKind.GroupFailed));
-        Assert.Empty(hosts.Observer.Doubles);
+        Assert.Equal(0, hosts.Events(1, EventKind.GroupFailed).Count + hosts.Events(2, EventKind.GroupFailed).Count);
     }
 
     /// <summary>The resource is as the first release's import stored a vrrp_script.</summary>
@@ -87,7 +85,7 @@ public sealed class TrackingTests
             Monitor = ["/usr/bin/test", "!", "-e", hosts.Here + "/broken"],
             MonitorIntervalMs = 200,
         };
-        hosts.StartAgents(SeparateHosts.Trio(new Group { Name = "web", Resources = [stored, Vip], FailureTimeoutMs = 60_000 }));
+        hosts.StartAll(SeparateHosts.Trio(new Group { Name = "web", Resources = [stored, Vip], FailureTimeoutMs = 60_000 }));
         hosts.WaitForOwner(1);
         hosts.Ask(1, "standby");
         hosts.WaitForOwner(2);
@@ -99,7 +97,6 @@ public sealed class TrackingTests
         File.Delete(hosts.Own(2, "broken"));
         hosts.WaitForOwner(2);
         Assert.Equal(0,
-            hosts.Lab.Hosts.Sum(host => hosts.Events(host, EventKind.GroupBlocked) + hosts.Events(host, EventKind.GroupFailed)));
-        Assert.Empty(hosts.Observer.Doubles);
+            hosts.Network.Hosts.Sum(host => hosts.Events(host, EventKind.GroupBlocked).Count + hosts.Events(host, EventKind.GroupFailed).Count));
     }
 }

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Host.Tests.CutOver;
 
@@ -15,18 +14,18 @@ internal sealed class ClientTraffic : IDisposable
     private readonly Process _ping;
     private readonly List<int> _replies = [];
 
-    public ClientTraffic(Lab lab, int client)
+    public ClientTraffic(TestNetwork lab, int client)
     {
         using NamespaceThread near = new(lab.Host(client)), far = new(lab.Host(1));
         using var listener = far.Run(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
         listener.Bind(new IPEndPoint(IPAddress.Any, 80));
         listener.Listen();
         _client = near.Run(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
-        _client.Connect(LabCluster.Vip, 80);
+        _client.Connect(AgentCluster.Vip, 80);
         _server = listener.Accept();
         _client.ReceiveTimeout = _server.ReceiveTimeout = 120_000;
         _ping = Process.Start(
-            new ProcessStartInfo("ip", ["netns", "exec", lab.Host(client), "ping", "-ni", "0.005", LabCluster.Vip.ToString()])
+            new ProcessStartInfo("ip", ["netns", "exec", lab.Host(client), "ping", "-ni", "0.005", AgentCluster.Vip.ToString()])
             {
                 UseShellExecute = false,
                 RedirectStandardOutput = true,
@@ -65,7 +64,7 @@ internal sealed class ClientTraffic : IDisposable
     private void WaitForReply()
     {
         var before = _replies.Count;
-        LabCluster.Wait(() => _replies.Count > before, () => "the VIP does not answer");
+        Wait.Until(() => _replies.Count > before, () => "the VIP does not answer");
     }
 
     private void Note(string line)

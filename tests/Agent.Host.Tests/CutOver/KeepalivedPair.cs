@@ -9,18 +9,16 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Tests.CutOver;
 
 /// <summary>Hosts a and b with Debian's keepalived and a service on a, agents beside them, and a client on a third host.</summary>
-internal sealed class KeepalivedPair : IDisposable
+internal sealed class KeepalivedPair : AgentCluster
 {
     public const int Client = 3;
 
-    private readonly TemporaryFolder _folder = new();
-    private readonly Samples _samples = new();
-    private readonly KeyRing _keys = Samples.Keys();
-    private readonly Dictionary<int, Process> _agents = [];
-    private RevisionEnvelope? _revision;
+    private bool _running;
 
     public KeepalivedPair(int initdeadMs = 60_000)
+        : base(hosts: 2)
     {
+        Wrapper = _ => ["env", "DOTNET_TieredCompilation=1"];
         // The hosts share their files, so each one's service is a file named after its MAC address.
         var running = ServiceFile;
         string[] Script(string line) => ["sh", "-c", line];
@@ -29,7 +27,7 @@ internal sealed class KeepalivedPair : IDisposable
             Name = "lab",
             Timing = new Timing { KeepaliveMs = 200, WarntimeMs = 2_000, DeadtimeMs = 8_000, InitdeadMs = initdeadMs },
             Quorum = new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true },
-            Nodes = [.. Lab.Hosts.Select(NodeOf)],
+            Nodes = [.. Network.Hosts.Select(NodeOf)],
             Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
             Groups =
             [
@@ -40,7 +38,7 @@ internal sealed class KeepalivedPair : IDisposable
                         .Select(on => new NotifyHook { On = on, Command = Script($"echo hook >>{JournalFile}") })],
                     Resources =
                     [
-                        new IpResource { Name = "ip", Address = LabCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" },
+                        new IpResource { Name = "ip", Address = AgentCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" },
                         new CommandResource
                         {
                             Name = "service",
@@ -58,8 +56,6 @@ internal sealed class KeepalivedPair : IDisposable
         Run(1, "tc qdisc add dev eth0 clsact");
     }
 
-    public Lab Lab { get; } = new(hosts: 2);
-
     public ClusterTopology Topology { get; private set; }
 
     /// <value>What was started, stopped or notified since the beginning, by an agent or by keepalived as it stops.</value>
@@ -69,19 +65,19 @@ internal sealed class KeepalivedPair : IDisposable
         (node, command) =>
             Task.Run(() => ControlClient.CutOver(StateOf(node[0] - 'a' + 1), command)), TimeProvider.System, CancellationToken.None);
 
-    public TakeOver TakeOver => new(Topology, _revision!.Number, Nodes);
+    public TakeOver TakeOver => new(Topology, Revision!.Number, Nodes);
 
     /// <value>For the shell: the file that exists while the service runs on this host.</value>
-    public string ServiceFile => _folder["running-"] + "$(cat /sys/class/net/eth0/address)";
+    public string ServiceFile => PathOf("running-") + "$(cat /sys/class/net/eth0/address)";
 
-    private string JournalFile => _folder["journal"];
+    private string JournalFile => PathOf("journal");
 
     /// <summary>Priority 255 makes a the master without waiting, so the adverts can be slow enough for a busy machine.</summary>
     public void StartKeepalived()
     {
-        foreach (var host in Lab.Hosts)
+        foreach (var host in Network.Hosts)
         {
-            var file = _folder[$"keepalived{host}.conf"];
+            var file = PathOf($"keepalived{host}.conf");
             File.WriteAllText(file, $$"""
                 vrrp_instance web {
                     state {{(host == 1 ? "MASTER" : "BACKUP")}}
@@ -90,7 +86,7 @@ internal sealed class KeepalivedPair : IDisposable
                     virtual_router_id 7
                     advert_int 10
                     virtual_ipaddress {
-                        {{LabCluster.Vip}}/24
+                        {{AgentCluster.Vip}}/24
                     }
                     notify_stop "/bin/sh -c 'echo released >>{{JournalFile}}'" root
                 }
@@ -98,41 +94,26 @@ internal sealed class KeepalivedPair : IDisposable
             Run(host, $"keepalived --vrrp -f {file} -p {file}.pid -r {file}.vrrp.pid </dev/null >/dev/null 2>&1");
         }
 
-        LabCluster.Wait(() => HasVip(1) && Keepaliveds(2).Length == 2, () => "keepalived has not started");
+        Wait.Until(() => HasVip(1) && Keepaliveds(2).Length == 2, () => "keepalived has not started");
     }
 
     /// <summary>Agents that run are stopped first.</summary>
     public async Task StartAgentsAsync(Func<ClusterTopology, ClusterTopology>? change = null)
     {
         StopAgents();
-        if (_revision is null || change is not null)
-        {
-            Topology = change?.Invoke(Topology) ?? Topology;
-            _revision = _revision is null ? _samples.Revision(topology: Topology)
-                : _samples.Revision(_revision.Number + 1, _revision.Hash, Topology);
-        }
-
-        foreach (var host in Lab.Hosts)
-        {
-            var state = StateDirectory.Open(StateOf(host));
-            if (state.ReadIdentity() is null)
-                state.WriteIdentity(_samples.Identity(LabCluster.NameOf(host)));
-            state.WriteKeyRing(_keys);
-            state.WriteRevision(_revision);
-            _agents[host] = Lab.StartAgent(host, StateOf(host), _folder[$"{host}.log"], "env", "DOTNET_TieredCompilation=1");
-        }
-
-        foreach (var host in Lab.Hosts)
-            LabCluster.Wait(() => Answers(host), () => "no agent answers");
+        StartAll(Topology = change?.Invoke(Topology) ?? Topology);
+        _running = true;
+        foreach (var host in Network.Hosts)
+            Wait.Until(() => Answers(host), () => "no agent answers");
         await InspectAsync();
     }
 
     public void StopAgents()
     {
-        foreach (var agent in _agents.Values)
-            Lab.Signal(agent, "TERM");
-        Assert.All(_agents.Values, agent => Assert.True(agent.WaitForExit(TimeSpan.FromMinutes(2))));
-        _agents.Clear();
+        var agents = _running ? Network.Hosts.Select(host => this[host]).ToList() : [];
+        agents.ForEach(agent => Tool.Signal(agent, "TERM"));
+        Assert.All(agents, agent => Assert.True(agent.WaitForExit(Wait.Patience)));
+        _running = false;
     }
 
     public async Task<(CutOverReport A, CutOverReport B)> InspectAsync()
@@ -141,38 +122,14 @@ internal sealed class KeepalivedPair : IDisposable
         return (answers["a"].Report!, answers["b"].Report!);
     }
 
-    public string StateOf(int host) => _folder[$"{host}"];
+    public bool HasVip(int host) => Run(host, "ip -o address").Contains($" {AgentCluster.Vip}/", StringComparison.Ordinal);
 
-    public string Ask(int host, string verb) => ControlClient.Ask(StateOf(host), new ControlRequest(verb)).Text ?? "";
-
-    public string Run(int host, string line) => VipCluster.RunIn(Lab.Host(host), line);
-
-    public bool HasVip(int host) => Run(host, "ip -o address").Contains($" {LabCluster.Vip}/", StringComparison.Ordinal);
-
-    public string[] Keepaliveds(int host) => Run(Client, $"for p in $(ip netns pids {Lab.Host(host)}); do "
+    public string[] Keepaliveds(int host) => Run(Client, $"for p in $(ip netns pids {Network.Host(host)}); do "
         + "if grep -qsx keepalived /proc/$p/comm; then echo $p; fi; done").Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>All that an agent might change, on both hosts.</summary>
-    public string Kernels() => string.Concat(Lab.Hosts.Select(host => Run(host,
+    public string Kernels() => string.Concat(Network.Hosts.Select(host => Run(host,
         "ip -4 address; ip -4 route; nft list ruleset; tc qdisc; grep -r . /proc/sys/net/ipv4/conf; ss -Hlun")));
-
-    public string Logs() =>
-        string.Join('\n', Directory.GetFiles(_folder[""], "*.log").Select(log => $"== {log}\n{File.ReadAllText(log)}"));
-
-    public void Dispose()
-    {
-        Lab.Dispose();
-        _folder.Dispose();
-        _samples.Dispose();
-    }
-
-    private static Node NodeOf(int host) => new()
-    {
-        Name = LabCluster.NameOf(host),
-        Priority = 100 - (5 * host),
-        Roles = [NodeRole.Director],
-        Addresses = [new NodeAddress("direct", $"10.88.1.{host}")],
-    };
 
     private bool Answers(int host) =>
         ControlClient.CutOver(StateOf(host),

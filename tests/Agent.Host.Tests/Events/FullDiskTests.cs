@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -17,27 +16,27 @@ public sealed class FullDiskTests : IDisposable
     [RootFact]
     public void Events_wait_for_room_and_none_comes_twice()
     {
-        TwoHosts.Tool("mount", $"-t tmpfs -o size=128k cpht {_folder.Path}");
+        TwoHosts.Command("mount", $"-t tmpfs -o size=128k cpht {_folder.Path}");
         try
         {
             using var log = new EventLog(() => EventSpool.Open(_folder["events"]), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
             log.Open();
             for (var i = 0; i < 10; i++)
                 Emit(log, i);
-            Wait(() => log.Pending == 10, "ten events are not written");
+            Wait.Until(() => log.Pending == 10, () => "ten events are not written");
             var filling = _folder["filling"];
             Fill(filling);
             for (var i = 10; i < 200; i++) // more than is left in the last page
                 Emit(log, i);
-            Wait(() => log.DiskRefuses, "the disk takes everything");
+            Wait.Until(() => log.DiskRefuses, () => "the disk takes everything");
             File.Delete(filling);
-            Wait(() => log.Pending == 200, "the events are not written though there is room again");
+            Wait.Until(() => log.Pending == 200, () => "the events are not written though there is room again");
             Assert.Equal(Enumerable.Range(0, 200).Select(i => $"{i}"), log.Batch(1_000, 1_000_000).Select(e => e.Data["members"]));
             Assert.False(log.DiskRefuses);
         }
         finally
         {
-            TwoHosts.Tool("umount", $"--lazy {_folder.Path}");
+            TwoHosts.Command("umount", $"--lazy {_folder.Path}");
         }
     }
 
@@ -58,6 +57,4 @@ public sealed class FullDiskTests : IDisposable
 
         Assert.Fail("the disk is not full after a megabyte");
     }
-
-    private static void Wait(Func<bool> condition, string otherwise) => Assert.True(SpinWait.SpinUntil(condition, Patience), otherwise);
 }

@@ -56,7 +56,7 @@ public sealed class FenceDoubtTests : IDisposable
         using var watch = new FenceWatch("a", TimeProvider.System, () => { }) { Doubts = _doubts };
         watch.Follow(Samples.Pair() with { FenceDevices = [dummy] });
         var uptime = 0L;
-        Scripts.Until(() =>
+        Wait.Until(() =>
         {
             Hear(uptime += Hour, life: 1);
             return watch.Reports is [{ Ok: false }];

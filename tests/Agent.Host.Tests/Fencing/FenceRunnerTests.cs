@@ -32,7 +32,7 @@ public sealed class FenceRunnerTests : IDisposable
             Plugs = new Dictionary<string, string> { ["b"] = "outlet7" },
         };
         Assert.Null(await FenceAsync(device));
-        Scripts.Until(() => File.Exists(agent + ".on"));
+        Wait.Until(() => File.Exists(agent + ".on"));
         var log = File.ReadAllLines(agent + ".log");
         Assert.All(log.Where(l => l.StartsWith("args:", StringComparison.Ordinal)), l => Assert.Equal("args:", l));
         Assert.Equal(["metadata", "off", "status", "on"], log.Where(l => l.StartsWith("action=", StringComparison.Ordinal)).Select(l => l[7..]));
@@ -78,7 +78,7 @@ public sealed class FenceRunnerTests : IDisposable
     {
         using var watch = new FenceWatch("a", TimeProvider.System, () => { });
         watch.Follow(Topology([Device("good", _folder.Script("good", Honest)), Device("bad", _folder.Script("bad", "echo no route >&2; exit 1")), Device("own", "/nowhere") with { Nodes = ["a"] }]));
-        Scripts.Until(() => watch.Reports.Count > 0);
+        Wait.Until(() => watch.Reports.Count > 0);
         Assert.Equal(["good True ", "bad False monitor: no route"], watch.Reports.Select(r => $"{r.Device} {r.Ok} {r.Detail}"));
     }
 

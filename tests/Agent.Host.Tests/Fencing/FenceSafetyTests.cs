@@ -65,7 +65,7 @@ public sealed class FenceSafetyTests : IDisposable
     {
         using var watch = new FenceWatch("a", TimeProvider.System, () => { });
         watch.Follow(Samples.Pair() with { FenceDevices = [device] });
-        Scripts.Until(() => watch.Reports.Count > 0);
+        Wait.Until(() => watch.Reports.Count > 0);
         return watch.Reports[0];
     }
 

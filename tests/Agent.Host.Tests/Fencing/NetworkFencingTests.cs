@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;

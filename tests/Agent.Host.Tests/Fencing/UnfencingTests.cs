@@ -33,12 +33,12 @@ public sealed class UnfencingTests : IDisposable
     {
         Assert.Equal(("db", ConditionState.Pending), (Condition!.Group, Condition.State));
         Hear(GroupState.Blocked);
-        Scripts.Until(() => Condition is { RulesOut: true });
+        Wait.Until(() => Condition is { RulesOut: true });
         Assert.Equal("switch has fenced this node. It is unfenced once its groups have stopped.", Condition!.Detail);
         Assert.Empty(_switch.Switched);
 
         Hear(GroupState.Stopped);
-        Scripts.Until(() => Condition is null);
+        Wait.Until(() => Condition is null);
         Assert.Equal(["on b"], _switch.Switched);
     }
 
@@ -47,7 +47,7 @@ public sealed class UnfencingTests : IDisposable
     {
         _switch.Break();
         Hear(GroupState.Stopped);
-        Scripts.Until(() => Condition is { RulesOut: true });
+        Wait.Until(() => Condition is { RulesOut: true });
         Assert.Matches("^unfencing at switch failed: on: .*the relay is stuck", Condition!.Detail);
     }
 
@@ -56,7 +56,7 @@ public sealed class UnfencingTests : IDisposable
     {
         _topology = _topology with { FenceDevices = [_switch.With()] };
         Hear(GroupState.Stopped);
-        Scripts.Until(() => Condition is null);
+        Wait.Until(() => Condition is null);
         Assert.Empty(_switch.Switched);
     }
 

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -25,24 +24,24 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
     public void Clients_find_the_owner_after_a_new_MAC_and_after_missed_announcements() => Check((cluster, client) =>
     {
         // The port drops everything until the burst is over, as one does that spanning tree has not yet opened.
-        VipCluster.RunIn(cluster.Lab.Switch, "nft 'add table bridge slow; "
+        Tool.InNamespace(cluster.Network.Switch, "nft 'add table bridge slow; "
             + "add chain bridge slow in { type filter hook prerouting priority 0; }; "
             + "add rule bridge slow in iifname n2e0 arp saddr ip 10.88.0.50 arp operation reply counter; "
             + "add rule bridge slow in iifname n2e0 drop'");
-        cluster.Ask(1, new ControlRequest("standby"));
-        LabCluster.Wait(() => Dropped() >= Vips[0].ArpBurst, () => "the new owner sends no burst of announcements");
-        VipCluster.RunIn(cluster.Lab.Switch, "nft delete table bridge slow");
+        cluster.Order(1, new ControlRequest("standby"));
+        Wait.Until(() => Dropped() >= Vips[0].ArpBurst, () => "the new owner sends no burst of announcements");
+        Tool.InNamespace(cluster.Network.Switch, "nft delete table bridge slow");
         client.WaitFor(2);
 
         var announced = cluster.Events(2, EventKind.ArpSent).Count;
         cluster.Run(2, "ip link set eth0 address 02:88:09:00:00:02");
-        LabCluster.Wait(() => cluster.Events(2, EventKind.ArpSent).Count >= announced + Vips.Length, () => "the new MAC is not announced");
+        Wait.Until(() => cluster.Events(2, EventKind.ArpSent).Count >= announced + Vips.Length, () => "the new MAC is not announced");
         client.WaitFor(2);
         Assert.All(Vips, vip =>
             Assert.Contains("02:88:09:00:00:02", cluster.Run(VipCluster.Client, $"ip neighbour show {vip.Address}"),
                 StringComparison.Ordinal));
 
-        int Dropped() => int.Parse(VipCluster.RunIn(cluster.Lab.Switch, "nft list table bridge slow")
+        int Dropped() => int.Parse(Tool.InNamespace(cluster.Network.Switch, "nft list table bridge slow")
             .Split("packets ")[1].Split(' ')[0], null);
     });
 
@@ -61,7 +60,7 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
 
         void WaitForRestored(int count)
         {
-            LabCluster.Wait(() => cluster.Events(1, EventKind.AddressRestored).Count >= count, () => "no event reports the restored VIPs");
+            Wait.Until(() => cluster.Events(1, EventKind.AddressRestored).Count >= count, () => "no event reports the restored VIPs");
             client.WaitFor(1);
         }
     });
@@ -75,7 +74,7 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
         {
             cluster.Run(1, $"echo {promote} >/proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip address del 10.88.0.1/24 dev eth0");
             WaitForSource("10.88.0.4", "10.88.0.20");
-            LabCluster.Wait(() => cluster.Run(1, "ip -o address show to 10.88.0.50/31").Split('\n').Length == 3, () => "VIPs are missing");
+            Wait.Until(() => cluster.Run(1, "ip -o address show to 10.88.0.50/31").Split('\n').Length == 3, () => "VIPs are missing");
             cluster.Run(1, "ip route replace 10.99.0.0/24 dev eth0 proto static; ip route replace 10.98.0.0/24 dev eth0 src 10.88.0.50");
             cluster.Run(1, "ip address add 10.88.0.1/24 dev eth0");
             WaitForSource("10.88.0.4", "10.88.0.1");
@@ -92,13 +91,13 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
         WaitForSource("fd88::4", "fd88::1");
 
         Assert.All(Vips, vip => Assert.Equal(vip.Address, SourceSeenByClient(cluster, IPAddress.Parse(vip.Address))));
-        cluster.Ask(1, new ControlRequest("standby"));
+        cluster.Order(1, new ControlRequest("standby"));
         client.WaitFor(2);
         Assert.Equal("10.88.0.1/24", cluster.Run(1, "ip -4 -brief address show dev eth0")
             .Split(' ', 3, StringSplitOptions.RemoveEmptyEntries)[2].Trim());
         Assert.Matches(@"expires \d{4}sec", cluster.Run(1, "ip -6 route show fd88::/64"));
 
-        void WaitForSource(string destination, string source) => LabCluster.Wait(
+        void WaitForSource(string destination, string source) => Wait.Until(
             () => cluster.Run(1, $"ip route get {destination} || true").Contains($"src {source} ", StringComparison.Ordinal),
             () => $"the source is not {source}: {cluster.Run(1, $"ip route get {destination}; ip address show dev eth0")}");
     });
@@ -106,12 +105,12 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
     [RootFact]
     public void A_second_card_on_the_same_switch_is_no_duplicate_but_another_host_is() => Check((cluster, _) =>
     {
-        VipCluster.RunIn(cluster.Lab.Switch,
-            $"ip link add n1e2 type veth peer name eth2 netns {cluster.Lab.Host(1)}; ip link set n1e2 master br0 up");
+        Tool.InNamespace(cluster.Network.Switch,
+            $"ip link add n1e2 type veth peer name eth2 netns {cluster.Network.Host(1)}; ip link set n1e2 master br0 up");
         // The probe's sender address is 0.0.0.0, which every interface with an address answers.
         cluster.Run(1, "ip address add 10.88.2.1/24 dev eth2; ip link set eth2 up");
         cluster.Run(3, "ip address add 10.88.0.51/32 dev eth0");
-        LabCluster.Wait(() => cluster.Report(1).Warnings.Any(IsDuplicate), () => "the other host is not reported");
+        Wait.Until(() => cluster.Report(1).Warnings.Any(IsDuplicate), () => "the other host is not reported");
         Assert.Equal("duplicate-address 10.88.0.51: 02:88:00:00:00:03", Assert.Single(cluster.Report(1).Warnings, IsDuplicate));
 
         static bool IsDuplicate(string warning) => warning.StartsWith(NodeWarning.DuplicateAddress, StringComparison.Ordinal);
@@ -121,11 +120,11 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
     public void A_standby_reports_a_VIP_that_it_did_not_add() => Check((cluster, _) =>
     {
         cluster.Run(2, "ip address add 10.88.0.51/32 dev lo; ip address add 10.88.0.51/32 dev eth0");
-        LabCluster.Wait(() => Foreign(2).Count > 0, () => "the address is not reported");
+        Wait.Until(() => Foreign(2).Count > 0, () => "the address is not reported");
         Assert.Equal(["foreign-address eth0: 10.88.0.51"], Foreign(2));
         Assert.Empty(Foreign(1));
         cluster.Run(2, "ip address del 10.88.0.51/32 dev eth0");
-        LabCluster.Wait(() => Foreign(2).Count == 0, () => "the warning outlasts the address");
+        Wait.Until(() => Foreign(2).Count == 0, () => "the warning outlasts the address");
 
         List<string> Foreign(int host) =>
             [.. cluster.Report(host).Warnings.Where(w => w.StartsWith(NodeWarning.ForeignAddress, StringComparison.Ordinal))];
@@ -134,8 +133,8 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
     /// <summary>A service that is bound to the VIP still sends from it.</summary>
     private static string SourceSeenByClient(VipCluster cluster, IPAddress vip)
     {
-        using var there = new NamespaceThread(cluster.Lab.Host(VipCluster.Client));
-        using var here = new NamespaceThread(cluster.Lab.Host(1));
+        using var there = new NamespaceThread(cluster.Network.Host(VipCluster.Client));
+        using var here = new NamespaceThread(cluster.Network.Host(1));
         var to = new IPEndPoint(IPAddress.Parse(vip.AddressFamily == AddressFamily.InterNetwork ? "10.88.0.4" : "fd88::4"), 7001);
         using var receiver = there.Run(() => new UdpClient(to) { Client = { ReceiveTimeout = 60_000 } });
         using var sender = here.Run(() => new UdpClient(new IPEndPoint(vip, 0)));
@@ -148,7 +147,7 @@ public sealed class AddressUpkeepTests(ITestOutputHelper output)
     private void Check(Action<VipCluster, VipClient> scenario)
     {
         using var cluster = new VipCluster();
-        using var client = new VipClient(cluster.Lab, [.. Vips.Select(vip => IPAddress.Parse(vip.Address))],
+        using var client = new VipClient(cluster.Network, [.. Vips.Select(vip => IPAddress.Parse(vip.Address))],
             TimeSpan.FromMilliseconds(20));
         cluster.Start([new Group { Name = "web", Preferences = [new NodePreference("a", 100)], Resources = Vips }]);
         try

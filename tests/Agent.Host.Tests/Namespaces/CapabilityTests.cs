@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;
 
@@ -11,6 +10,6 @@ public sealed class CapabilityTests
         {
             Wrapper = _ => ["setpriv", "--bounding-set=-net_bind_service", "--inh-caps=-net_bind_service", "--"],
         });
-        LabCluster.Wait(() => cluster.Ask(1, "status").Contains("694 needs CAP_NET_BIND_SERVICE", StringComparison.Ordinal), cluster.Logs);
+        Wait.Until(() => cluster.Ask(1, "status").Contains("694 needs CAP_NET_BIND_SERVICE", StringComparison.Ordinal), cluster.Logs);
     }
 }

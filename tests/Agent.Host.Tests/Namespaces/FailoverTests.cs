@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;
@@ -16,16 +15,16 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
         cluster.Start(1);
         cluster.WaitForAll(1);
-        cluster.Lab.Unplug(2, network: 1); // heartbeats alone: the service network still reaches both
+        cluster.Network.Unplug(2, network: 1); // heartbeats alone: the service network still reaches both
         cluster.WaitForOwner(1);
-        cluster.Lab.Plug(2, network: 1);
+        cluster.Network.Plug(2, network: 1);
         cluster.WaitForAll(2);
 
-        cluster.Lab.Unplug(1, network: 0); // the service network alone
+        cluster.Network.Unplug(1, network: 0); // the service network alone
         cluster.WaitForOwner(2);
-        cluster.Lab.Plug(1, network: 0);
+        cluster.Network.Plug(1, network: 0);
 
-        Lab.Signal(cluster[2], "TERM"); // takes its leave
+        Tool.Signal(cluster[2], "TERM"); // takes its leave
         cluster.WaitForOwner(1);
         Assert.True(cluster[2].WaitForExit(TimeSpan.FromMinutes(2)));
         Assert.Equal(0, cluster[2].ExitCode);
@@ -37,14 +36,14 @@ public sealed class FailoverTests(ITestOutputHelper output)
     public void A_hung_agent_and_one_that_is_heard_but_does_not_hear_lose_the_address() => Tell(hosts: 3, cluster =>
     {
         cluster.WaitForOwner(1);
-        Lab.Signal(cluster[1], "STOP");
+        Tool.Signal(cluster[1], "STOP");
         cluster.WaitForOwner(2);
-        Lab.Signal(cluster[1], "CONT");
+        Tool.Signal(cluster[1], "CONT");
         cluster.WaitForAll(1);
 
         var owner = cluster.WaitForAnyOwner();
-        foreach (var other in cluster.Lab.Hosts.Where(host => host != owner))
-            cluster.Lab.Deafen(other, owner);
+        foreach (var other in cluster.Network.Hosts.Where(host => host != owner))
+            cluster.Network.Deafen(other, owner);
         cluster.WaitForOwner(3 - owner);
     });
 
@@ -60,7 +59,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         {
             var before = cluster.Ask(1, "incarnation");
             Assert.Equal(before, cluster.Ask(1, "restart"));
-            LabCluster.Wait(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, () => "there is no new process");
+            Wait.Until(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, () => "there is no new process");
             cluster.WaitForAll(1);
         }
 
@@ -77,7 +76,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
     {
         var owner = cluster.WaitForAnyOwner();
         cluster.WaitForAll(owner);
-        Lab.Signal(cluster[owner], "TERM");
+        Tool.Signal(cluster[owner], "TERM");
         cluster.WaitForOwner(3 - owner); // long before deadtime
     });
 
@@ -89,7 +88,6 @@ public sealed class FailoverTests(ITestOutputHelper output)
         try
         {
             story(cluster);
-            cluster.NeverTwice();
         }
         catch
         {

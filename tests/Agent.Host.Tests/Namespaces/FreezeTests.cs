@@ -1,5 +1,4 @@
 using System.Net;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -13,7 +12,7 @@ public sealed class FreezeTests
     {
         var vip = new IpResource { Name = "vip", Address = "10.88.0.50", PrefixLength = 24, Interface = "eth0" };
         using var cluster = new VipCluster();
-        using var client = new VipClient(cluster.Lab, [IPAddress.Parse(vip.Address)], TimeSpan.FromMilliseconds(20));
+        using var client = new VipClient(cluster.Network, [IPAddress.Parse(vip.Address)], TimeSpan.FromMilliseconds(20));
         var group = new Group { Name = "web", Preferences = [new NodePreference("a", 100)], Resources = [vip] };
         cluster.Start([group], topology => topology with
         {
@@ -21,14 +20,14 @@ public sealed class FreezeTests
             FenceDevices = [new FenceDevice { Name = "pdu", Agent = "fence_absent", Nodes = ["a", "b", "c"] }],
         });
         client.WaitFor(1);
-        LabCluster.Wait(() => cluster.HasAgreedOnQuorum(1), cluster.Logs); // until then a new cluster stops without a majority
+        Wait.Until(() => cluster.HasAgreedOnQuorum(1), cluster.Logs); // until then a new cluster stops without a majority
 
         var lostBefore = cluster.Events(1, EventKind.LeaseLost).Count;
         cluster[2].Kill();
         cluster[3].Kill();
         var before = cluster.Report(1);
         var leaseEndMs = before.UptimeMs + before.Membership.LeaseRemainingMs;
-        LabCluster.Wait(() => cluster.Report(1) is { Membership.Quorate: false } now && now.UptimeMs > leaseEndMs + 2_000, cluster.Logs);
+        Wait.Until(() => cluster.Report(1) is { Membership.Quorate: false } now && now.UptimeMs > leaseEndMs + 2_000, cluster.Logs);
 
         Assert.True(cluster.Events(1, EventKind.LeaseLost).Count == lostBefore, cluster.Logs());
         client.WaitFor(1);

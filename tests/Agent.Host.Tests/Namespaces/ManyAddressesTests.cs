@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -27,11 +26,11 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
 
     private static void WaitForEveryAddress(VipCluster cluster, List<IPAddress> addresses, int host)
     {
-        using var client = new NamespaceThread(cluster.Lab.Host(VipCluster.Client));
+        using var client = new NamespaceThread(cluster.Network.Host(VipCluster.Client));
         using var kernel = client.Run(() => new LinuxKernel());
-        PhysicalAddress[] owner = [Lab.Hardware(host)];
+        PhysicalAddress[] owner = [TestNetwork.Hardware(host)];
         var silent = addresses;
-        LabCluster.Wait(() =>
+        Wait.Until(() =>
         {
             var answers = client.Run(() => kernel.Announcer.WhoHas("eth0", silent, TimeSpan.FromMilliseconds(200)));
             Assert.All(answers, answer => Assert.Equal(owner, answer));
@@ -44,7 +43,7 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
     {
         var addresses = Enumerable.Range(0, Count).Select(i => VipCluster.Numbered(i, i % ipv6Every == 1)).ToList();
         using var cluster = new VipCluster();
-        using var client = new VipClient(cluster.Lab, [.. addresses[..2], .. addresses[490..492], .. addresses[^2..]],
+        using var client = new VipClient(cluster.Network, [.. addresses[..2], .. addresses[490..492], .. addresses[^2..]],
             TimeSpan.FromMilliseconds(20));
         cluster.Start([.. addresses.Select(Resource).Index().GroupBy(r => r.Index * groups / Count, r => r.Item).Select(some => new Group
         {
@@ -56,19 +55,19 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
         {
             client.WaitFor(1);
             WaitForEveryAddress(cluster, addresses, 1);
-            cluster.Ask(1, new ControlRequest("standby"));
+            cluster.Order(1, new ControlRequest("standby"));
             client.WaitFor(2);
             WaitForEveryAddress(cluster, addresses, 2);
             Assert.Empty(cluster.Run(1, "ip -o address show to 10.78.0.0/16; ip -o address show to fd88::1:0/112"));
 
             // A planned restart hands all of them to the next process as they are.
-            cluster.Ask(2, new ControlRequest("restart"));
-            LabCluster.Wait(() => cluster.Events(2, EventKind.AgentStarted).Count == 3, () => "the agent has not restarted");
+            cluster.Order(2, new ControlRequest("restart"));
+            Wait.Until(() => cluster.Events(2, EventKind.AgentStarted).Count == 3, () => "the agent has not restarted");
             WaitForEveryAddress(cluster, addresses, 2);
-            LabCluster.Wait(() => cluster.Report(2).Addresses.Count(a => a is { Set: true, GateOpen: true, Interface: "eth0" }) == Count,
+            Wait.Until(() => cluster.Report(2).Addresses.Count(a => a is { Set: true, GateOpen: true, Interface: "eth0" }) == Count,
                 () => "the report does not show every address as served");
             foreach (var kind in (string[])[EventKind.LeaseLost, EventKind.NodeDead, EventKind.AddressRestored, EventKind.EventsLost])
-                Assert.Empty(cluster.Lab.Hosts.SelectMany(host => cluster.Events(host, kind)));
+                Assert.Empty(cluster.Network.Hosts.SelectMany(host => cluster.Events(host, kind)));
             Assert.InRange(cluster.Events(2, EventKind.AddressAdded).Count, 1, Count / 5);
         }
         catch

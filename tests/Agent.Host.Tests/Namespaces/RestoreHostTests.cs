@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;
 
@@ -12,12 +11,12 @@ public sealed class RestoreHostTests
         cluster.WaitForOwner(1);
         Assert.Contains("The agent is running", RestoreHost(cluster, exitCode: 1), StringComparison.Ordinal);
 
-        Lab.Signal(cluster[1], "TERM");
+        Tool.Signal(cluster[1], "TERM");
         Assert.True(cluster[1].WaitForExit(TimeSpan.FromMinutes(2)));
-        Run(cluster, 0, "ip", "address", "add", $"{LabCluster.Vip}/32", "dev", "eth0");
-        Assert.Contains($"the VIP {LabCluster.Vip} is on this host", RestoreHost(cluster, exitCode: 1), StringComparison.Ordinal);
+        Run(cluster, 0, "ip", "address", "add", $"{AgentCluster.Vip}/32", "dev", "eth0");
+        Assert.Contains($"the VIP {AgentCluster.Vip} is on this host", RestoreHost(cluster, exitCode: 1), StringComparison.Ordinal);
 
-        Run(cluster, 0, "ip", "address", "del", $"{LabCluster.Vip}/32", "dev", "eth0");
+        Run(cluster, 0, "ip", "address", "del", $"{AgentCluster.Vip}/32", "dev", "eth0");
         Assert.Empty(RestoreHost(cluster, exitCode: 0));
     }
 
@@ -26,7 +25,7 @@ public sealed class RestoreHostTests
 
     private static string Run(LabCluster cluster, int exitCode, params string[] command)
     {
-        var start = new ProcessStartInfo("ip", ["netns", "exec", cluster.Lab.Host(1), .. command])
+        var start = new ProcessStartInfo("ip", ["netns", "exec", cluster.Network.Host(1), .. command])
         {
             UseShellExecute = false,
             RedirectStandardError = true,

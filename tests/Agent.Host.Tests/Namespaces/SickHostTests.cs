@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Tests.Resources;
 using ClusterPortal.Agent.Host.Tests.State;
 using ClusterPortal.Agent.Linux.Processes;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -25,12 +24,12 @@ public sealed class SickHostTests(ITestOutputHelper output)
         cluster.Kill(3);
         cluster.Start(3);
         cluster.WaitForAll(3);
-        WaitForStatus(cluster, 2, "disk-low");
+        cluster.WaitForStatus(2, "disk-low");
 
         cluster.WaitForOwner(1);
         cluster.Kill(1);
         cluster.WaitForOwner(2);
-        LabCluster.Wait(() => File.ReadAllText(cluster.LogOf(2)).Contains(" group-started ", StringComparison.Ordinal),
+        Wait.Until(() => File.ReadAllText(cluster.LogOf(2)).Contains(" group-started ", StringComparison.Ordinal),
             () => "the takeover is not logged");
         Assert.Contains("is standby", cluster.Ask(2, "standby"), StringComparison.Ordinal);
     });
@@ -42,15 +41,15 @@ public sealed class SickHostTests(ITestOutputHelper output)
         cluster.Kill(2);
         PrivateMounts.Run("mount", "-o", "remount,ro", cluster.StateOf(2));
         cluster.Start(2);
-        WaitForStatus(cluster, 2, "state-unwritable");
-        LabCluster.Wait(() => View(cluster, 1) is ["a", "c"], () => "the others have no view");
+        cluster.WaitForStatus(2, "state-unwritable");
+        Wait.Until(() => View(cluster, 1) is ["a", "c"], () => "the others have no view");
         var standby = ControlClient.Ask(cluster.StateOf(2), new ControlRequest("standby"));
         Assert.Contains("cannot store", standby.Note, StringComparison.Ordinal);
         Assert.Contains("is online", cluster.Ask(2, "online"), StringComparison.Ordinal);
 
         // "ip netns exec" has given the agent a copy of the read-only mount.
         PrivateMounts.Run("nsenter", "--mount", "--target", $"{cluster[2].Id}", "mount", "-o", "remount,rw", cluster.StateOf(2));
-        LabCluster.Wait(() => View(cluster, 1) is ["a", "b", "c"], () => "host 2 does not return");
+        Wait.Until(() => View(cluster, 1) is ["a", "b", "c"], () => "host 2 does not return");
         cluster.WaitForOwner(1);
         cluster.Kill(1);
         cluster.WaitForOwner(2);
@@ -63,11 +62,11 @@ public sealed class SickHostTests(ITestOutputHelper output)
         using var disk = new SmallDisk("ext4");
         using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 500, DeadtimeMs: 3_000));
         cluster.WaitForAll(1);
-        Lab.Signal(cluster[1], "TERM");
+        Tool.Signal(cluster[1], "TERM");
         cluster[1].WaitForExit();
         PrivateMounts.Run("sh", "-c", "mv \"$0\" \"$1/state\" && ln -s \"$1/state\" \"$0\"", cluster.StateOf(1), disk.Path);
         cluster.Start(1);
-        LabCluster.Wait(() => View(cluster, 1).Count == 3, () => "host 1 does not join");
+        Wait.Until(() => View(cluster, 1).Count == 3, () => "host 1 does not join");
         cluster.Ask(1, new ControlRequest("move", "vip", "a"));
         cluster.WaitForOwner(1);
         var (before, lost) = (cluster.Ask(1, "incarnation"), cluster.Told(EventKind.LeaseLost));
@@ -85,10 +84,9 @@ public sealed class SickHostTests(ITestOutputHelper output)
             PrivateMounts.Run("fsfreeze", "--unfreeze", disk.Path);
         }
 
-        LabCluster.Wait(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, cluster.Logs);
+        Wait.Until(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, cluster.Logs);
         cluster.WaitForOwner(1);
         Assert.True(lost == cluster.Told(EventKind.LeaseLost), cluster.Logs());
-        cluster.NeverTwice();
     }
 
     [RootFact]
@@ -104,12 +102,12 @@ public sealed class SickHostTests(ITestOutputHelper output)
             Stop = ["true"],
         };
         cluster.Start([new Group { Name = "g", Resources = [service] }], wrapper: ["sh", "-c", "ulimit -Sn 1024; exec \"$@\"", "sh"]);
-        LabCluster.Wait(() => File.Exists(seen), cluster.Logs);
+        Wait.Until(() => File.Exists(seen), cluster.Logs);
 
         var limit = File.ReadLines($"/proc/{cluster[1].Id}/limits")
             .Single(line => line.StartsWith("Max open files", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         // The installed runtime raises the soft limit to the hard one before the agent's code runs.
-        var original = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } ? "1024" : limit[4];
+        var original = AgentProgram.Released is not null ? "1024" : limit[4];
         Assert.Equal($"{original} {Math.Max(0, ProcessLimits.Current().OomScore)}\n", File.ReadAllText(seen));
         Assert.Contains(limit[3], (string[])["65536", limit[4]]);
         if (!cluster.Logs().Contains("not protected from the OOM killer", StringComparison.Ordinal))
@@ -121,7 +119,7 @@ public sealed class SickHostTests(ITestOutputHelper output)
     public void Checks_of_many_silent_servers_leave_descriptors_for_a_takeover()
     {
         using var cluster = new VipCluster();
-        foreach (var host in cluster.Lab.Hosts)
+        foreach (var host in cluster.Network.Hosts)
             cluster.Run(host, "ip route add 10.79.0.0/16 via 10.88.0.4"); // the client does not forward
         var servers = Enumerable.Range(0, 1_500).Select(i => new RealServer { Address = $"10.79.{i / 250}.{(i % 250) + 1}", Port = 80 });
         var service = new VirtualService
@@ -136,13 +134,13 @@ public sealed class SickHostTests(ITestOutputHelper output)
             [new IpResource { Name = "ip", Address = "10.88.0.50" }, new DirectorResource { Name = "director", VirtualServices = ["web"] }];
         cluster.Start([new Group { Name = "vip", Resources = resources }], topology => topology with { VirtualServices = [service] },
             ["prlimit", "--nofile=1024", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1"]);
-        LabCluster.Wait(() => cluster.Events(1, EventKind.GroupStarted).Count > 0, cluster.Logs);
-        LabCluster.Wait(() => cluster.Run(2, "ss -Htn state syn-sent").Count(c => c == '\n') > 200, cluster.Logs);
+        Wait.Until(() => cluster.Events(1, EventKind.GroupStarted).Count > 0, cluster.Logs);
+        Wait.Until(() => cluster.Run(2, "ss -Htn state syn-sent").Count(c => c == '\n') > 200, cluster.Logs);
 
         cluster[1].Kill();
         var most = 0;
         // The loss of a node adds a burst of checks and host probes, which ends with the first verdicts.
-        LabCluster.Wait(
+        Wait.Until(
             () => (most = Math.Max(most, Directory.GetFileSystemEntries($"/proc/{cluster[2].Id}/fd").Length)) > 0
                 && cluster.Events(2, EventKind.GroupStarted).Count > 0 && cluster.Events(2, EventKind.CheckFailed).Count > 0,
             cluster.Logs);
@@ -155,19 +153,15 @@ public sealed class SickHostTests(ITestOutputHelper output)
             ? [.. view.ViewMembers.Order(StringComparer.Ordinal)]
             : [];
 
-    private static void WaitForStatus(LabCluster cluster, int host, string text) => LabCluster.Wait(
-        () => cluster.Ask(host, "status").Contains(text, StringComparison.Ordinal), () => $"no {text} in {cluster.Ask(host, "status")}");
-
     private void Run(Action<LabCluster> story)
     {
         using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 200, DeadtimeMs: 1_500) { SmallDisks = true });
         try
         {
             cluster.WaitForOwner(1);
-            foreach (var host in cluster.Lab.Hosts)
+            foreach (var host in cluster.Network.Hosts)
                 cluster.WaitForAll(host);
             story(cluster);
-            cluster.NeverTwice();
         }
         catch
         {

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Tests.Fencing;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -36,15 +35,15 @@ public sealed class StorageFencingTests
             FenceDevices = [disk.Device],
         });
         string[] Log() => File.Exists(script + ".log") ? File.ReadAllLines(script + ".log") : [];
-        LabCluster.Wait(() => Log() is [.., ['1', ' ', 's', 't', 'a', ..]] && disk.Keys == "a1 b2", cluster.Logs);
+        Wait.Until(() => Log() is [.., ['1', ' ', 's', 't', 'a', ..]] && disk.Keys == "a1 b2", cluster.Logs);
         Assert.Contains("a1", Log()[^1], StringComparison.Ordinal);
-        LabCluster.Wait(() => cluster.Report(1).Groups[0].State is GroupState.Started, cluster.Logs);
+        Wait.Until(() => cluster.Report(1).Groups[0].State is GroupState.Started, cluster.Logs);
         var before = Log().Length;
 
-        Lab.Signal(cluster[1], "STOP");
-        LabCluster.Wait(() => Log().Length > before, cluster.Logs);
-        Lab.Signal(cluster[1], "CONT");
-        LabCluster.Wait(() => Log().Length >= before + 4, cluster.Logs);
+        Tool.Signal(cluster[1], "STOP");
+        Wait.Until(() => Log().Length > before, cluster.Logs);
+        Tool.Signal(cluster[1], "CONT");
+        Wait.Until(() => Log().Length >= before + 4, cluster.Logs);
         Assert.Equal(["2 start b2", "1 stop b2", "1 start a1 b2"],
             Log()[before..].Where(line => !line.Contains("2 stop", StringComparison.Ordinal)));
         Assert.Equal(2, cluster.Events(1, EventKind.NodeUnfenced).Count);

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;
@@ -29,12 +28,12 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         cluster.WaitForOwner(1);
         var saved = Path.Combine(cluster.StateOf(1), "saved.nft");
         On(cluster, 1, $"(echo flush ruleset; nft list ruleset) >{saved}");
-        Lab.Signal(cluster[1], "STOP");
+        Tool.Signal(cluster[1], "STOP");
         On(cluster, 1, "nft flush ruleset");
         WaitForTakeover(cluster, from: 1, to: 2);
         On(cluster, 1, $"nft -f {saved}");
         WaitUntilGone(cluster, 1);
-        Lab.Signal(cluster[1], "CONT");
+        Tool.Signal(cluster[1], "CONT");
         cluster.WaitForAll(1);
 
         var owner = cluster.WaitForAnyOwner();
@@ -49,18 +48,18 @@ public sealed class VipFilterTests(ITestOutputHelper output)
     public void A_hung_owner_does_not_answer_through_a_card_that_came_later() => Tell(Quick, cluster =>
     {
         cluster.WaitForOwner(1);
-        Lab.Signal(cluster[1], "STOP");
+        Tool.Signal(cluster[1], "STOP");
         WaitForTakeover(cluster, from: 1, to: 2);
         On(cluster, 1, "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0;"
-            + $"ip link add eth2 up type veth peer name n1e2 netns {cluster.Lab.Switch};"
-            + $"ip -n {cluster.Lab.Switch} link set n1e2 master br0 up");
+            + $"ip link add eth2 up type veth peer name n1e2 netns {cluster.Network.Switch};"
+            + $"ip -n {cluster.Network.Switch} link set n1e2 master br0 up");
         WaitUntilGone(cluster, 1);
     });
 
     private static void Reload(LabCluster cluster)
     {
         // From before the first heartbeat until the VIP has been started.
-        LabCluster.Wait(() => FlushAll(cluster) && cluster.Owner is not null, () => "nobody answers while firewalls are reloaded");
+        Wait.Until(() => FlushAll(cluster) && cluster.Owner is not null, () => "nobody answers while firewalls are reloaded");
         cluster.WaitForAll(1);
         cluster.WaitForOwner(1);
         var closed = cluster.Told("gate-closed");
@@ -74,37 +73,37 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         {
             On(cluster, host, $"nft add table inet mine; (echo flush ruleset; nft list ruleset) >{saved}");
             On(cluster, 1, $"nft -f {saved}");
-            LabCluster.Wait(() => On(cluster, 1, "nft list ruleset").Contains("expires", StringComparison.Ordinal),
+            Wait.Until(() => On(cluster, 1, "nft list ruleset").Contains("expires", StringComparison.Ordinal),
                 () => "the lease is not back");
             cluster.WaitForOwner(1);
         }
 
-        LabCluster.Wait(() => cluster.Told("gate-restored") > 0, () => "no event tells of the repair");
+        Wait.Until(() => cluster.Told("gate-restored") > 0, () => "no event tells of the repair");
         Assert.Equal((closed, 0, 0), (cluster.Told("gate-closed"), cluster.Told("lease-lost"), cluster.Told("group-failed")));
 
-        Lab.Signal(cluster[1], "TERM");
+        Tool.Signal(cluster[1], "TERM");
         cluster.WaitForOwner(2);
         Assert.True(cluster[1].WaitForExit(TimeSpan.FromMinutes(2)));
         Assert.Equal("table inet mine\n", On(cluster, 1, "nft list tables; tc qdisc show | grep clsact || true"));
     }
 
-    private static bool FlushAll(LabCluster cluster) => cluster.Lab.Hosts.All(host => On(cluster, host, "nft flush ruleset").Length == 0);
+    private static bool FlushAll(LabCluster cluster) => cluster.Network.Hosts.All(host => On(cluster, host, "nft flush ruleset").Length == 0);
 
-    private static void WaitForFilters(LabCluster cluster) => LabCluster.Wait(
+    private static void WaitForFilters(LabCluster cluster) => Wait.Until(
         () => ((int[])[1, 2]).All(host => On(cluster, host, "nft list tables").Contains("clusterportal", StringComparison.Ordinal)),
         () => "a director has no VIP filter");
 
     // While two answer there is no owner to wait for, but a fault to report.
     private static void WaitForTakeover(LabCluster cluster, int from, int to) =>
-        LabCluster.Wait(() => cluster.Owner == to || cluster.Observer.Doubles.Count > 0,
+        Wait.Until(() => cluster.Owner == to || cluster.Observer.Doubles.Count > 0,
             () => $"host {to} does not take over from host {from}");
 
     private static void WaitUntilGone(LabCluster cluster, int host) =>
-        LabCluster.Wait(() => On(cluster, host, $"ip -o addr show to {LabCluster.Vip}").Length == 0,
+        Wait.Until(() => On(cluster, host, $"ip -o addr show to {AgentCluster.Vip}").Length == 0,
             () => $"the VIP stays on host {host}");
 
     private static string On(LabCluster cluster, int host, string script) =>
-        TwoHosts.Tool("ip", $"netns exec {cluster.Lab.Host(host)} sh -ec \"{script}\"");
+        cluster.Run(host, script);
 
     private void Tell(LabPlan plan, Action<LabCluster> story)
     {
@@ -112,7 +111,6 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         try
         {
             story(cluster);
-            cluster.NeverTwice();
         }
         catch
         {

@@ -24,7 +24,7 @@ public sealed class ProgramRunTests : IDisposable
         Assert.Contains("took longer than 2000 ms", end.Trouble, StringComparison.Ordinal);
         // Where a busy machine did not get as far as the child, there is none to end.
         if (File.Exists(child) && int.TryParse(File.ReadAllText(child), CultureInfo.InvariantCulture, out var process))
-            Scripts.Until(() => !Directory.Exists($"/proc/{process}") || File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal));
+            Wait.Until(() => !Directory.Exists($"/proc/{process}") || File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ProgramRunTests : IDisposable
         using var cancel = new CancellationTokenSource();
         var begun = _folder["begun"];
         var run = Task.Run(() => ProgramRun.Run(new ProgramCall(_folder.Script("wait", $"touch {begun}; sleep 300")), Long, cancel.Token));
-        Scripts.Until(() => File.Exists(begun));
+        Wait.Until(() => File.Exists(begun));
         await cancel.CancelAsync();
         Assert.Null((await run.WaitAsync(TimeSpan.FromMinutes(2))).ExitCode);
     }

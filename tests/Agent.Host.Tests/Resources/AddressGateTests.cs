@@ -69,7 +69,7 @@ public sealed class AddressGateTests : IDisposable
         _lease.End = LeaseClock.Now + Long;
         Assert.Null(_gate.OpenFor([Here]));
         _gate.Renew(LeaseClock.Now + TimeSpan.FromMilliseconds(20));
-        Scripts.Until(() => !_kernel.Answers(Here));
+        Wait.Until(() => !_kernel.Answers(Here));
         Assert.False(_gate.Renew(LeaseClock.Now + Long));
         Assert.False(_gate.IsOpen(Here) || _kernel.Answers(Here));
     }

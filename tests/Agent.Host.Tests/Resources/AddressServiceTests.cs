@@ -42,8 +42,8 @@ public sealed class AddressServiceTests : IDisposable
         _keeper.Withdraw([Second]);
         _kernel.RemoveLink("eth0");
         _kernel.SetLink(Eth0 with { Index = 3 });
-        Wait(() => Events(EventKind.AddressRestored, First) == 1 && Events(EventKind.ArpSent, First) > 1,
-            "it is not restored and announced");
+        Wait.Until(() => Events(EventKind.AddressRestored, First) == 1 && Events(EventKind.ArpSent, First) > 1,
+            () => "it is not restored and announced");
         Assert.Equal([First], _kernel.Addresses.List());
         Assert.Equal((0, 1), (Events(EventKind.AddressRestored, Second), Events(EventKind.ArpSent, Second)));
     }
@@ -54,9 +54,9 @@ public sealed class AddressServiceTests : IDisposable
         Serve();
         _kernel.SetLink(Eth0 with { Carrier = false });
         _kernel.Addresses.Remove(Second);
-        Wait(() => Events(EventKind.AddressRestored, Second) == 1, "no inspection has seen the link without a carrier");
+        Wait.Until(() => Events(EventKind.AddressRestored, Second) == 1, () => "no inspection has seen the link without a carrier");
         _kernel.SetLink(Eth0);
-        Wait(() => Events(EventKind.ArpSent, First) > 1, "it is not announced again");
+        Wait.Until(() => Events(EventKind.ArpSent, First) > 1, () => "it is not announced again");
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class AddressServiceTests : IDisposable
     {
         _kernel.Addresses.Set(First, TimeSpan.FromMinutes(1));
         _keeper.Adopt([new AddressService(First, Burst: 5, _ => { })]);
-        Wait(() => _kernel.Announcements.Count > 0, "it is never announced");
+        Wait.Until(() => _kernel.Announcements.Count > 0, () => "it is never announced");
         Assert.Equal(0, Events(EventKind.ArpSent, First));
     }
 
@@ -89,12 +89,10 @@ public sealed class AddressServiceTests : IDisposable
         _folder.Dispose();
     }
 
-    private static void Wait(Func<bool> condition, string otherwise) => Namespaces.LabCluster.Wait(condition, () => otherwise);
-
     private void Serve()
     {
         _keeper.Add([First, Second], _ => _keeper.Serve([new(First, Burst: 1, _ => { }), new(Second, Burst: 1, _ => { })]));
-        Wait(() => Events(EventKind.ArpSent, Second) == 1, "the addresses are not announced");
+        Wait.Until(() => Events(EventKind.ArpSent, Second) == 1, () => "the addresses are not announced");
     }
 
     /// <summary>Returns when the keeper has done what was asked of it before.</summary>

@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -18,7 +17,7 @@ public sealed class AgentEndTests : IDisposable
     {
         using var hosts = new SeparateHosts(3);
         File.WriteAllText(hosts.Own(3, "db.on"), ""); // the voter's own
-        hosts.StartAgents(SeparateHosts.Trio(Web(hosts, "db", "slow")));
+        hosts.StartAll(SeparateHosts.Trio(Web(hosts, "db", "slow")));
         hosts.Until(() => Runs(hosts, 1, "slow"), "the group does not start");
 
         // The stop ends only after the five seconds that the agent waits for anything else.
@@ -26,7 +25,7 @@ public sealed class AgentEndTests : IDisposable
         hosts.SignalAgent(1, "TERM");
         hosts.Until(() => hosts.Lines(1, "log").Contains("stop slow", StringComparer.Ordinal), "the stop does not begin");
         var begun = TimeProvider.System.GetUtcNow();
-        hosts.Until(() => hosts.Report(1)?.At > begun.AddSeconds(6), "the agent does not wait for the stop");
+        hosts.Until(() => hosts.TryReport(1)?.At > begun.AddSeconds(6), "the agent does not wait for the stop");
         File.Delete(hosts.Own(1, "slow.hold"));
 
         Assert.Equal(0, hosts.WaitForAgentEnd(1));
@@ -36,7 +35,7 @@ public sealed class AgentEndTests : IDisposable
         hosts.SignalAgent(2, "TERM");
         Assert.Equal(0, hosts.WaitForAgentEnd(2));
         Assert.False(Runs(hosts, 2, "db"));
-        hosts.StartAgent(2);
+        hosts.Start(2);
         hosts.Until(() => Runs(hosts, 2, "slow"), "the survivor does not start the group again");
         Assert.True(Runs(hosts, 3, "db"));
         Assert.Empty(hosts.Lines(3, "log"));
@@ -46,8 +45,8 @@ public sealed class AgentEndTests : IDisposable
     public void A_daemon_outlives_its_agent_and_a_removed_group_is_stopped_by_the_next_one()
     {
         using var hosts = new SeparateHosts(1);
-        hosts.StartAgents(Alone(Web(hosts, "db", "talker")));
-        hosts.Until(() => hosts.Report(1)?.Groups is [{ State: GroupState.Started }], "the group does not start");
+        hosts.StartAll(Alone(Web(hosts, "db", "talker")));
+        hosts.Until(() => hosts.TryReport(1)?.Groups is [{ State: GroupState.Started }], "the group does not start");
 
         hosts.SignalAgent(1, "KILL");
         hosts.WaitForAgentEnd(1);
@@ -55,8 +54,8 @@ public sealed class AgentEndTests : IDisposable
         hosts.Until(() => hosts.Lines(1, "said").Length > said + 2, "the daemon cannot write its output any more");
 
         hosts.Store(1, Alone());
-        hosts.StartAgent(1);
-        hosts.Until(() => hosts.Events(1, EventKind.LeftOverStopped) == 2, "what was left is not stopped");
+        hosts.Start(1);
+        hosts.Until(() => hosts.Events(1, EventKind.LeftOverStopped).Count == 2, "what was left is not stopped");
         Assert.Equal(["stop talker", "stop db"], hosts.Lines(1, "log")[^2..]);
     }
 
@@ -66,13 +65,13 @@ public sealed class AgentEndTests : IDisposable
         using var hosts = new SeparateHosts(1);
         var group = Web(hosts, "stubborn");
         group.Resources[1].StopTimeoutMs = 1_000;
-        hosts.StartAgents(Alone(group));
+        hosts.StartAll(Alone(group));
         hosts.Until(() => Runs(hosts, 1, "stubborn"), "the group does not start");
 
         hosts.SignalAgent(1, "TERM");
 
         Assert.Equal(1, hosts.WaitForAgentEnd(1));
-        hosts.Until(() => hosts.Events(1, "could not stop stubborn of the group") == 1, "the resource is not named");
+        hosts.Until(() => hosts.Events(1, "could not stop stubborn of the group").Count == 1, "the resource is not named");
     }
 
     public void Dispose() => _folder.Dispose();
@@ -100,7 +99,7 @@ public sealed class AgentEndTests : IDisposable
             Name = "web",
             Resources =
             [
-                new IpResource { Name = "ip", Address = LabCluster.Vip.ToString() },
+                new IpResource { Name = "ip", Address = AgentCluster.Vip.ToString() },
                 .. services.Select(name => new CommandResource
                 {
                     Name = name,

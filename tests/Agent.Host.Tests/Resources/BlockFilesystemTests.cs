@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Agent.Host.Tests.Resources.PrivateMounts;
 

@@ -36,16 +36,16 @@ public sealed class DuplicateWatchTests : IDisposable
             questions.AddOrUpdate(address, 1, (_, n) => n + 1) == 1 || address.Equals(Doubled) ? [new PhysicalAddress([2, 0, 0, 0, 0, 7])] : [];
         InterfaceAddress[] addresses = [new("eth0", HandedOver, 32), new("eth0", Doubled, 32)];
         keeper.Add(addresses, _ => keeper.Serve([.. addresses.Select(a => new AddressService(a, Burst: 1, Assert.Fail))]));
-        Wait(() => addresses.All(keeper.Serves), "the addresses are not set");
+        Wait.Until(() => addresses.All(keeper.Serves), () => "the addresses are not set");
 
         using var watch = new DuplicateWatch(kernel, keeper, lease, events, NullLogger<DuplicateWatch>.Instance);
         watch.Start();
 
-        Wait(() => watch.Warnings.Count > 0, "nothing is told");
+        Wait.Until(() => watch.Warnings.Count > 0, () => "nothing is told");
         Assert.Equal(["duplicate-address 10.0.0.50: 02:00:00:00:00:07"], watch.Warnings);
-        Wait(() => Told(events).Any(), "there is no event");
+        Wait.Until(() => Told(events).Any(), () => "there is no event");
         Assert.Equal(Doubled.ToString(), Assert.Single(Told(events)).Data["address"]);
-        Wait(() => Announced(events, Doubled) == 2, "the address is not announced again");
+        Wait.Until(() => Announced(events, Doubled) == 2, () => "the address is not announced again");
         Assert.Equal(1, Announced(events, HandedOver));
     }
 
@@ -53,6 +53,4 @@ public sealed class DuplicateWatchTests : IDisposable
 
     private static int Announced(EventLog events, IPAddress address) =>
         events.Batch(100, 100_000).Count(e => e.Kind == EventKind.ArpSent && e.Data["address"] == address.ToString());
-
-    private static void Wait(Func<bool> condition, string otherwise) => Assert.True(SpinWait.SpinUntil(condition, Patience), otherwise);
 }

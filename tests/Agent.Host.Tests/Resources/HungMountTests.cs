@@ -5,7 +5,6 @@ using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Linux.Memory;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
@@ -28,7 +27,7 @@ public sealed class HungMountTests : IDisposable
         var (share, _) = Mount("lower", "share");
         Assert.Equal(ResourceCondition.Running, share.Ask(Long, Long, default)!.Condition);
 
-        Lab.Signal(server, "STOP");
+        Tool.Signal(server, "STOP");
         for (var i = 0; i < 3; i++)
             Assert.Contains("does not answer", share.Ask(Short, Long, default)!.Detail, StringComparison.Ordinal);
         Assert.Equal(ResourceCondition.Running, share.Ask(Short, Long, default)!.Condition);
@@ -37,8 +36,8 @@ public sealed class HungMountTests : IDisposable
         Assert.InRange(Processes("stat", "share").Count, 0, 1);
         Assert.Equal(ResourceCondition.Running, share.Ask(Long, TimeSpan.Zero, default)!.Condition); // no proof of a stop
 
-        Lab.Signal(server, "CONT");
-        Scripts.Until(() => strict.Ask(Long, Long, default)!.Condition == ResourceCondition.Running);
+        Tool.Signal(server, "CONT");
+        Wait.Until(() => strict.Ask(Long, Long, default)!.Condition == ResourceCondition.Running);
         Assert.Empty(Processes("stat", "share"));
     }
 
@@ -49,8 +48,8 @@ public sealed class HungMountTests : IDisposable
         File.WriteAllText(_folder["export/page"], "");
         using var open = File.OpenHandle(_folder["share/page"]); // as a user that cannot be killed
         using var user = Process.Start("sh", ["-c", $"exec 3<{_folder["share"]} && touch {_folder["ready"]} && exec sleep 600"]);
-        Scripts.Until(() => File.Exists(_folder["ready"]));
-        Lab.Signal(server, "STOP");
+        Wait.Until(() => File.Exists(_folder["ready"]));
+        Tool.Signal(server, "STOP");
         try
         {
             Assert.NotNull(exclusive.Stop(Short, default));
@@ -63,7 +62,7 @@ public sealed class HungMountTests : IDisposable
         }
         finally
         {
-            Lab.Signal(server, "CONT");
+            Tool.Signal(server, "CONT");
         }
     }
 
@@ -82,20 +81,20 @@ public sealed class HungMountTests : IDisposable
         };
         var shared = exclusive with { Name = "share", Exclusive = false };
         using var kernel = new MemoryKernel(TimeProvider.System);
-        Lab.Signal(server, "STOP");
+        Tool.Signal(server, "STOP");
         try
         {
             Assert.NotNull(Control(exclusive).Start());
             Assert.Contains("hangs in the kernel", Control(exclusive).Stop(default), StringComparison.Ordinal);
             Assert.NotNull(Control(shared).Start());
-            Scripts.Until(() => Control(shared).Stop(default) is null);
+            Wait.Until(() => Control(shared).Stop(default) is null);
         }
         finally
         {
-            Lab.Signal(server, "CONT");
+            Tool.Signal(server, "CONT");
         }
 
-        Scripts.Until(() => Control(exclusive).Stop(default) is null);
+        Wait.Until(() => Control(exclusive).Stop(default) is null);
 
         ResourceControl Control(Resource resource) => new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, "a", 3))!);
     }

@@ -2,7 +2,6 @@ using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Linux.Memory;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -65,6 +64,6 @@ public sealed class LeftOverRecordTests : IDisposable
         {
             Unrecorded = unrecorded,
         };
-        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+        Wait.Until(() => leftOvers.Settled(topology, () => { }));
     }
 }

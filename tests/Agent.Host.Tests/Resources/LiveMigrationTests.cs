@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -44,12 +43,12 @@ public sealed class LiveMigrationTests : IDisposable
 
         // The migration hangs, and then its target loses power.
         Stall(1);
-        Hosts.StartAgent(1);
+        Hosts.Start(1);
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
         Hosts.PowerOff(1);
-        Hosts.Until(() => Hosts.Events(2, EventKind.MigrationFailed) == 1, "the migration is not aborted");
+        Hosts.Until(() => Hosts.Events(2, EventKind.MigrationFailed).Count == 1, "the migration is not aborted");
         Assert.StartsWith("running", State(2), StringComparison.Ordinal);
-        Assert.Equal(1, Hosts.Events(2, EventKind.GroupStopping));
+        Assert.Equal(1, Hosts.Events(2, EventKind.GroupStopping).Count);
     }
 
     [RootFact]
@@ -60,17 +59,17 @@ public sealed class LiveMigrationTests : IDisposable
         Stall(2);
         Hosts.Ask(1, "standby");
         RunsOnlyOn(2, Booted);
-        Assert.Contains("took longer than", Assert.Single(Hosts.Report(1)!.ResourceFailures!).Detail, StringComparison.Ordinal);
+        Assert.Contains("took longer than", Assert.Single(Hosts.TryReport(1)!.ResourceFailures!).Detail, StringComparison.Ordinal);
 
         Hosts.Revise(3, Topology(migrateTimeoutMs: null));
-        Hosts.Until(() => Hosts.Report(1)?.RevisionNumber == 2 && Hosts.Report(2)?.RevisionNumber == 2, "the revision does not spread");
+        Hosts.Until(() => Hosts.TryReport(1)?.RevisionNumber == 2 && Hosts.TryReport(2)?.RevisionNumber == 2, "the revision does not spread");
         Stall(1);
         Hosts.Ask(1, "online");
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
-        Assert.Equal(0, Hosts.Events(2, EventKind.GroupStopping));
+        Assert.Equal(0, Hosts.Events(2, EventKind.GroupStopping).Count);
         Hosts.PowerOff(2);
         Hosts.Until(() =>
-            Hosts.Report(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
+            Hosts.TryReport(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
 
         Hosts.Ask(1, "confirm-fenced", target: "b");
         Hosts.Until(() => State(1) == Booted, "the guest does not boot");
@@ -85,7 +84,7 @@ public sealed class LiveMigrationTests : IDisposable
 
     private void RunsOnlyOn(int host, string state)
     {
-        Hosts.Until(() => Hosts.Report(host)?.Groups is [{ State: GroupState.Started }], $"the guest does not start on host {host}");
+        Hosts.Until(() => Hosts.TryReport(host)?.Groups is [{ State: GroupState.Started }], $"the guest does not start on host {host}");
         Hosts.Until(() => State(3 - host) == "", "the other host keeps a copy");
         Assert.Equal(state, State(host));
     }
@@ -129,7 +128,7 @@ public sealed class LiveMigrationTests : IDisposable
             + "|| { [ $? != 124 ] || kill -KILL $(pgrep qemu-system) 2>/dev/null || true; }";
         foreach (var host in new[] { 1, 2 })
             Hosts.Until(() => Hosts.Run(host, ask) != "", "no libvirtd");
-        Hosts.StartAgents(Topology(migrateTimeoutMs));
+        Hosts.StartAll(Topology(migrateTimeoutMs));
     }
 
     private ClusterTopology Topology(int? migrateTimeoutMs)

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -32,15 +31,15 @@ public sealed class MisbehavingResourceTests : IDisposable
             case $1 in monitor) test -e $2.on || exit 3;; stop) test ! -e $2.on || rm -r $2.on {{_folder.Path}}/$2.once;; esac
             """);
         var trio = SeparateHosts.Trio([.. Moving.Concat(Blocking).Select(name => Group(script, name))]);
-        hosts.StartAgents(trio with { Timing = trio.Timing with { DeadtimeMs = 30_000 } }); // a busy machine must not look like a failure
+        hosts.StartAll(trio with { Timing = trio.Timing with { DeadtimeMs = 30_000 } }); // a busy machine must not look like a failure
 
         hosts.Until(() => Moving.All(g => State(hosts, 2, g) == GroupState.Started), "the failed groups do not move");
         hosts.Until(() => Blocking.All(g => State(hosts, 1, g) == GroupState.Started), "the other groups do not start");
         hosts.Ask(1, "standby");
         hosts.Until(() => Blocking.All(g => State(hosts, 1, g) == GroupState.Blocked), "the failed stops do not block");
-        hosts.Until(() => hosts.Report(1)?.Placement.Count(p => p.WaitingFor == "cleanup") == Blocking.Length, "the plan gives no reason");
+        hosts.Until(() => hosts.TryReport(1)?.Placement.Count(p => p.WaitingFor == "cleanup") == Blocking.Length, "the plan gives no reason");
 
-        var report = hosts.Report(1)!;
+        var report = hosts.TryReport(1)!;
         foreach (var (name, reason) in new[]
         {
             ("endless-start", "was killed: waiting for the database"), ("endless-output", "again [2J again"), ("denies", "(not running)"),
@@ -61,7 +60,7 @@ public sealed class MisbehavingResourceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private static GroupState? State(SeparateHosts hosts, int host, string group) =>
-        hosts.Report(host)?.Groups.FirstOrDefault(g => g.Group == group)?.State;
+        hosts.TryReport(host)?.Groups.FirstOrDefault(g => g.Group == group)?.State;
 
     private static Group Group(string script, string name) => new()
     {

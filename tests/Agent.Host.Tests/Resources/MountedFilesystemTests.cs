@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
@@ -59,7 +58,7 @@ public sealed class MountedFilesystemTests : IDisposable
         var gentle = Filesystem("data", force: false);
         Assert.Null(gentle.Start(Long));
         using var user = Process.Start(new ProcessStartInfo("sh", ["-c", "trap '' TERM; cd " + _folder["data"] + " && touch here && while :; do sleep 1; done"]))!;
-        Scripts.Until(() => File.Exists(_folder["data/here"]));
+        Wait.Until(() => File.Exists(_folder["data/here"]));
         Assert.Contains($"sh ({user.Id})", gentle.Stop(Long, default), StringComparison.Ordinal);
         Assert.Equal(ResourceCondition.Running, gentle.Ask(Long, default, default)!.Condition);
         Assert.Null(Filesystem("data").Stop(Long, default));

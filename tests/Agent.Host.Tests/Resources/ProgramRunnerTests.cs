@@ -27,13 +27,13 @@ public sealed class ProgramRunnerTests : IDisposable
         File.WriteAllText(well, "");
         var failures = new ConcurrentQueue<Core.GroupFailure>();
         _runner.Monitor("g", service, failures.Enqueue);
-        Scripts.Until(() => State("s") is GroupState.Started);
+        Wait.Until(() => State("s") is GroupState.Started);
         File.Delete(well);
-        Scripts.Until(() => State("s") is GroupState.Failed);
+        Wait.Until(() => State("s") is GroupState.Failed);
         File.WriteAllText(well, "");
-        Scripts.Until(() => State("s") is GroupState.Started);
+        Wait.Until(() => State("s") is GroupState.Started);
         File.Delete(well);
-        Scripts.Until(() => failures.Count == 2);
+        Wait.Until(() => failures.Count == 2);
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class ProgramRunnerTests : IDisposable
         };
         var failures = new ConcurrentQueue<Core.GroupFailure>();
         _runner.Monitor("g", unit, failures.Enqueue);
-        Scripts.Until(() => State("s") is GroupState.Started);
+        Wait.Until(() => State("s") is GroupState.Started);
         Assert.Equal(expected, failures.Count);
     }
 
@@ -65,7 +65,7 @@ public sealed class ProgramRunnerTests : IDisposable
     {
         var service = Service("case $1 in monitor) touch $0.asked; test -e $0.off || sleep 300; exit 3;; stop) touch $0.off;; esac") with { MonitorTimeoutMs = 3_600_000 };
         _runner.Monitor("g", service, _ => { });
-        Scripts.Until(() => File.Exists(service.Start[0] + ".asked"));
+        Wait.Until(() => File.Exists(service.Start[0] + ".asked"));
         var stopped = new TaskCompletionSource<string?>();
         _runner.Stop("g", service, stopped.SetResult);
         Assert.Null(await stopped.Task.WaitAsync(TimeSpan.FromMinutes(2)));
@@ -80,10 +80,10 @@ public sealed class ProgramRunnerTests : IDisposable
         var topology = Samples.Pair() with { Groups = [new Group { Name = "g", Resources = [service] }] };
         using var again = new ManualResetEventSlim();
         Assert.False(leftOvers.Settled(topology, again.Set));
-        Scripts.Until(() => leftOvers.Left.ContainsKey("s"));
+        Wait.Until(() => leftOvers.Left.ContainsKey("s"));
         Assert.False(leftOvers.Settled(topology, again.Set));
         File.WriteAllText(service.Start[0] + ".may", "");
-        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+        Wait.Until(() => leftOvers.Settled(topology, () => { }));
         Assert.Empty(leftOvers.Unstopped);
         Assert.Empty(leftOvers.Running);
     }
@@ -107,10 +107,10 @@ public sealed class ProgramRunnerTests : IDisposable
         if (wasStarted)
             records.Add("g", unknown);
 
-        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+        Wait.Until(() => leftOvers.Settled(topology, () => { }));
 
         Assert.Equal([new Core.UnstoppedGroup("g", Foreign: !wasStarted)], leftOvers.Unstopped);
-        Scripts.Until(() => leftOvers.Left.Count == 0);
+        Wait.Until(() => leftOvers.Left.Count == 0);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class ProgramRunnerTests : IDisposable
 
         _runner.AwaitEnd("g", service, ended.Set);
 
-        Scripts.Until(() => File.Exists(service.Start[0] + ".asked"));
+        Wait.Until(() => File.Exists(service.Start[0] + ".asked"));
         Assert.True(ended.Wait(TimeSpan.FromMinutes(2)));
     }
 
@@ -162,7 +162,7 @@ public sealed class ProgramRunnerTests : IDisposable
             ],
         };
 
-        Scripts.Until(() => leftOvers.Settled(topology, () => { }));
+        Wait.Until(() => leftOvers.Settled(topology, () => { }));
 
         Assert.Equal(["below", "half"], leftOvers.Running);
         Assert.False(File.Exists(runs.Start[0] + ".off"));

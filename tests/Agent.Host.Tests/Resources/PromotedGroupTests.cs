@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -15,7 +14,7 @@ public sealed class PromotedGroupTests
     {
         using var hosts = new SeparateHosts(3);
         var trio = SeparateHosts.Trio(Groups(hosts.Here));
-        hosts.StartAgents(trio with { Timing = trio.Timing with { DeadtimeMs = 4_000 }, Failback = new Failback() });
+        hosts.StartAll(trio with { Timing = trio.Timing with { DeadtimeMs = 4_000 }, Failback = new Failback() });
         hosts.WaitForOwner(1);
         hosts.Until(() => Roles(hosts) == "master slave", "the first copy is not the only primary");
         hosts.WaitForStatus(1, "unknown blocked");
@@ -32,7 +31,7 @@ public sealed class PromotedGroupTests
         var promotedAt = File.GetLastWriteTimeUtc(hosts.Own(1, "role"));
         hosts.SignalAgent(1, "KILL");
         hosts.WaitForAgentEnd(1);
-        hosts.StartAgent(1);
+        hosts.Start(1);
         hosts.WaitForStatus(1, "store started");
         Assert.Equal(["master"], hosts.Lines(1, "role"));
         Assert.Equal(promotedAt, File.GetLastWriteTimeUtc(hosts.Own(1, "role")));
@@ -51,7 +50,7 @@ public sealed class PromotedGroupTests
             Promotable = true,
             Parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["state"] = folder + "/role" },
         };
-        var vip = new IpResource { Name = "vip", Address = LabCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
+        var vip = new IpResource { Name = "vip", Address = AgentCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
         string[] fails = ["/bin/false"];
         return
         [

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -17,7 +16,7 @@ public sealed class UnorderedCopyTests : IDisposable
     public void A_copy_on_a_standby_is_reported_and_adopted_when_the_original_has_vanished()
     {
         var topology = Topology();
-        _hosts.StartAgents(topology with { Timing = topology.Timing with { DeadtimeMs = 30_000 } }); // a busy machine is no failure
+        _hosts.StartAll(topology with { Timing = topology.Timing with { DeadtimeMs = 30_000 } }); // a busy machine is no failure
         _hosts.Until(() => State(1) == GroupState.Started, "the group does not start");
 
         File.WriteAllText(_hosts.Own(2, "on"), "");
@@ -35,7 +34,7 @@ public sealed class UnorderedCopyTests : IDisposable
     public void The_service_of_a_removed_node_starts_elsewhere_only_after_a_confirmation()
     {
         var topology = Topology();
-        _hosts.StartAgents(topology);
+        _hosts.StartAll(topology);
         _hosts.Until(() => State(1) == GroupState.Started, "the group does not start");
         _hosts.SignalAgent(1, "STOP");
         _hosts.WaitForStatus(2, "confirm-fenced a");
@@ -53,7 +52,7 @@ public sealed class UnorderedCopyTests : IDisposable
     public void A_removed_node_reports_the_end_of_its_slow_stop()
     {
         var topology = Topology();
-        _hosts.StartAgents(topology);
+        _hosts.StartAll(topology);
         _hosts.Until(() => State(1) == GroupState.Started, "the group does not start");
         File.WriteAllText(_hosts.Own(1, "slow"), "");
 

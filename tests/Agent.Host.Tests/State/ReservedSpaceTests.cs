@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux.Files;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Host.Tests.State;
 

@@ -9,7 +9,6 @@ using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Portal;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Monitoring;
@@ -41,16 +40,15 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
     public async Task Two_agents_start_on_it_hold_the_vip_and_deliver_the_old_events()
     {
         await using var portal = PortalOfA();
-        using var lab = new Lab(hosts: 3);
-        using var observer = lab.Observe(LabCluster.Vip);
-        foreach (var (host, node) in ((int, string)[])[(1, "a"), (2, "b")])
-            lab.StartAgent(host, _folder[node], _folder["log"], "env", "CLUSTERPORTAL_SIMULATE_IPVS=1");
+        using var cluster = new AgentCluster(hosts: 3) { Wrapper = _ => ["env", "CLUSTERPORTAL_SIMULATE_IPVS=1"] };
+        cluster.Start(1, _folder["a"]);
+        cluster.Start(2, _folder["b"]);
 
         // b is preferred, so a holds the VIP only because b is still in standby.
-        LabCluster.Wait(() => Lab.Hardware(1).Equals(observer.Owner), () => "a does not answer: " + File.ReadAllText(_folder["log"]));
+        cluster.WaitForOwner(1);
         foreach (var node in (string[])["a", "b"])
         {
-            LabCluster.Wait(() => !Missing(node).Any(), () => $"the status of {node} lacks {string.Join(", ", Missing(node))}");
+            Wait.Until(() => !Missing(node).Any(), () => $"the status of {node} lacks {string.Join(", ", Missing(node))}");
             var status = Status(node).Deserialize(ContractJson.Default.NodeReport)!;
             Assert.Equal((release.Revision.Number, release.Revision.Hash), (status.RevisionNumber, status.RevisionHash));
             Assert.Equal(node == "b", status.Membership.Standby);
@@ -64,7 +62,6 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
             delivered.AddRange(batch.AsArray());
         Release.AssertNoneGone(written.SelectMany(line => EventValues(JsonNode.Parse(line))), delivered.SelectMany(EventValues));
         Assert.Contains(delivered, e => (long)e!["sequence"]! == written.Count + 1 && (string?)e["kind"] == EventKind.AgentStarted);
-        Assert.Empty(observer.Doubles);
     }
 
     [Fact]

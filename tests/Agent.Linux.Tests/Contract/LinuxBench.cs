@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Linux.Tests.Contract;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux.Memory;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Time.Testing;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Agent.Linux.Tests.Contract;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
@@ -114,5 +113,5 @@ internal sealed class GateBench : IDisposable
     }
 
     private static string In(string host, string script) =>
-        TwoHosts.Tool("ip", $"netns exec {host} sh -ec \"{script.Replace("\"", "\\\"", StringComparison.Ordinal)}\"");
+        Tool.InNamespace(host, script);
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux.Tests.Contract;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using static ClusterPortal.Agent.Linux.Tests.Contract.GateContract;
 using static ClusterPortal.Agent.Linux.Tests.Gate.GateBench;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
 using ClusterPortal.Agent.Linux.Tests.Contract;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Agent.Linux.Time;
 using static ClusterPortal.Agent.Linux.Tests.Contract.GateContract;
 using static ClusterPortal.Agent.Linux.Tests.Gate.GateBench;

@@ -27,11 +27,11 @@ public sealed class WatchdogHolderTests : IDisposable
         _holder.Retire(end: false);
         _device.Dispose();
         var process = Assert.Single(Holders());
-        Until(() => File.ReadAllText($"/proc/{process}/cmdline").StartsWith('@')); // systemd's last phase spares it
+        Wait.Until(() => File.ReadAllText($"/proc/{process}/cmdline").StartsWith('@')); // systemd's last phase spares it
         Assert.False(WatchdogHolder.EndLeftOver(_path + "-other"));
         Assert.Equal([process], Holders());
         Assert.True(WatchdogHolder.EndLeftOver(_path));
-        Until(() => Holders().Count == 0);
+        Wait.Until(() => Holders().Count == 0);
     }
 
     [Fact]
@@ -39,14 +39,14 @@ public sealed class WatchdogHolderTests : IDisposable
     {
         var first = Assert.Single(Holders());
         ProcessSignal.Send(first, Signal.Kill);
-        Until(() =>
+        Wait.Until(() =>
         {
             _holder.Ensure();
             return Holders() is [var next] && next != first;
         });
         _holder.Retire(end: true);
         _holder.Ensure();
-        Until(() => Holders().Count == 0);
+        Wait.Until(() => Holders().Count == 0);
     }
 
     public void Dispose()
@@ -55,8 +55,6 @@ public sealed class WatchdogHolderTests : IDisposable
         _device.Dispose();
         File.Delete(_path);
     }
-
-    private static void Until(Func<bool> condition) => Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromMinutes(1)));
 
     private List<int> Holders() => [.. Directory.EnumerateDirectories("/proc")
         .Where(folder => char.IsAsciiDigit(folder[^1]) && Holds(folder))

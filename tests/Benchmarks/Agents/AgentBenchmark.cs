@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 
 namespace ClusterPortal.Benchmarks.Agents;
 
@@ -33,12 +32,12 @@ internal static class AgentBenchmark
     private static string Measure(int size, int keepalive)
     {
         using var cluster = new LabCluster(new LabPlan(size, keepalive, 3 * keepalive));
-        foreach (var host in cluster.Lab.Hosts)
+        foreach (var host in cluster.Network.Hosts)
             cluster.WaitForAll(host);
         Thread.Sleep(Warm);
-        var before = cluster.Lab.Hosts.Select(host => AgentSample.Of(cluster, host)).ToList();
+        var before = cluster.Network.Hosts.Select(host => AgentSample.Of(cluster, host)).ToList();
         Thread.Sleep(Period);
-        var spent = cluster.Lab.Hosts.Select((host, i) => AgentSample.Of(cluster, host).Since(before[i])).ToList();
+        var spent = cluster.Network.Hosts.Select((host, i) => AgentSample.Of(cluster, host).Since(before[i])).ToList();
         var (seconds, packets) = (spent.Sum(s => s.Seconds), (double)spent.Sum(s => s.Packets));
         var late = new Histogram(spent.Select(s => s.Lateness));
         Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture,

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Benchmarks.Agents;
@@ -36,7 +35,7 @@ internal sealed record AgentSample
             ProcessSeconds = tasks.Values.Sum() / 1e9,
             LoopSeconds = tasks.First(task => File.ReadAllText(task.Key + "/comm").Trim() == "loop").Value / 1e9,
             // On one path a packet for each of the others, on the other path one for all.
-            Packets = (Counter("heartbeats-sent") * cluster.Lab.Hosts.Count()) + Counter("heard") + Counter("copies"),
+            Packets = (Counter("heartbeats-sent") * cluster.Network.Hosts.Count()) + Counter("heard") + Counter("copies"),
             Allocated = Counter("loop-allocated-bytes"),
             ResidentMegabytes = Resident(process),
             Lateness = report.LoopLateness,

@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Shared.Topology;
 
@@ -49,8 +48,8 @@ public static class AddressesBenchmark
         var resources = addresses.Select((a, i) => new IpResource { Name = $"ip{i}", Address = a.ToString(), Interface = "eth0" });
         cluster.Start([new Group { Name = "vips", Preferences = [new NodePreference("a", 100)], Resources = [.. resources] }]);
         return Measure("ClusterPortal", cluster, addresses, runs,
-            host => cluster.Ask(1, new ControlRequest("move", "vips", LabCluster.NameOf(host))),
-            host => cluster.Ask(1, new ControlRequest(host == 2 ? "standby" : "online")));
+            host => cluster.Order(1, new ControlRequest("move", "vips", AgentCluster.NameOf(host))),
+            host => cluster.Order(1, new ControlRequest(host == 2 ? "standby" : "online")));
     }
 
     private static Dictionary<string, Series> Keepalived(List<IPAddress> addresses, int runs)
@@ -66,7 +65,7 @@ public static class AddressesBenchmark
         string name, VipCluster cluster, List<IPAddress> addresses, int runs, Action<int> move, Action<int> standby)
     {
         var samples = Enumerable.Range(0, Sampled).Select(i => addresses[i * (addresses.Count - 1) / (Sampled - 1)]).Distinct().ToList();
-        using var client = new VipClient(cluster.Lab, samples, TimeSpan.FromMilliseconds(2), OwnMachine.Pretend);
+        using var client = new VipClient(cluster.Network, samples, TimeSpan.FromMilliseconds(2), OwnMachine.Pretend);
         var figures = new Dictionary<string, Series>(StringComparer.Ordinal) { [Move] = new(), [Standby] = new() };
         client.WaitFor(1);
         Thread.Sleep(Rest);

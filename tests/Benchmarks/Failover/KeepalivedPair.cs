@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using HostLab = ClusterPortal.Agent.Host.Tests.Namespaces.Lab;
 
 namespace ClusterPortal.Benchmarks.Failover;
 
@@ -71,7 +69,7 @@ internal sealed class KeepalivedPair : IDisposable
     {
         var daemon = Process.Start(new ProcessStartInfo("ip",
         [
-            "netns", "exec", _cluster.Lab.Host(host), "keepalived", "--dont-fork", "--no-syslog", "--vrrp",
+            "netns", "exec", _cluster.Network.Host(host), "keepalived", "--dont-fork", "--no-syslog", "--vrrp",
             "--use-file", _cluster.PathOf($"keepalived{host}.conf"),
             "--pid", _cluster.PathOf($"keepalived{host}.pid"), "--vrrp_pid", _cluster.PathOf($"vrrp{host}.pid"),
         ])
@@ -84,7 +82,7 @@ internal sealed class KeepalivedPair : IDisposable
         using var daemon = _daemons[host];
         _daemons.Remove(host);
         if (!daemon.HasExited)
-            HostLab.Signal(daemon, "TERM");
+            Tool.Signal(daemon, "TERM");
         if (!daemon.WaitForExit(TimeSpan.FromSeconds(30)))
             daemon.Kill(entireProcessTree: true);
     }

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Benchmarks.Probes;
 
 namespace ClusterPortal.Benchmarks.Soak;
@@ -23,7 +21,7 @@ internal sealed class BadHub : IDisposable
     private readonly List<Socket> _cables = [];
     private volatile bool _ending;
 
-    public BadHub(Lab lab)
+    public BadHub(TestNetwork lab)
     {
         _thread = new NamespaceThread(lab.Switch);
         _thread.Run(() => _cables.AddRange(lab.Hosts.Select(host => Open($"n{host}e1"))));

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 
 namespace ClusterPortal.Benchmarks.Soak;
 
@@ -10,28 +9,28 @@ internal sealed record Disturbance(string Name, Action<HostScene, int> Begin, Ac
 {
     public static readonly IReadOnlyList<Disturbance> All =
     [
-        new("firewall flush", (scene, host) => scene.On(host, "nft flush ruleset")),
+        new("firewall flush", (scene, host) => scene.Run(host, "nft flush ruleset")),
         new("saved firewall restored", (scene, host) =>
-            scene.On(host, "rules=$(nft list ruleset); sleep 1; echo \"flush ruleset; $rules\" | nft -f -")),
-        new("firewall flush while hung", FlushWhileHung, (scene, host) => Lab.Signal(scene[host], "CONT")),
-        new("service link deleted", (scene, host) => scene.On(host, "ip link del eth0"), (scene, host) =>
+            scene.Run(host, "rules=$(nft list ruleset); sleep 1; echo \"flush ruleset; $rules\" | nft -f -")),
+        new("firewall flush while hung", FlushWhileHung, (scene, host) => Tool.Signal(scene[host], "CONT")),
+        new("service link deleted", (scene, host) => scene.Run(host, "ip link del eth0"), (scene, host) =>
             scene.CreateLink(host, network: 0)),
-        new("heartbeat link deleted", (scene, host) => scene.On(host, "ip link del eth1"), (scene, host) =>
+        new("heartbeat link deleted", (scene, host) => scene.Run(host, "ip link del eth1"), (scene, host) =>
             scene.CreateLink(host, network: 1)),
-        new("service link down", (scene, host) => scene.On(host, "ip link set eth0 down"), (scene, host) =>
-            scene.On(host, "ip link set eth0 up")),
-        new("VIP deleted", (scene, host) => scene.On(host, $"ip addr flush dev eth0 to {LabCluster.Vip}")),
-        new("all addresses deleted", (scene, host) => scene.On(host, "ip -4 addr flush dev eth0 to 10.88.0.0/24"),
-            (scene, host) => scene.On(host, $"ip addr replace 10.88.0.{host}/24 brd + dev eth0")),
-        new("route deleted", (scene, host) => scene.On(host, $"ip route flush {HostScene.Route}")),
-        new("MAC changed", (scene, host) => scene.On(host, $"ip link set eth0 address 02:89:00:00:{Random.Shared.Next(256):x2}:0{host}")),
+        new("service link down", (scene, host) => scene.Run(host, "ip link set eth0 down"), (scene, host) =>
+            scene.Run(host, "ip link set eth0 up")),
+        new("VIP deleted", (scene, host) => scene.Run(host, $"ip addr flush dev eth0 to {AgentCluster.Vip}")),
+        new("all addresses deleted", (scene, host) => scene.Run(host, "ip -4 addr flush dev eth0 to 10.88.0.0/24"),
+            (scene, host) => scene.Run(host, $"ip addr replace 10.88.0.{host}/24 brd + dev eth0")),
+        new("route deleted", (scene, host) => scene.Run(host, $"ip route flush {HostScene.Route}")),
+        new("MAC changed", (scene, host) => scene.Run(host, $"ip link set eth0 address 02:89:00:00:{Random.Shared.Next(256):x2}:0{host}")),
         new("condition flaps", Flap, (scene, host) => scene.Drain(host, drain: false)),
     ];
 
     private static void FlushWhileHung(HostScene scene, int host)
     {
-        Lab.Signal(scene[host], "STOP");
-        scene.On(host, "nft flush ruleset");
+        Tool.Signal(scene[host], "STOP");
+        scene.Run(host, "nft flush ruleset");
     }
 
     private static void Flap(HostScene scene, int host)

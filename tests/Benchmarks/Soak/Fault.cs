@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 
 namespace ClusterPortal.Benchmarks.Soak;
 
@@ -11,15 +10,15 @@ internal sealed record Fault(string Name, Action<Scene, int> Strike, Action<Scen
     public static readonly IReadOnlyList<Fault> All =
     [
         new("kill -9", (scene, owner) => scene.Cluster.Kill(owner), (scene, owner) => scene.Cluster.Start(owner), OnLine: true),
-        new("hang for good", (scene, owner) => Lab.Signal(scene.Cluster[owner], "STOP"), (scene, owner) => Lab.Signal(scene.Cluster[owner], "CONT"), OnLine: true),
+        new("hang for good", (scene, owner) => Tool.Signal(scene.Cluster[owner], "STOP"), (scene, owner) => Tool.Signal(scene.Cluster[owner], "CONT"), OnLine: true),
         new("hang for a moment", Hang, Nothing, Moves: false, OnLine: true),
         new("power loss", LosePower, PowerOn),
         new("both cables", Unplug, Plug),
-        new("service cable", (scene, owner) => scene.Lab.Unplug(owner, network: 0), (scene, owner) => scene.Lab.Plug(owner, network: 0), OnLine: true),
-        new("heartbeat cable", (scene, owner) => scene.Lab.Unplug(owner, network: 1), (scene, owner) => scene.Lab.Plug(owner, network: 1)),
-        new("nobody hears it", (scene, owner) => Others(scene, owner, other => scene.Lab.Deafen(other, owner)), (scene, owner) => Others(scene, owner, scene.Lab.HearAgain)),
-        new("it hears nobody", (scene, owner) => Others(scene, owner, other => scene.Lab.Deafen(owner, other)), (scene, owner) => scene.Lab.HearAgain(owner)),
-        new("stop", (scene, owner) => Lab.Signal(scene.Cluster[owner], "TERM"), Return, OnLine: true),
+        new("service cable", (scene, owner) => scene.Network.Unplug(owner, network: 0), (scene, owner) => scene.Network.Plug(owner, network: 0), OnLine: true),
+        new("heartbeat cable", (scene, owner) => scene.Network.Unplug(owner, network: 1), (scene, owner) => scene.Network.Plug(owner, network: 1)),
+        new("nobody hears it", (scene, owner) => Others(scene, owner, other => scene.Network.Deafen(other, owner)), (scene, owner) => Others(scene, owner, scene.Network.HearAgain)),
+        new("it hears nobody", (scene, owner) => Others(scene, owner, other => scene.Network.Deafen(owner, other)), (scene, owner) => scene.Network.HearAgain(owner)),
+        new("stop", (scene, owner) => Tool.Signal(scene.Cluster[owner], "TERM"), Return, OnLine: true),
         new("restart", Restart, Nothing, Moves: false, OnLine: true),
         new("restart storm", Storm, Nothing, Moves: false, OnLine: true),
         new("full disk", (scene, owner) => scene.Fill(owner), (scene, owner) => scene.MakeRoom(owner), Moves: false, OnLine: true),
@@ -36,54 +35,54 @@ internal sealed record Fault(string Name, Action<Scene, int> Strike, Action<Scen
     /// <summary>From 0.1 s to ten deadtimes.</summary>
     private static void Hang(Scene scene, int owner)
     {
-        Lab.Signal(scene.Cluster[owner], "STOP");
+        Tool.Signal(scene.Cluster[owner], "STOP");
         Thread.Sleep(Random.Shared.Next(100, 10 * scene.DeadtimeMs));
-        Lab.Signal(scene.Cluster[owner], "CONT");
+        Tool.Signal(scene.Cluster[owner], "CONT");
     }
 
     private static void LosePower(Scene scene, int owner)
     {
-        scene.Lab.Isolate(owner);
+        scene.Network.Isolate(owner);
         scene.Cluster.Kill(owner);
     }
 
     private static void PowerOn(Scene scene, int owner)
     {
-        scene.Lab.Rejoin(owner);
+        scene.Network.Rejoin(owner);
         scene.Cluster.Start(owner);
     }
 
     /// <summary>In one moment: between two cables there would be time for a word.</summary>
     private static void Unplug(Scene scene, int owner)
     {
-        scene.Lab.Isolate(owner);
-        scene.Lab.Unplug(owner, network: 0);
-        scene.Lab.Unplug(owner, network: 1);
+        scene.Network.Isolate(owner);
+        scene.Network.Unplug(owner, network: 0);
+        scene.Network.Unplug(owner, network: 1);
     }
 
     private static void Plug(Scene scene, int owner)
     {
-        scene.Lab.Plug(owner, network: 1);
-        scene.Lab.Plug(owner, network: 0);
-        scene.Lab.Rejoin(owner);
+        scene.Network.Plug(owner, network: 1);
+        scene.Network.Plug(owner, network: 0);
+        scene.Network.Rejoin(owner);
     }
 
     private static void Others(Scene scene, int owner, Action<int> act)
     {
-        foreach (var other in scene.Lab.Hosts.Where(host => host != owner))
+        foreach (var other in scene.Network.Hosts.Where(host => host != owner))
             act(other);
     }
 
     private static void Return(Scene scene, int owner)
     {
-        LabCluster.Wait(() => scene.Cluster[owner].HasExited, () => $"host {owner} does not end");
+        Wait.Until(() => scene.Cluster[owner].HasExited, () => $"host {owner} does not end");
         scene.Cluster.Start(owner);
     }
 
     private static void Restart(Scene scene, int owner)
     {
         var before = scene.Cluster.Ask(owner, "restart");
-        LabCluster.Wait(() => scene.Cluster.Ask(owner, "incarnation") is { Length: > 0 } now && now != before, () => $"host {owner} has no new process");
+        Wait.Until(() => scene.Cluster.Ask(owner, "incarnation") is { Length: > 0 } now && now != before, () => $"host {owner} has no new process");
     }
 
     private static void Storm(Scene scene, int owner)
@@ -98,31 +97,31 @@ internal sealed record Fault(string Name, Action<Scene, int> Strike, Action<Scen
 
     private static void Overflow(Scene scene, int owner)
     {
-        foreach (var host in scene.Lab.Hosts)
+        foreach (var host in scene.Network.Hosts)
             scene.Fill(host);
         scene.Cluster.Kill(owner);
     }
 
     private static void Recover(Scene scene, int owner)
     {
-        foreach (var host in scene.Lab.Hosts)
+        foreach (var host in scene.Network.Hosts)
             scene.MakeRoom(host);
         scene.Cluster.Start(owner);
     }
 
     /// <summary>Two seconds in which the owner hears nobody: the cluster's own way of practising a cut.</summary>
     private static void Drill(Scene scene, int owner) =>
-        scene.Cluster.Ask(owner, new ControlRequest("drill") { Seconds = 2, Peers = [.. scene.Lab.Hosts.Where(host => host != owner).Select(LabCluster.NameOf)] });
+        scene.Cluster.Ask(owner, new ControlRequest("drill") { Seconds = 2, Peers = [.. scene.Network.Hosts.Where(host => host != owner).Select(AgentCluster.NameOf)] });
 
     /// <summary>One host has it from the portal, which is away; the others get it from that host.</summary>
     private static void Revise(Scene scene, int owner)
     {
-        var first = scene.Lab.Hosts.Last(host => host != owner);
-        Lab.Signal(scene.Cluster[first], "TERM");
-        LabCluster.Wait(() => scene.Cluster[first].HasExited, () => $"host {first} does not end");
+        var first = scene.Network.Hosts.Last(host => host != owner);
+        Tool.Signal(scene.Cluster[first], "TERM");
+        Wait.Until(() => scene.Cluster[first].HasExited, () => $"host {first} does not end");
         scene.Cluster.Revise(first);
         scene.Cluster.Start(first);
-        foreach (var host in scene.Lab.Hosts)
-            LabCluster.Wait(() => scene.Cluster.HoldsNewestRevision(host), () => $"host {host} has not got the newest revision");
+        foreach (var host in scene.Network.Hosts)
+            Wait.Until(() => scene.Cluster.HoldsNewestRevision(host), () => $"host {host} has not got the newest revision");
     }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Benchmarks.Soak;
@@ -58,7 +57,7 @@ internal sealed class MachineSoak(TimeSpan duration, Ledger ledger, string? cloc
             case "jitter":
                 Stage("jitter", new LabPlan(Hosts: 3, KeepaliveMs: 100, DeadtimeMs: 300) { OpenCables = true }, busy: false, (name, play) =>
                 {
-                    using var hub = new BadHub(play.Lab);
+                    using var hub = new BadHub(play.Network);
                     LeaveAlone(name, play, peace);
                     Say($"{hub.Late} frames late by up to 50 ms, {hub.Lost} lost");
                 });
@@ -102,10 +101,10 @@ internal sealed class MachineSoak(TimeSpan duration, Ledger ledger, string? cloc
 
     private void Torment(string name, Scene scene)
     {
-        var faults = Fault.All.Where(fault => fault.OnLine || scene.Lab.Hosts.Count() > 2).ToList();
+        var faults = Fault.All.Where(fault => fault.OnLine || scene.Network.Hosts.Count() > 2).ToList();
         for (var i = 0; i < FaultsPerCluster && Left > TimeSpan.Zero; i++)
         {
-            foreach (var host in scene.Lab.Hosts)
+            foreach (var host in scene.Network.Hosts)
                 scene.Cluster.WaitForAll(host);
             var owner = scene.Cluster.WaitForAnyOwner();
             var fault = faults[Random.Shared.Next(faults.Count)];
@@ -122,7 +121,7 @@ internal sealed class MachineSoak(TimeSpan duration, Ledger ledger, string? cloc
     /// <summary>Nothing happens but bad weather, so nothing may move.</summary>
     private void LeaveAlone(string name, Scene scene, TimeSpan time)
     {
-        foreach (var host in scene.Lab.Hosts)
+        foreach (var host in scene.Network.Hosts)
             scene.Cluster.WaitForAll(host);
         var owner = scene.Cluster.WaitForAnyOwner();
         Thread.Sleep(10 * scene.DeadtimeMs); // the first seconds of a cluster have reasons to move
@@ -143,7 +142,8 @@ internal sealed class MachineSoak(TimeSpan duration, Ledger ledger, string? cloc
         var entry = new Entry(name, fault, scene.Cluster.Observer.TakeGap().TotalMilliseconds, moved, scene.Cluster.Observer.Doubles.Count);
         ledger.Add(entry);
         Say(string.Create(CultureInfo.InvariantCulture, $"{fault}: {entry.GapMs:0} ms{(moved ? ", moved" : "")}"));
-        scene.Cluster.NeverTwice();
+        if (scene.Cluster.Observer.Doubles is { Count: > 0 } doubles)
+            throw new InvalidOperationException($"two hosts answered for the VIP: {string.Join("; ", doubles)}");
     }
 
     private static void Say(string text) => Console.Out.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {text}");

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 
 namespace ClusterPortal.Benchmarks.Soak;
 
@@ -17,12 +16,12 @@ internal sealed class Scene : IDisposable
             File.WriteAllBytes(ClockOf(host), new byte[sizeof(long)]);
         Cluster = new LabCluster(plan with { SmallDisks = true, Wrapper = host => clockLibrary is null ? [] : ["env", "LD_PRELOAD=" + clockLibrary, "WALL_CLOCK_OFFSET=" + ClockOf(host)] });
         for (var i = 0; busy && i < Environment.ProcessorCount; i++)
-            Lab.BurnProcessor();
+            Cluster.BurnProcessor();
     }
 
     public LabCluster Cluster { get; }
 
-    public Lab Lab => Cluster.Lab;
+    public TestNetwork Network => Cluster.Network;
 
     public int DeadtimeMs { get; }
 

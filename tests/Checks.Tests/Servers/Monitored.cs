@@ -25,12 +25,6 @@ internal sealed class Monitored : IAsyncDisposable
 
     public CheckReport First => Monitor.Reports()[0];
 
-    public static async Task Until(Func<bool> condition)
-    {
-        for (var since = Stopwatch.StartNew(); !condition(); await Task.Delay(10))
-            Assert.True(since.Elapsed < TimeSpan.FromSeconds(60), "The condition was not met within a minute.");
-    }
-
     public async ValueTask DisposeAsync()
     {
         await Monitor.DisposeAsync();

@@ -52,7 +52,8 @@ public abstract class ServerProcess(string program, int port) : IAsyncLifetime
         if (_process is { } process)
         {
             // timeout hands it on to all that it started.
-            _ = Native.Signal(process.Id, Native.Terminate);
+            if (!process.HasExited)
+                Tool.Signal(process, "TERM");
             using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
             await process.WaitForExitAsync(patience.Token);
             process.Dispose();

@@ -5,7 +5,7 @@ using System.Net.ServerSentEvents;
 using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
-using ClusterPortal.Server.Tests.Install;
+using ClusterPortal.Tests.Support;
 using Microsoft.Playwright;
 
 namespace ClusterPortal.EndToEnd.Tests.Proxy;

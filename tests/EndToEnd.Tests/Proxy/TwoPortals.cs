@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterPortal.Server.Tests.Install;
+using ClusterPortal.Tests.Support;
 
 namespace ClusterPortal.EndToEnd.Tests.Proxy;
 
@@ -28,8 +28,7 @@ public sealed class TwoPortals : IAsyncLifetime
     private readonly List<string> _upstreams = [];
     private Child? _nginx;
 
-    public static string Agent { get; } = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published
-        ? published : Path.Combine(Repository, "out/demo-agent/clusterportal-agent");
+    public static string Agent { get; } = AgentProgram.Released ?? Path.Combine(Repository, "out/demo-agent/clusterportal-agent");
 
     public string Url => $"https://{_front}/ha";
 

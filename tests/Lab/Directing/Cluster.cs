@@ -62,7 +62,7 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Waits until both real servers answer the client, and only the director answers ARP.</summary>
     public void AssertServed(string address = Vip, int port = 80)
     {
-        Soon.Assert(() => Client.Ask(address, port, 4).ToHashSet().SetEquals(["r1", "r2"]), $"both real servers answer for {address}");
+        Wait.Until(() => Client.Ask(address, port, 4).ToHashSet().SetEquals(["r1", "r2"]), $"both real servers answer for {address}");
         Assert.Equal([Network["d1"].Hardware], Client.WhoHas(address));
     }
 
@@ -78,7 +78,7 @@ internal sealed class Cluster : IAsyncDisposable
             said = string.Join('\n', [result.Error ?? "", .. result.Findings ?? []]);
             met = result.Ok == ok && findings.All(f => said.Contains(f, StringComparison.Ordinal));
         }
-        while (!met && Stopwatch.GetElapsedTime(began) < Soon.Longest);
+        while (!met && Stopwatch.GetElapsedTime(began) < Wait.Patience);
         Assert.True(met, said);
     }
 

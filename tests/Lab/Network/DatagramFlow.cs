@@ -25,7 +25,7 @@ internal sealed class DatagramFlow(LabHost client, string address, int port) : I
     public string Server()
     {
         var server = "";
-        Soon.Assert(() => (server = Ask()) != "nobody", "the flow is answered");
+        Wait.Until(() => (server = Ask()) != "nobody", "the flow is answered");
         return server;
     }
 

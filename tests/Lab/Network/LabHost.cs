@@ -4,7 +4,6 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Lab.Tests.Network;
 
@@ -77,7 +76,7 @@ internal sealed class LabHost : IDisposable
     public IReadOnlyList<PhysicalAddress> WhoHas(string address)
     {
         IReadOnlyList<PhysicalAddress> owners = [];
-        Soon.Assert(() => (owners = Do(() => Kernel.Announcer.WhoHas("eth0", IPAddress.Parse(address), TimeSpan.FromMilliseconds(300)))).Count > 0, $"somebody has {address}");
+        Wait.Until(() => (owners = Do(() => Kernel.Announcer.WhoHas("eth0", IPAddress.Parse(address), TimeSpan.FromMilliseconds(300)))).Count > 0, $"somebody has {address}");
         return owners;
     }
 
@@ -102,18 +101,7 @@ internal sealed class LabHost : IDisposable
     }
 
     /// <summary>A program in this host's namespace; its output.</summary>
-    public string Run(string program, params string[] arguments) => Run("ip", ["netns", "exec", Namespace, program, .. arguments], input: "");
-
-    public static string Run(string program, string[] arguments, string input)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
-        process.StandardInput.Write(input);
-        process.StandardInput.Close();
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {errors.Result}");
-    }
+    public string Run(string program, params string[] arguments) => Tool.Run("ip", ["netns", "exec", Namespace, program, .. arguments]);
 
     public void Dispose()
     {

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;
@@ -16,26 +15,20 @@ internal sealed class PairAgents : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("cplab-").FullName;
-    private readonly Dictionary<string, Process> _agents = new(StringComparer.Ordinal);
-    private readonly ConcurrentQueue<string> _log = new();
+    private readonly AgentCluster _cluster;
     private readonly PairNetwork _network;
+    private readonly IReadOnlyList<string> _nodes;
 
     /// <param name="other">Another topology for some of these hosts.</param>
     public PairAgents(PairNetwork network, ClusterTopology? other = null)
     {
-        var topology = other ?? Topology;
-        _network = network;
-        using var portal = new Samples();
-        var (revision, keys) = (portal.Revision(topology: topology), Samples.Keys());
-        foreach (var node in topology.Nodes.Select(n => n.Name))
+        (_network, _nodes) = (network, [.. (other ?? Topology).Nodes.Select(node => node.Name)]);
+        _cluster = new AgentCluster(network.Hosts.Cables)
         {
-            var state = StateDirectory.Open(Directory.CreateDirectory(Path.Combine(_folder, node)).FullName);
-            state.WriteIdentity(portal.Identity(node));
-            state.WriteKeyRing(keys);
-            state.WriteRevision(revision);
-            Start(node);
-        }
+            // On the lab's one slow processor, optimising every method first takes minutes, and four real-time threads can starve the test.
+            Wrapper = _ => ["prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice", "env", "DOTNET_TieredCompilation=1"],
+        };
+        _cluster.StartAll(other ?? Topology, node => HostOf(node.Name));
     }
 
     public static ClusterTopology Topology { get; } = Import(timing: "default");
@@ -43,40 +36,19 @@ internal sealed class PairAgents : IDisposable
     /// <value>With the timing of its ha.cf.</value>
     public static ClusterTopology Unchanged => Import(timing: "file");
 
-    /// <value>What all agents have printed, each line after the name of its node.</value>
-    public IReadOnlyCollection<string> Log => _log;
+    /// <value>What all agents have printed, in the order of time, each line after the name of its node.</value>
+    public IReadOnlyCollection<string> Log =>
+    [
+        .. _nodes.SelectMany(node => File.ReadLines(_cluster.LogOf(HostOf(node))).Where(line => line != "").Select(line => (node, line)))
+            .OrderBy(entry => entry.line.Split(' ')[0], StringComparer.Ordinal).Select(entry => $"{entry.node} {entry.line}"),
+    ];
 
     /// <value>Both directors see all four nodes.</value>
     public bool HaveAllVotes => HearsAll(Status(PairNetwork.Master)) && HearsAll(Status(PairNetwork.Backup));
 
-    public void Start(string node)
-    {
-        // The published agent is compiled ahead of time. The built one optimises every method first, which takes minutes when emulated.
-        string[] agent = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published
-            ? [published]
-            : ["env", "DOTNET_TieredCompilation=1", Environment.ProcessPath!,
-            Path.Combine(AppContext.BaseDirectory, "clusterportal-agent.dll")];
-        // Without real-time priority: on the lab's one slow processor, four real-time threads can starve the test that judges them.
-        string[] ordinary = ["prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice"];
-        string[] command =
-            ["netns", "exec", _network.Hosts[node].Namespace, .. ordinary, .. agent, "run", "--state-dir", Path.Combine(_folder, node)];
-        var start =
-            new ProcessStartInfo("ip", command) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
-        var process = Process.Start(start)!;
-        process.OutputDataReceived += (_, line) => _log.Enqueue($"{node} {line.Data}");
-        process.ErrorDataReceived += (_, line) => _log.Enqueue($"{node} {line.Data}");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        _agents[node] = process;
-    }
+    public void Start(string node) => _cluster.Start(HostOf(node));
 
-    public void Kill(string node)
-    {
-        using var process = _agents[node];
-        _agents.Remove(node);
-        process.Kill();
-        process.WaitForExit();
-    }
+    public void Kill(string node) => _cluster.Kill(HostOf(node));
 
     public void PowerOff(string node)
     {
@@ -87,41 +59,21 @@ internal sealed class PairAgents : IDisposable
     /// <summary>
     /// Until the preferred director holds the VIP, both directors hear everyone, and all four servers answer the client.
     /// </summary>
-    public void WaitUntilWhole() => Wait(
+    public void WaitUntilWhole() => Until(
         () => Status(PairNetwork.Master) is var master && master.Contains(" started", StringComparison.Ordinal)
             && HearsAll(master) && HearsAll(Status(PairNetwork.Backup)) && _network.Answering() == "lvs-backup lvs-master web1 web2",
         "the whole cluster serves");
 
-    public string Status(string node)
-    {
-        try
-        {
-            return ControlClient.Ask(Path.Combine(_folder, node), new ControlRequest("status")).Text ?? "";
-        }
-        catch (AgentException)
-        {
-            return ""; // it is still starting
-        }
-    }
+    public string Status(string node) => _cluster.Ask(HostOf(node), "status");
 
-    public void Wait(Func<bool> condition, string what) => Wait(condition, () => what, Patience);
+    public void Until(Func<bool> condition, string what) => Until(condition, () => what);
 
-    public void Wait(Func<bool> condition, Func<string> what, TimeSpan patience)
-    {
-        // Not a busy loop: the agents need the lab's processor.
-        for (var waiting = Stopwatch.StartNew(); !condition(); Thread.Sleep(100))
-        {
-            if (waiting.Elapsed > patience)
-                Assert.Fail($"Still not true: {what()}\n{string.Join('\n', _agents.Keys.Select(Status))}\n{string.Join('\n', _log)}");
-        }
-    }
+    public void Until(Func<bool> condition, Func<string> what) => Wait.Until(
+        condition, () => $"it is not so that {what()}\n{string.Join('\n', _nodes.Select(Status).Concat(Log))}", Patience, pauseMs: 100);
 
-    public void Dispose()
-    {
-        foreach (var node in _agents.Keys.ToList())
-            Kill(node);
-        Directory.Delete(_folder, recursive: true);
-    }
+    public void Dispose() => _cluster.Dispose();
+
+    private int HostOf(string node) => _network.Hosts.NumberOf(node);
 
     private static bool HearsAll(string status) => status.Contains("(4 of 4 votes", StringComparison.Ordinal);
 

@@ -21,7 +21,7 @@ internal sealed class PairClients : IDisposable
     public PairClients(PairNetwork network)
     {
         _host = network.Hosts["client"];
-        LabNetwork.Batch(["-n", _host.Namespace], _sources.Select(source => $"address add {source}/24 dev eth0"));
+        Tool.Ip(_host.Namespace, _sources.Select(source => $"address add {source}/24 dev eth0"));
         _flows = [.. Enumerable.Range(0, Each).Select(_ => new DatagramFlow(_host, PairNetwork.Vip, UdpPort))];
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using Npgsql;
 using Xunit.Abstractions;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
 using static ClusterPortal.Machines.Tests.Services.DatabaseFault;

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;

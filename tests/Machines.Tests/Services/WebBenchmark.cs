@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 using static ClusterPortal.Machines.Tests.GuestCluster;

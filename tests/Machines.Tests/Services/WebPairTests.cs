@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Machines.Tests.Services;

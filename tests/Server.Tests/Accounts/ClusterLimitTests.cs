@@ -38,7 +38,7 @@ public sealed class ClusterLimitTests(PortalFixture portal) : IAsyncLifetime
     public async Task Lists_and_pages_show_only_the_own_cluster()
     {
         using var user = await portal.NewUserAsync(_own, Roles.Admin, [_own]);
-        await Eventually.TrueAsync(() => Task.FromResult(portal.Live.Overview.Any(s => s.Cluster.Name == _other)), "both are listed");
+        await Wait.UntilAsync(() => Task.FromResult(portal.Live.Overview.Any(s => s.Cluster.Name == _other)), "both are listed");
         foreach (var path in (string[])["api/v1/clusters", "api/v1/audit", "api/v1/enrollment-tokens", "", "audit", "access"])
         {
             var text = await user.Http.GetStringAsync(path);

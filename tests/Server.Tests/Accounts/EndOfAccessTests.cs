@@ -23,7 +23,7 @@ public sealed class EndOfAccessTests(PortalFixture portal)
     {
         await portal.SaveUserAsync(_name, Roles.Viewer, Browser.Password);
         using var guesser = new Browser(portal.Address, from: "127.0.0.2");
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () => await guesser.SignInAsync(_name, "wrong") == HttpStatusCode.TooManyRequests, "guessing stops");
         for (var i = 0; i < 11; i++)
             Assert.Contains("error=once", await guesser.UseLinkAsync("once=wrong"), StringComparison.Ordinal);

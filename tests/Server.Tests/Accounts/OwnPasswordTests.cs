@@ -42,7 +42,7 @@ public sealed class OwnPasswordTests(PortalFixture portal)
         await portal.SaveUserAsync(_name, Roles.Viewer, Browser.Password);
         using var browser = new Browser(portal.Address, from: "127.0.0.22");
         await browser.SignInAsync(_name);
-        await Eventually.TrueAsync(async () => await ChangeAsync(browser, "wrong", Next, Next) == "/password?result=locked", "it locks");
+        await Wait.UntilAsync(async () => await ChangeAsync(browser, "wrong", Next, Next) == "/password?result=locked", "it locks");
     }
 
     private static Task<string> ChangeAsync(Browser browser, string current, string password, string again) => browser.SubmitAsync(

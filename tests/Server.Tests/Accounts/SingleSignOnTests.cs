@@ -115,7 +115,7 @@ public sealed class SingleSignOnTests(IdentityProvider provider) : IClassFixture
     }
 
     private static Task SignedOutAsync(Browser browser) =>
-        Eventually.TrueAsync(async () => await browser.StatusAsync("api/v1/me") == HttpStatusCode.Unauthorized, "there is no session");
+        Wait.UntilAsync(async () => await browser.StatusAsync("api/v1/me") == HttpStatusCode.Unauthorized, "there is no session");
 
     private static async Task<PortalUser> MeAsync(Browser browser) => (await browser.Http.GetFromJsonAsync<PortalUser>("api/v1/me"))!;
 

@@ -43,7 +43,7 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         first.Settings["Alerts:SilenceSeconds"] = "600"; // a slow machine must not make it silent again
         var third = await AnotherAsync();
         using var admin = third.Admin();
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () =>
                 await admin.GetFromJsonAsync<List<ClusterSummary>>("/api/v1/clusters") is [{ OpenAlerts.Count: 1 }], "it is still open");
         await using var agent = await PlayedAgent.StartAsync(third, topology, "lb1", owner: "lb1");

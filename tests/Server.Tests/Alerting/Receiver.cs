@@ -47,7 +47,7 @@ public sealed class Receiver : IAsyncDisposable
     }
 
     public Task ToldAsync(string text) =>
-        Eventually.TrueAsync(() => Task.FromResult(Lines.Any(l => l.Contains(text, StringComparison.Ordinal))), $"a line says {text}");
+        Wait.UntilAsync(() => Task.FromResult(Lines.Any(l => l.Contains(text, StringComparison.Ordinal))), $"a line says {text}");
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 }

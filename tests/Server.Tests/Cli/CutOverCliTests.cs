@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Tests.Real;
 using ClusterPortal.Shared.Status;
 using Xunit.Abstractions;
@@ -21,8 +19,8 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
         await using var cluster = new RealCluster();
         try
         {
-            StartKeepalived(cluster.Lab, 1, "MASTER", 255);
-            StartKeepalived(cluster.Lab, 2, "BACKUP", 100);
+            StartKeepalived(cluster.Network, 1, "MASTER", 255);
+            StartKeepalived(cluster.Network, 2, "BACKUP", 100);
             await cluster.EnrolAllAsync();
             var observed = await cluster.UntilAsync(
                 s => s.Nodes.All(n => n.Connected) && s.Nodes.Count(n => n.Report?.CutOver?.Observing == true) == 2, "a and b observe");
@@ -51,7 +49,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _user.Dispose();
 
-    private void StartKeepalived(Lab lab, int host, string state, int priority)
+    private void StartKeepalived(TestNetwork lab, int host, string state, int priority)
     {
         var file = _user.Write($"keepalived{host}.conf", $$"""
             global_defs {

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Tests.Real;
 using Xunit.Abstractions;
 
@@ -86,7 +84,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await cluster.StartPortalAsync();
         await follow.PrintedAsync("standby-cleared");
 
-        Lab.Signal(follow.Process, "TERM");
+        Tool.Signal(follow.Process, "TERM");
         var ended = await follow.EndAsync();
         Assert.True(ended.Code is 130 or 143, ended.Errors);
         var seen = ended.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => (long)JsonNode.Parse(line)!["id"]!)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Tests.Real;
 using Xunit.Abstractions;
 
@@ -37,17 +36,17 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
     [Trait("Suite", "extended")]
     public Task Confirming_respects_every_witness_and_reaches_an_older_coordinator() => RealCluster.TellAsync(output, async cluster =>
     {
-        cluster.Lab.Deafen(C, B);
+        cluster.Network.Deafen(C, B);
         await cluster.UntilAsync(s =>
             s.Nodes[C - 1].Report!.Peers.Any(p => p is { Node: "b", LastHeardMs: > 2_500 }), "c does not hear b");
         Assert.Equal(1, (await UntilAsync(cluster, C, "b is not off: a receives its heartbeats", "confirm-fenced", "b")).Code);
         Assert.Equal(1, (await UntilAsync(cluster, B, "c is not off: b receives its heartbeats", "confirm-fenced", "c")).Code);
-        cluster.Lab.HearAgain(C);
+        cluster.Network.HearAgain(C);
         await cluster.WholeAsync();
 
         await cluster.EndPortalAsync("KILL");
         // As the first release does: the body's first byte follows 8 bytes of UDP header and 34 of envelope.
-        using var filter = new RunningCommand(["ip", "netns", "exec", cluster.Lab.Host(A), "nft",
+        using var filter = new RunningCommand(["ip", "netns", "exec", cluster.Network.Host(A), "nft",
             "add table inet old; add chain inet old in { type filter hook input priority 0; }; "
             + "add rule inet old in udp dport 694 @th,336,8 0x21 drop"]);
         Assert.Equal(new Outcome(0, "", ""), await filter.EndAsync());
@@ -62,9 +61,7 @@ public sealed class WithoutPortalTests(ITestOutputHelper output)
     /// <summary>Repeats a command of the agent on a host until it prints the text.</summary>
     internal static async Task<Outcome> UntilAsync(RealCluster cluster, int host, string text, params string[] arguments)
     {
-        string[] agent = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published ? [published]
-            : [Environment.ProcessPath!, "exec", .. cluster.Lab.AgentOptions,
-                Path.Combine(AppContext.BaseDirectory, "clusterportal-agent.dll")];
+        var agent = AgentProgram.Command;
         for (var waiting = Stopwatch.StartNew(); ; await Task.Delay(200))
         {
             using var command = new RunningCommand([.. agent, .. arguments, "--state-dir", cluster.StateOf(host)]);

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Tests;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Tests.Install;
@@ -40,7 +38,7 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
     [Fact]
     public async Task A_portal_writes_back_what_a_promoted_standby_lacks()
     {
-        var (data, port) = (Path.Combine(_folder, "data"), FreePort());
+        var (data, port) = (Path.Combine(_folder, "data"), Ports.Reserve());
         await PostgresAsync("pg_basebackup", "-h", Primary.Host!, "-U", "portal", "-D", data, "--checkpoint=fast", "--no-sync");
         await File.WriteAllTextAsync(Path.Combine(data, "standby.signal"), ""); // without primary_conninfo it lags for ever
         await PostgresAsync("pg_ctl", "-D", data, "-l", data + ".log", "-o", $"-p {port} -h 127.0.0.1 -k {_folder} -F",
@@ -125,7 +123,7 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
             """);
         await SynchronousAsync("nobody");
         var saving = AssertProblemAsync(portal, "commit-unknown");
-        await Eventually.TrueAsync(async () => saving.IsCompleted
+        await Wait.UntilAsync(async () => saving.IsCompleted
             || await ScalarAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is true,
             "the commit waits");
         await SynchronousAsync("");
@@ -181,13 +179,6 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
         Assert.Equal((hosts, ports), (environment["PGHOST"], environment["PGPORT"]));
     }
 
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
     private async Task AssertProblemAsync(PortalFixture at, string type)
     {
         using var answer = await at.ChangeAsync(_cluster, t => t with { Description = type });
@@ -214,7 +205,7 @@ public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<Por
     {
         await portal.SqlAsync($"ALTER SYSTEM SET synchronous_standby_names = '{standby}'");
         await portal.SqlAsync("SELECT pg_reload_conf()");
-        await Eventually.TrueAsync(async () => (string?)await ScalarAsync("SHOW synchronous_standby_names") == standby, "it is set");
+        await Wait.UntilAsync(async () => (string?)await ScalarAsync("SHOW synchronous_standby_names") == standby, "it is set");
         await portal.SqlAsync("CHECKPOINT"); // the checkpointer is who tells the other processes
     }
 }

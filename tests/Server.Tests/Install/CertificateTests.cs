@@ -3,8 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests;
-using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Server.Install;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -105,12 +103,12 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     }
 
     private string[] Enroll() =>
-        [.. Child.Agent, "enroll", "--portal", portal.Url, "--node", "client", "--kind", "probe", "--state-dir", _state];
+        [.. AgentProgram.Command, "enroll", "--portal", portal.Url, "--node", "client", "--kind", "probe", "--state-dir", _state];
 
     private async Task<Child> ProbeAsync(string settings)
     {
         await File.WriteAllTextAsync(_state + ".conf", settings);
-        return new Child([.. Child.Agent, "probe", "--target", "http://" + new Uri(portal.Url).Authority, "--interval-ms", "60000",
+        return new Child([.. AgentProgram.Command, "probe", "--target", "http://" + new Uri(portal.Url).Authority, "--interval-ms", "60000",
             "--state-dir", _state, "--config", _state + ".conf"]);
     }
 

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
 namespace ClusterPortal.Server.Tests.Install;
 
@@ -44,7 +43,7 @@ public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<Secure
     [RootFact]
     public async Task It_installs_enrols_and_starts_once_and_refuses_a_second_identity()
     {
-        await Child.RunAsync(0, ["sh", "-c", Package, portal.In("downloads"), .. Child.Agent]);
+        await Child.RunAsync(0, ["sh", "-c", Package, portal.In("downloads"), .. AgentProgram.Command]);
         await portal.StartAsync("--PathBase", "/ha");
         var cluster = await portal.NewClusterAsync();
         var command = (await portal.TokenAsync(cluster, "lb1")).Command!;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using ClusterPortal.Checks.Tests.Servers;
 
 namespace ClusterPortal.Server.Tests.Mail;
 
@@ -68,7 +67,8 @@ internal sealed class Exim : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _ = Native.Signal(_process.Id, Native.Terminate); // timeout hands it on
+        if (!_process.HasExited)
+            Tool.Signal(_process, "TERM"); // timeout hands it on
         await _process.WaitForExitAsync().WaitAsync(Patience);
         _process.Dispose();
         _folder.Delete(recursive: true);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Server.Alerts;
 using Microsoft.Extensions.Configuration;
 

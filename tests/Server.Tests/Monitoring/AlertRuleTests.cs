@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Monitoring;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Server.Tests.Manual;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Tests.Real;
 
 namespace ClusterPortal.Server.Tests.Monitoring;
@@ -30,7 +29,7 @@ internal sealed class HostRelay : IDisposable
 
     public static HostRelay ToAgent(RealCluster cluster, int host) => new(() =>
     {
-        using var inside = new NamespaceThread(cluster.Lab.Host(host));
+        using var inside = new NamespaceThread(cluster.Network.Host(host));
         return inside.Run(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
     }, new IPEndPoint(IPAddress.Loopback, 9469));
 

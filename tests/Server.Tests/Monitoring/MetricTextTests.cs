@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Monitoring;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using ClusterPortal.Agent.Host.Monitoring;
-using ClusterPortal.Checks.Tests.Servers;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Monitoring;
@@ -55,7 +54,7 @@ public sealed class MetricsServerTests
         await using var server = await StartAsync(() => [], time);
         using var client = await SendAsync("GET");
         var closed = ClosedAsync(client);
-        await Eventually.TrueAsync(() =>
+        await Wait.UntilAsync(() =>
         {
             time.Advance(MetricsServer.LongestConnection);
             return Task.FromResult(closed.IsCompletedSuccessfully);
@@ -78,10 +77,10 @@ public sealed class MetricsServerTests
         using var other = new TcpListener(_address);
         other.Start();
         await using var server = new MetricsServer(_address, () => ["a 1\n"], TimeProvider.System, NullLogger.Instance);
-        await Eventually.TrueAsync(() => Task.FromResult(server.Problem is not null), "the problem is reported");
+        await Wait.UntilAsync(() => Task.FromResult(server.Problem is not null), "the problem is reported");
         Assert.StartsWith($"metrics cannot be served at {_address}: ", server.Problem, StringComparison.Ordinal);
         other.Stop();
-        await Eventually.TrueAsync(() => Task.FromResult(server.Problem is null), "the problem is gone");
+        await Wait.UntilAsync(() => Task.FromResult(server.Problem is null), "the problem is gone");
         Assert.Equal("a 1\n", await ScrapeAsync());
     }
 
@@ -100,7 +99,7 @@ public sealed class MetricsServerTests
     private async Task<MetricsServer> StartAsync(Func<IEnumerable<string>> lines, TimeProvider? time = null)
     {
         var server = new MetricsServer(_address, lines, time ?? TimeProvider.System, NullLogger.Instance);
-        await Eventually.TrueAsync(() => Task.FromResult(Loopback.Answers(_address)), "it listens");
+        await Wait.UntilAsync(() => Task.FromResult(Loopback.Answers(_address)), "it listens");
         return server;
     }
 

@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Json;
-using ClusterPortal.Agent.Host.Tests;
 using ClusterPortal.Server.Tests.Alerting;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Contracts;
@@ -148,7 +147,7 @@ public sealed class PortalMetricsTests(PortalFixture portal) : IClassFixture<Por
     {
         var (scrape, end) = ("", Environment.TickCount64 + 100_000);
         IEnumerable<string> Missing() => lines.Except(scrape.Split('\n'), StringComparer.Ordinal);
-        await Eventually.TrueAsync(async () =>
+        await Wait.UntilAsync(async () =>
         {
             await (before?.Invoke() ?? Task.CompletedTask);
             scrape = await ScrapeAsync(replica);

@@ -3,8 +3,6 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Monitoring;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
-using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Server.Tests.Real;
 using ClusterPortal.Shared.Contracts;
@@ -25,7 +23,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
     {
         _cluster = new() { AgentSettings = HostRelay.AgentSettings };
         _relays.Add(HostRelay.ToPortal(_cluster));
-        _relays.AddRange(_cluster.Lab.Hosts.Select(host => HostRelay.ToAgent(_cluster, host)));
+        _relays.AddRange(_cluster.Network.Hosts.Select(host => HostRelay.ToAgent(_cluster, host)));
         return Task.CompletedTask;
     }
 
@@ -59,7 +57,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.Empty(await Promtool.FindingsAsync(scrape));
         Assert.Matches("clusterportal_group_starts_total{.*} [2-9]", scrape);
 
-        await Child.RunAsync(0, [.. Child.Agent, "restart", "--state-dir", _cluster.StateOf(1)]);
+        await Child.RunAsync(0, [.. AgentProgram.Command, "restart", "--state-dir", _cluster.StateOf(1)]);
         await ScrapeAsync(1, owner);
         stuck.ForEach(client => client.Dispose());
         _cluster.AssertUnharmed();
@@ -115,7 +113,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
             "--web.listen-address", _prometheus.ToString());
     }
 
-    private Task QueryAsync(string query) => Eventually.TrueAsync(async () =>
+    private Task QueryAsync(string query) => Wait.UntilAsync(async () =>
     {
         var answer = await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}");
         return answer!["data"]!["result"]!.AsArray().Any(series => (string?)series!["value"]![1] != "NaN");
@@ -124,7 +122,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
     private async Task<string> ScrapeAsync(int host, string[] lines)
     {
         var scrape = "";
-        await Eventually.TrueAsync(async () =>
+        await Wait.UntilAsync(async () =>
         {
             try
             {

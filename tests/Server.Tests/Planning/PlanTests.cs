@@ -81,7 +81,7 @@ public sealed class PlanTests(PortalFixture portal)
                 $"mount|-t|xfs|-o|{Odd}|{Odd}|/{Odd}|", $"/etc/init.d/x|{Odd}|start|", $"/bin/x|{Odd}||",
                 $"env|OCF_ROOT=/usr/lib/ocf|OCF_RESOURCE_INSTANCE=agent|OCF_RESKEY_p={Odd}|/usr/lib/ocf/resource.d/heartbeat/a;b|start|",
             ],
-            (await Install.Child.RunAsync(0, "sh", "-c", script)).Split('\n'));
+            (await Child.RunAsync(0, "sh", "-c", script)).Split('\n'));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ReadYourWritesTests(PortalFixture portal)
     {
         // It listens to another database, so no notification reaches it.
         await using var late = await SecondPortal.StartAsync(portal, ("ConnectionStrings:Direct", portal.ConnectionString + ";Database=template1"));
-        await Eventually.TrueAsync(() => Task.FromResult(!late.Services.GetRequiredService<Database>().Away), "it listens");
+        await Wait.UntilAsync(() => Task.FromResult(!late.Services.GetRequiredService<Database>().Away), "it listens");
         using var reader = late.Admin();
         using var writer = portal.Admin();
         var (first, second) = (Samples.Name(), Samples.Name());

@@ -52,7 +52,7 @@ public sealed class StalledClientTests(PortalFixture first) : IAsyncLifetime
         Assert.True(await other.MoveNextAsync());
         await using var agent = await TestAgent.ConnectAsync(_portal, _cluster, "lb1");
         long newest = 1;
-        await Eventually.TrueAsync(async () =>
+        await Wait.UntilAsync(async () =>
         {
             await PingAsync(hub);
             if (newest < 12)

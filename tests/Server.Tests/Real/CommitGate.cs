@@ -26,7 +26,7 @@ public sealed class CommitGate : IAsyncDisposable
     }
 
     public Task ReachedAsync() =>
-        Eventually.TrueAsync(async () => await RunAsync("SELECT 1 " + Waiting) is not null, "the portal has reached the write");
+        Wait.UntilAsync(async () => await RunAsync("SELECT 1 " + Waiting) is not null, "the portal has reached the write");
 
     /// <summary>The write that waits is lost. Operations are free at once, where the next portal would wait for their lease.</summary>
     public async ValueTask DisposeAsync()

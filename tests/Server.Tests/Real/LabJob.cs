@@ -1,11 +1,9 @@
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>A program that does nothing but run on one host, or refuse to: two files for each host say which.</summary>
-public sealed class LabJob(Lab lab, string folder)
+public sealed class LabJob(TestNetwork lab, string folder)
 {
     private const string Program = """
         #!/bin/sh

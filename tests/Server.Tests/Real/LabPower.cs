@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Real;
@@ -13,13 +12,13 @@ internal static class LabPower
 
     /// <param name="folder">Gets the agent; to be on the path of whoever fences.</param>
     /// <param name="nodes">In the order of the hosts.</param>
-    public static FenceDevice Device(Lab lab, string folder, IReadOnlyList<string> nodes)
+    public static FenceDevice Device(TestNetwork lab, string folder, IReadOnlyList<string> nodes)
     {
         LabJob.Script(folder, Agent, Program(lab));
         return new() { Name = "power", Agent = Agent, Nodes = nodes, Plugs = nodes.Select((node, i) => (node, lab.Host(i + 1))).ToDictionary(StringComparer.Ordinal) };
     }
 
-    private static string Program(Lab lab) => $$"""
+    private static string Program(TestNetwork lab) => $$"""
         #!/bin/sh
         while read -r word; do eval "$word"; done
         number=${plug##*-}

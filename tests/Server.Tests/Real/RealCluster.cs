@@ -5,7 +5,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -21,30 +20,22 @@ public sealed class RealCluster : IAsyncDisposable
 {
     private const string Name = "real";
 
-    private static readonly IPAddress Vip = IPAddress.Parse("10.88.0.50");
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("cpr");
     private readonly DirectoryInfo _database = Directory.CreateTempSubdirectory("cpr");
-    private readonly Lab _lab = new(hosts: 3)
-    {
-        AgentOptions =
-        [
-            "--runtimeconfig", Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.runtimeconfig.json"),
-            "--depsfile", Path.Combine(AppContext.BaseDirectory, "ClusterPortal.Server.Tests.deps.json"),
-        ],
-    };
-
-    private readonly Dictionary<int, Process> _agents = [];
-    private readonly VipObserver _observer;
+    private readonly AgentCluster _agents = new(hosts: 3);
     private PrivatePostgres? _postgres;
     private Process? _portal;
     private HttpClient? _api;
 
     public RealCluster()
     {
-        _observer = _lab.Observe(Vip);
-        Job = new LabJob(_lab, _folder.FullName);
+        _ = _agents.Observer; // from the first start on
+        _agents.Wrapper = host =>
+        [
+            "env", "CLUSTERPORTAL_SIMULATE_IPVS=1", $"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}",
+            "sh", "-c", "exec \"$@\" --config \"$0\"", SettingsOf(host),
+        ];
+        Job = new LabJob(Network, _folder.FullName);
         Topology = Declare();
     }
 
@@ -61,7 +52,7 @@ public sealed class RealCluster : IAsyncDisposable
         await alone.DisposeAsync();
     }
 
-    public Lab Lab => _lab;
+    public TestNetwork Network => _agents.Network;
 
     /// <value>The text of every agent's agent.conf.</value>
     public string AgentSettings { get; init; } = "";
@@ -75,6 +66,8 @@ public sealed class RealCluster : IAsyncDisposable
     /// <value>An admin's token, until the portal's next start.</value>
     public string TokenFile => Path.Combine(_folder.FullName, "token");
 
+    private string PortalLog => Path.Combine(_folder.FullName, "log");
+
     public PortalAddress Address => PortalAddress.Parse("unix:" + Path.Combine(_folder.FullName, "s"));
 
     public async Task EnrolAllAsync()
@@ -84,7 +77,7 @@ public sealed class RealCluster : IAsyncDisposable
         await StartPortalAsync();
         using (var created = await _api!.PostAsync("clusters", PortalFixture.Json(Topology)))
             Assert.True(created.IsSuccessStatusCode, await created.Content.ReadAsStringAsync());
-        foreach (var host in _lab.Hosts)
+        foreach (var host in Network.Hosts)
             await EnrolAsync(host);
     }
 
@@ -124,7 +117,7 @@ public sealed class RealCluster : IAsyncDisposable
         _portal.BeginErrorReadLine();
         _api?.Dispose();
         _api = new HttpClient(Address.CreateHandler()) { BaseAddress = new Uri(Address.Root, "api/v1/") };
-        await WaitAsync(async () => File.Exists(token) && await AnswersAsync(), () => "the portal does not answer");
+        await Wait.UntilAsync(async () => File.Exists(token) && await AnswersAsync(), () => "the portal does not answer");
         _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", (await File.ReadAllTextAsync(token)).Trim());
     }
 
@@ -133,7 +126,7 @@ public sealed class RealCluster : IAsyncDisposable
     {
         using (var kill = Process.Start("kill", ["-" + signal, $"{_portal!.Id}"]))
             await kill.WaitForExitAsync();
-        await _portal.WaitForExitAsync().WaitAsync(Patience);
+        await _portal.WaitForExitAsync().WaitAsync(Wait.Patience);
         _portal.Dispose();
         _portal = null;
     }
@@ -149,7 +142,7 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task WithPowerAsync(Func<Task> story)
     {
         ArgumentNullException.ThrowIfNull(story);
-        (await PutAsync(Topology with { FenceDevices = [LabPower.Device(_lab, _folder.FullName, ["a", "b", "c"])] })).Dispose();
+        (await PutAsync(Topology with { FenceDevices = [LabPower.Device(Network, _folder.FullName, ["a", "b", "c"])] })).Dispose();
         await WholeAsync();
         await story();
         (await PutAsync(Topology)).Dispose();
@@ -182,16 +175,13 @@ public sealed class RealCluster : IAsyncDisposable
     }
 
     /// <summary>Ends an agent without a word.</summary>
-    public void KillAgent(int host) => Lab.Signal(_agents[host], "KILL");
+    public void KillAgent(int host) => Tool.Signal(_agents[host], "KILL");
 
     /// <summary>The agent as it starts with its machine.</summary>
     public void StartAgent(int host)
     {
-        var settings = Path.Combine(StateOf(host), "agent.conf");
-        File.WriteAllText(settings, AgentSettings);
-        _agents[host] = _lab.StartAgent(host, StateOf(host), Path.Combine(StateOf(host), "log"),
-            "env", "CLUSTERPORTAL_SIMULATE_IPVS=1", $"PATH={_folder.FullName}:{Environment.GetEnvironmentVariable("PATH")}",
-            "sh", "-c", "exec \"$@\" --config \"$0\"", settings);
+        File.WriteAllText(SettingsOf(host), AgentSettings);
+        _agents.Start(host);
     }
 
     public async Task<ClusterOperation> EndedAsync(Guid operation) =>
@@ -205,7 +195,7 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> isSo, string what)
     {
         ClusterStatus? status = null;
-        await WaitAsync(async () => (status = await _api!.GetFromJsonAsync<ClusterStatus>($"clusters/{Name}/status")) is { } now && isSo(now), () => $"it is not so that {what}: {JsonSerializer.Serialize(status)}");
+        await Wait.UntilAsync(async () => (status = await _api!.GetFromJsonAsync<ClusterStatus>($"clusters/{Name}/status")) is { } now && isSo(now), () => $"it is not so that {what}: {JsonSerializer.Serialize(status)}");
         return status!;
     }
 
@@ -219,16 +209,17 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>The address is answered by a, and never was by two.</summary>
     public void AssertUnharmed()
     {
-        Assert.Empty(_observer.Doubles);
-        Assert.Equal(Lab.Hardware(1), _observer.Owner);
+        Assert.Empty(_agents.Observer.Doubles);
+        Assert.Equal(TestNetwork.Hardware(1), _agents.Observer.Owner);
     }
 
-    public string Logs() => string.Join('\n', _folder.EnumerateFiles("log", SearchOption.AllDirectories).Select(log => $"== {log.Directory!.Name}\n{File.ReadAllText(log.FullName)}"));
+    public string LogOf(int host) => _agents.LogOf(host);
+
+    public string Logs() => $"== portal\n{File.ReadAllText(PortalLog)}\n{_agents.Logs()}";
 
     public async ValueTask DisposeAsync()
     {
-        _observer.Dispose();
-        _lab.Dispose();
+        using var agents = _agents;
         if (_portal is not null)
             await EndPortalAsync("KILL");
         _api?.Dispose();
@@ -247,19 +238,19 @@ public sealed class RealCluster : IAsyncDisposable
     private ClusterTopology Declare() => new()
     {
         Name = Name,
-        Timing = new Timing { KeepaliveMs = 400, WarntimeMs = 800, DeadtimeMs = 2_000, InitdeadMs = 3_000 },
+        Timing = new Timing { KeepaliveMs = 400, WarntimeMs = 1_500, DeadtimeMs = 4_000, InitdeadMs = 4_000 },
         Nodes = [Node("a", 1, NodeRole.Director), Node("b", 2, NodeRole.Director), Node("c", 3, NodeRole.Member)],
         Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
         Groups =
         [
-            new Group { Name = "vip", Resources = [new IpResource { Name = "ip", Address = Vip.ToString() }, new DirectorResource { Name = "table" }], Preferences = [new NodePreference("a", 100)] },
+            new Group { Name = "vip", Resources = [new IpResource { Name = "ip", Address = AgentCluster.Vip.ToString() }, new DirectorResource { Name = "table" }], Preferences = [new NodePreference("a", 100)] },
             new Group { Name = "job", Resources = [Job.Resource], Preferences = [new NodePreference("a", 100), new NodePreference("b", 50)], PreferredOnly = true },
         ],
         VirtualServices =
         [
             new VirtualService
             {
-                Name = "http", Group = "vip", Address = Vip.ToString(), Port = 80, Check = new HealthCheck { Type = CheckType.Ping, IntervalMs = 1_000 },
+                Name = "http", Group = "vip", Address = AgentCluster.Vip.ToString(), Port = 80, Check = new HealthCheck { Type = CheckType.Ping, IntervalMs = 1_000 },
                 RealServers = [new RealServer { Address = "10.88.0.4" }], // the host without an agent
             },
         ],
@@ -267,13 +258,9 @@ public sealed class RealCluster : IAsyncDisposable
 
     private static Node Node(string name, int host, NodeRole role) => new() { Name = name, Priority = 100 - host, Roles = [role], Addresses = [new NodeAddress("direct", $"10.88.1.{host}")] };
 
-    private static async Task WaitAsync(Func<Task<bool>> condition, Func<string> otherwise)
-    {
-        for (var waiting = Stopwatch.StartNew(); !await condition(); await Task.Delay(50))
-            Assert.True(waiting.Elapsed < Patience, $"after {Patience.TotalSeconds} s {otherwise()}");
-    }
+    public string StateOf(int host) => _agents.StateOf(host);
 
-    public string StateOf(int host) => Path.Combine(_folder.FullName, $"{"abc"[host - 1]}");
+    private string SettingsOf(int host) => Path.Combine(StateOf(host), "agent.conf");
 
     public async Task<HttpResponseMessage> PutAsync(ClusterTopology topology, string query = "")
     {
@@ -310,6 +297,6 @@ public sealed class RealCluster : IAsyncDisposable
     private void Write(object sender, DataReceivedEventArgs line)
     {
         lock (_folder)
-            File.AppendAllText(Path.Combine(_folder.FullName, "log"), line.Data + "\n");
+            File.AppendAllText(PortalLog, line.Data + "\n");
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net.Http.Json;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -24,11 +23,11 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
     /// <summary>Asking for the status makes the cluster watched for 10 s; asking for the overview does not.</summary>
     [RootFact]
     [Trait("Suite", "extended")]
-    public Task Agents_that_nobody_watches_only_confirm_their_state() => shared.TellAsync(output, cluster => Eventually.TrueAsync(
+    public Task Agents_that_nobody_watches_only_confirm_their_state() => shared.TellAsync(output, cluster => Wait.UntilAsync(
         async () =>
         {
             var unwatched = DateTimeOffset.UtcNow.AddSeconds(13);
-            await Eventually.TrueAsync(
+            await Wait.UntilAsync(
                 async () => (await cluster.Api.GetFromJsonAsync<List<ClusterSummary>>("clusters"))![0].NewestReport > unwatched,
                 "the agents go on speaking");
             var status = await cluster.UntilAsync(_ => true, "there is a status");

@@ -1,6 +1,4 @@
 using System.Net.Http.Json;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -17,7 +15,7 @@ public sealed class RealReadinessTests(ITestOutputHelper output)
     [RootFact]
     public Task Real_failures_stop_the_groups_that_were_predicted() => RealCluster.TellAsync(output, async cluster =>
     {
-        var lab = cluster.Lab;
+        var lab = cluster.Network;
         await FailAsync(cluster, "direct", ["job", "vip"], () => Cables(lab, host => lab.Unplug(host, HeartbeatNetwork)));
         Cables(lab, host => lab.Plug(host, HeartbeatNetwork));
         await RestoreAsync(cluster);
@@ -38,11 +36,11 @@ public sealed class RealReadinessTests(ITestOutputHelper output)
         }
     });
 
-    private static void Cables(Lab lab, Action<int> change) => lab.Hosts.ToList().ForEach(change);
+    private static void Cables(TestNetwork lab, Action<int> change) => lab.Hosts.ToList().ForEach(change);
 
     private static async Task FailAsync(RealCluster cluster, string name, string[] stopped, Action fail)
     {
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () => await cluster.Api.GetFromJsonAsync<FailoverReadiness>("clusters/real/readiness") is { Stopped.Count: 0 } readiness
                 && readiness.Risks.Where(r => r.Name == name).SelectMany(r => r.Affected)
                     .Order(StringComparer.Ordinal).SequenceEqual(stopped),

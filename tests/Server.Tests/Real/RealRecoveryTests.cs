@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Tests.Cli;
 using ClusterPortal.Server.Tests.Install;
@@ -29,8 +28,8 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         (await cluster.PutAsync(cluster.Topology with { Description = "lost for good" })).Dispose();
         (await cluster.PutAsync(topology)).Dispose();
         await cluster.DoAsync(OperationKind.RotateKeys, new { });
-        using var observer = cluster.Lab.Observe(IPAddress.Parse("10.88.0.51"));
-        await Eventually.TrueAsync(() => Task.FromResult(observer.Owner is not null), "the second VIP answers");
+        using var observer = cluster.Network.Observe(IPAddress.Parse("10.88.0.51"));
+        await Wait.UntilAsync(() => Task.FromResult(observer.Owner is not null), "the second VIP answers");
         var (owner, since) = (observer.Owner, DateTimeOffset.UtcNow);
 
         await LoseDatabaseAsync(cluster, "restored");
@@ -65,7 +64,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         await cluster.UntilAsync(s => s.RevisionHash == held.Hash && ClusterJudge.Summary(s, s.At).AgentsOnRevision == 3, "all agree");
         (await cluster.PutAsync(change)).Dispose();
         await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == held.Number + 1), "the change has arrived");
-        Assert.All(cluster.Lab.Hosts, host =>
+        Assert.All(cluster.Network.Hosts, host =>
             Assert.Equal(2, Assert.Single(StateDirectory.Open(cluster.StateOf(host)).ReadKeyRing()!.Keys).Id));
         var events = (await cluster.Api.GetFromJsonAsync<EventPage>("clusters/real/events?limit=1000"))!.Events;
         Assert.DoesNotContain(events, e => e.At > since
@@ -81,7 +80,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         var line = File.ReadLines(Path.Combine(ManualPage.Root, "docs/guides/backup.md"))
             .Single(l => l.TrimStart().StartsWith("clusterportal create adoption-command web lb1 ", StringComparison.Ordinal));
         await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
-        foreach (var host in cluster.Lab.Hosts)
+        foreach (var host in cluster.Network.Hosts)
         {
             var node = $"{"abc"[host - 1]}";
             var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..]
@@ -89,7 +88,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
             await _user.OkAsync([.. words]);
 
             // The nodes share one file system and have no route to the portal.
-            var agent = $"{string.Join(' ', Child.Agent)} adopt --state-dir {cluster.StateOf(host)} --portal {cluster.Address.Text}";
+            var agent = $"{string.Join(' ', AgentProgram.Command)} adopt --state-dir {cluster.StateOf(host)} --portal {cluster.Address.Text}";
             var command = (await File.ReadAllTextAsync(_user.PathOf(node)))
                 .Replace("clusterportal-agent adopt --portal http://localhost", agent, StringComparison.Ordinal);
             Assert.Contains($"has adopted {node} of cluster real", await Child.RunAsync(0, "sh", "-c", command), StringComparison.Ordinal);

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Server.Tests.Cli;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
@@ -16,8 +15,8 @@ public sealed class RealRevocationTests(ITestOutputHelper output)
         await user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
         var revoked = await user.RunAsync(0, ["delete", "agent", "c"]);
         Assert.Contains("clusterportal rotate-keys", revoked.Errors, StringComparison.Ordinal);
-        var log = Path.Combine(cluster.StateOf(3), "log");
-        await Eventually.TrueAsync(
+        var log = cluster.LogOf(3);
+        await Wait.UntilAsync(
             async () => (await File.ReadAllTextAsync(log)).Contains("must be enrolled again", StringComparison.Ordinal),
                 "the agent says so");
 

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Revisions;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

@@ -73,7 +73,7 @@ public sealed class ReconciliationTests(PortalFixture portal)
         var running = await portal.DescribeAsync(_cluster, "third");
         await using var lb1 = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
         await lb1.ReportAsync(TestAgent.Report("lb1", 1) with { RevisionNumber = 3, RevisionHash = running.Hash });
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () =>
                 await portal.SqlAsync($"UPDATE clusters SET applied = 3 WHERE id = '{Head.Id}' AND applied = 3") == 1, "it is noted");
         await using var lb2 = await TestAgent.ConnectAsync(portal, _cluster, "lb2");

@@ -51,7 +51,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         await released.ReportAsync(TestAgent.Report("lb2", 1));
 
         using var admin = _second.Admin();
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await admin.GetStringAsync($"/api/v1/clusters/{_cluster}/status");
@@ -74,7 +74,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         await ShownAsync(n => n.Report is not null);
         await _first.SqlAsync("DELETE FROM shared_reports; DELETE FROM rosters");
         var row = $"shared_reports WHERE cluster_id = '{agent.Identity.ClusterId}'";
-        await Eventually.TrueAsync(async () => await CountAsync(row) == 1, "the report is back");
+        await Wait.UntilAsync(async () => await CountAsync(row) == 1, "the report is back");
         var since = DateTimeOffset.UtcNow;
         await ShownAsync(n => n.Connected && n.ReportedAt > since, () => AliveAsync(agent));
     }
@@ -92,7 +92,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
             ON CONFLICT (cluster_id, node) DO UPDATE SET seen_at = now()
             """);
         await ShownAsync(n => n is { Connected: true, Report.Sequence: 7 }, BeatAsync);
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await BeatAsync();
@@ -111,7 +111,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         var (other, unannounced) = (Samples.Name(), Guid.NewGuid());
         await CreateAsync();
         await _first.CreateAsync(Samples.Topology(other));
-        await Eventually.TrueAsync(() => Task.FromResult(!_first.Services.GetRequiredService<Database>().Away), "it has read all");
+        await Wait.UntilAsync(() => Task.FromResult(!_first.Services.GetRequiredService<Database>().Away), "it has read all");
         await _first.SqlAsync("INSERT INTO agents (id, cluster_id, node, kind, public_key, enrolled_at) "
             + $"VALUES ('{unannounced}', '{_first.Live.Find(other)!.Head.Id}', 'lb1', 'agent', '', now())");
         await using var agent = await TestAgent.ConnectAsync(_first, _cluster, "lb1");
@@ -144,7 +144,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         for (var i = 0; i < 2_000; i++)
             events.Say(id, EventKind.AgentConnected, EventSeverity.Info, ("node", "lb1"));
         var said = $"events WHERE cluster_id = '{id}' AND kind = '{EventKind.AgentConnected}'";
-        await Eventually.TrueAsync(async () => await CountAsync(said) >= 2_000, "all are stored");
+        await Wait.UntilAsync(async () => await CountAsync(said) >= 2_000, "all are stored");
     }
 
     [Fact]
@@ -173,7 +173,7 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         return paces;
     }
 
-    private static Task UntilPaceAsync(TestAgent agent, Func<bool> isSo) => Eventually.TrueAsync(
+    private static Task UntilPaceAsync(TestAgent agent, Func<bool> isSo) => Wait.UntilAsync(
         async () =>
         {
             await AliveAsync(agent);
@@ -184,12 +184,12 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
     private async Task<Guid> CreateAsync()
     {
         await _first.CreateAsync(Samples.Topology(_cluster));
-        await Eventually.TrueAsync(() => Task.FromResult(_second.Live.Find(_cluster) is not null), "the second replica has the cluster");
+        await Wait.UntilAsync(() => Task.FromResult(_second.Live.Find(_cluster) is not null), "the second replica has the cluster");
         return _first.Live.Find(_cluster)!.Head.Id;
     }
 
     /// <summary>Looks at lb1 on the second replica without making the cluster watched.</summary>
-    private Task ShownAsync(Func<NodeStatus, bool> isSo, Func<Task>? meanwhile = null) => Eventually.TrueAsync(
+    private Task ShownAsync(Func<NodeStatus, bool> isSo, Func<Task>? meanwhile = null) => Wait.UntilAsync(
         async () =>
         {
             await (meanwhile?.Invoke() ?? Task.CompletedTask);

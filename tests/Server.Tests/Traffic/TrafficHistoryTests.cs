@@ -57,7 +57,7 @@ public sealed class TrafficHistoryTests(PortalFixture portal)
         }
 
         // Repeated if the portal's own rollup has deleted these old minutes in between.
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () =>
             {
                 await Store.AddMinutesAsync(rows, CancellationToken.None);

@@ -24,7 +24,7 @@ public sealed class ReleasedReplicaTests(PortalFixture portal) : IAsyncLifetime
     public async Task Alerts_are_left_to_it_only_once_it_is_upgraded()
     {
         var store = portal.Services.GetRequiredService<AlertStore>();
-        await Eventually.TrueAsync(() => store.IsOursToDecideAsync(CancellationToken.None), "this portal decides");
+        await Wait.UntilAsync(() => store.IsOursToDecideAsync(CancellationToken.None), "this portal decides");
         await portal.SqlAsync($"INSERT INTO rosters (replica) VALUES ({Id})");
         Assert.False(await store.IsOursToDecideAsync(CancellationToken.None));
     }

@@ -19,7 +19,7 @@ public sealed class ReadinessApiTests(PortalFixture portal)
         var risk = Assert.Single((await admin.GetFromJsonAsync<FailoverReadiness>(url + "/readiness"))!.Risks);
         Assert.Equal(("lan", "single-path"), (risk.Name, risk.Reason));
         await portal.UntilAsync(_cluster, s => s.Readiness is { Word: FailoverReadiness.AtRisk });
-        await Eventually.TrueAsync(
+        await Wait.UntilAsync(
             async () => (await admin.GetFromJsonAsync<ClusterSummary[]>("/api/v1/clusters"))!
                 .Single(c => c.Cluster.Name == _cluster).Readiness is { Risks.Count: 1 },
             "the overview has the risk");

@@ -1,4 +1,4 @@
-namespace ClusterPortal.Agent.Host.Tests;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A folder of the test's own, gone with it.</summary>
 public sealed class TemporaryFolder : IDisposable

@@ -2,9 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using ClusterPortal.Benchmarks.Probes;
 
-namespace ClusterPortal.Agent.Host.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Asks all hosts by ARP who has an address, and each of them alone to echo a packet that is sent to it. Takes only answers to the question asked last.</summary>
 internal sealed class VipQuestion : IDisposable

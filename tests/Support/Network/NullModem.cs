@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Two serial lines (pseudoterminals, pty(7)) with a crossed cable between them. No child process inherits them.</summary>
 public sealed partial class NullModem : IDisposable

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Checks.Tests.Servers;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Each server of a test has a loopback address of its own, so that no port is ever taken by somebody else.</summary>
-internal static class Loopback
+public static class Loopback
 {
     private static int _last;
 

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.NetworkInformation;
 
-namespace ClusterPortal.Benchmarks.Probes;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>An Ethernet frame with an ARP packet for IPv4 (RFC 826).</summary>
-internal static class ArpFrame
+public static class ArpFrame
 {
     /// <summary>ETH_P_ARP, linux/if_ether.h</summary>
     public const ushort EtherType = 0x0806;

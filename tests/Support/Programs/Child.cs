@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Threading.Channels;
 
-namespace ClusterPortal.Server.Tests.Install;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A process with its output and errors as one sequence of lines.</summary>
 public sealed class Child : IDisposable
@@ -27,14 +27,6 @@ public sealed class Child : IDisposable
         _process.OutputDataReceived += (_, e) => _ = e.Data is null ? _lines.Writer.TryComplete() : _lines.Writer.TryWrite(e.Data);
         _process.BeginOutputReadLine();
     }
-
-    public static string[] Agent { get; } = Environment.GetEnvironmentVariable("CLUSTERPORTAL_AGENT") is { Length: > 0 } published
-        ? [published]
-        :
-        [
-            Environment.ProcessPath!, "exec", "--runtimeconfig", Beside("ClusterPortal.Server.runtimeconfig.json"),
-            "--depsfile", Beside("ClusterPortal.Server.Tests.deps.json"), Beside("clusterportal-agent.dll"),
-        ];
 
     public int Id => _process.Id;
 

@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Tests;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A portal's signing key, an identity enrolled to it, and revisions it signed.</summary>
 public sealed class Samples : IDisposable

@@ -1,4 +1,4 @@
-namespace ClusterPortal.Agent.Linux.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A test that makes network namespaces: shown as skipped, with the reason, where that is not allowed.</summary>
 public sealed class RootFactAttribute : FactAttribute

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.NetworkInformation;
 
-namespace ClusterPortal.Agent.Host.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>An Ethernet frame with an ICMP echo request for IPv4 (RFC 792), to one host whatever address it asks for.</summary>
-internal static class EchoFrame
+public static class EchoFrame
 {
     public const ushort EtherType = 0x0800;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.NetworkInformation;
 
-namespace ClusterPortal.Agent.Linux.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>
 /// Two namespaces joined by a cable, named cplx…: the node under test with eth0 10.99.0.1/24 and fd99::1/64, and a client with
@@ -56,19 +56,14 @@ public sealed class TwoHosts : IDisposable
         }
     }
 
-    public static void Ip(string arguments) => Tool("ip", arguments);
+    public static void Ip(string arguments) => Command("ip", arguments);
 
     /// <summary>A program beside ours, to look with other eyes.</summary>
-    public string InNode(string tool, string arguments) => Tool("ip", $"netns exec {NodeName} {tool} {arguments}");
+    public string InNode(string tool, string arguments) => Command("ip", $"netns exec {NodeName} {tool} {arguments}");
 
-    public static string Tool(string program, string arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true })!;
-        var output = process.StandardOutput.ReadToEnd();
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} {arguments}: {errors}");
-    }
+    /// <param name="arguments">Separated by spaces.</param>
+    public static string Command(string program, string arguments) =>
+        Tool.Run(program, arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     private static void Host(string name, int number)
     {
@@ -79,11 +74,8 @@ public sealed class TwoHosts : IDisposable
     }
 
     // What is sent before the kernel has noticed its own carrier is lost.
-    private static void WaitUntilUp(string name)
-    {
-        if (!SpinWait.SpinUntil(() => Tool("ip", $"-n {name} link show eth0").Contains("state UP", StringComparison.Ordinal), 10_000))
-            throw new InvalidOperationException($"eth0 of {name} does not come up");
-    }
+    private static void WaitUntilUp(string name) =>
+        Wait.Until(() => Command("ip", $"-n {name} link show eth0").Contains("state UP", StringComparison.Ordinal), $"{name} is up");
 
     private static string Text(PhysicalAddress address) => string.Join(':', address.GetAddressBytes().Select(b => b.ToString("x2", null)));
 }

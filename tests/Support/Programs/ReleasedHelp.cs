@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace ClusterPortal.Agent.Host.Tests.Upgrade;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Compares a command line with the help pages of a release. Server.Tests compiles it too, for the CLI.</summary>
-internal static partial class ReleasedHelp
+public static partial class ReleasedHelp
 {
     /// <summary>No command, argument, flag or default has gone, and no flag has become required.</summary>
     public static void AssertStillOffered(string help, Command root)

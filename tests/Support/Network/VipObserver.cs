@@ -2,9 +2,8 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
-namespace ClusterPortal.Agent.Host.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>
 /// Asks a hundred times a second, from a host apart, who answers for an address. Two answers to one question may be a handover between them; who still

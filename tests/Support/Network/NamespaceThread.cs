@@ -3,7 +3,7 @@ using System.ComponentModel;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 
-namespace ClusterPortal.Agent.Linux.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A thread that lives in a network namespace and does there what it is given, one thing after the other.</summary>
 public sealed partial class NamespaceThread : IDisposable

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Linux.Tests.Namespaces;
 
-namespace ClusterPortal.Agent.Host.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>
 /// A client that sends datagrams to a few VIPs through its kernel's neighbour table, and an echo service on both directors.
@@ -23,7 +22,7 @@ public sealed class VipClient : IDisposable
 
     /// <param name="addresses">At most 256.</param>
     /// <param name="onThread">Called first on each of its threads.</param>
-    public VipClient(Lab lab, IReadOnlyList<IPAddress> addresses, TimeSpan interval, Action? onThread = null)
+    public VipClient(TestNetwork lab, IReadOnlyList<IPAddress> addresses, TimeSpan interval, Action? onThread = null)
     {
         (_addresses, _onThread) = (addresses, onThread);
         _answers = new (int, long)[addresses.Count];
@@ -44,7 +43,7 @@ public sealed class VipClient : IDisposable
     public void WaitFor(int host)
     {
         var since = Stopwatch.GetTimestamp();
-        LabCluster.Wait(() => Missing().Count == 0, () => $"host {host} does not answer for {string.Join(", ", Missing())}");
+        Wait.Until(() => Missing().Count == 0, () => $"host {host} does not answer for {string.Join(", ", Missing())}");
 
         List<IPAddress> Missing()
         {

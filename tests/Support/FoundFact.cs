@@ -1,4 +1,4 @@
-namespace ClusterPortal.Agent.Host.Tests;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A test with a program of the distribution: shown as skipped where that is not installed.</summary>
 public sealed class FoundFactAttribute : FactAttribute

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 
-namespace ClusterPortal.Benchmarks.Probes;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>An interface to bind a packet socket to: <c>struct sockaddr_ll</c> of packet(7).</summary>
-internal sealed class PacketEndPoint(ushort protocol, int interfaceIndex) : EndPoint
+public sealed class PacketEndPoint(ushort protocol, int interfaceIndex) : EndPoint
 {
     /// <summary>sizeof(struct sockaddr_ll)</summary>
     private const int Size = 20;

@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace ClusterPortal.Checks.Tests.Servers;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A certificate authority that this process trusts, and nobody else.</summary>
-internal static class Authority
+public static class Authority
 {
     public const string Name = "lvstest.net";
 

@@ -1,4 +1,4 @@
-namespace ClusterPortal.Agent.Host.Tests.Namespaces;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>What a cluster of the lab is like.</summary>
 /// <param name="Hosts">The first two may hold the address, the first rather than the second.</param>
