@@ -100,8 +100,9 @@ public sealed class TestNetwork : IDisposable
             for space; do for pid in $(ip netns pids "$space"); do [ "$pid" = "$0" ] || kill -9 "$pid" 2>/dev/null; done; done
             printf 'netns del %s\n' "$@" | ip -batch -
             """;
+        // The calling thread may itself be on a host.
         if (_spaces.FindAll(space => File.Exists($"/run/netns/{space}")) is [_, ..] spaces)
-            Tool.Run("sh", ["-c", remove, $"{Environment.ProcessId}", .. spaces]);
+            Tool.Run("nsenter", [$"--net=/proc/{Environment.ProcessId}/ns/net", "sh", "-c", remove, $"{Environment.ProcessId}", .. spaces]);
     }
 
     private static void Nft(string space, string commands) => Tool.Run("ip", "netns", "exec", space, "nft", commands);
