@@ -113,11 +113,19 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
             "--web.listen-address", _prometheus.ToString());
     }
 
-    private Task QueryAsync(string query) => Wait.UntilAsync(async () =>
+    private async Task QueryAsync(string query)
     {
-        var answer = await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}");
-        return answer!["data"]!["result"]!.AsArray().Any(series => (string?)series!["value"]![1] != "NaN");
-    }, $"{query} has data");
+        var alerts = "";
+        await Wait.UntilAsync(async () =>
+        {
+            alerts = (await SeriesAsync("ALERTS")).ToJsonString();
+            return (await SeriesAsync(query)).Any(series => (string?)series!["value"]![1] != "NaN");
+        }, () => $"{query} has no data. Alerts: {alerts}", pauseMs: 200);
+    }
+
+    private async Task<JsonArray> SeriesAsync(string query) =>
+        (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}"))!
+            ["data"]!["result"]!.AsArray();
 
     private async Task<string> ScrapeAsync(int host, string[] lines)
     {
