@@ -104,13 +104,20 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
         IEnumerable<Resource> Changed(Dictionary<string, IReadOnlyList<Resource>> groups) => groups
             .SelectMany(g =>
             g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(g.Key, was, now) : 0))
-            .Where(r => r is not DirectorResource && !GroupConditions.IsStoredScript(r));
+            .Where(r => !GroupConditions.IsStoredScript(r));
         var stops = Shown(Changed(held).Reverse())
-            .Select(r => MigratesTo(r) is { } target ? ResourceSteps.Migrate(r, target) : ResourceSteps.Stop(r));
+            .Select(r => MigratesTo(r) is { } target ? Migrate((VmResource)r, target) : r.StopStep());
+        var starts = Shown(Changed(holds))
+            .Select(r => MigratesTo(r) is null ? r.StartStep() : new ManualStep($"resume {r.Name}", ["virsh", "resume", r.Name]));
         var table = IsDirector(after, node) || IsDirector(before, node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
-        return [.. stops, .. table,
-            .. Shown(Changed(holds)).Select(r => MigratesTo(r) is null ? ResourceSteps.Start(r) : ResourceSteps.Resume(r))];
+        return [.. Planned(stops), .. table, .. Planned(starts)];
     }
+
+    private static IEnumerable<PlannedStep> Planned(IEnumerable<ManualStep?> steps) =>
+        steps.OfType<ManualStep>().Select(step => new PlannedStep(step.Action, step.Command));
+
+    private static ManualStep Migrate(VmResource machine, string node) =>
+        new($"migrate {machine.Name}", ["virsh", "migrate", "--live", "--suspend", machine.Name, LiveMigration.TargetUri(machine, node)]);
 
     /// <summary>Resources are compared with their secrets, and shown without them.</summary>
     private IReadOnlyList<Resource> Shown(IEnumerable<Resource> resources) => Secrets.Hide(

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology.Kinds;
+
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Applies <see cref="Node.Interfaces"/>.</summary>
@@ -12,10 +14,11 @@ public static class LocalInterfaces
         ArgumentNullException.ThrowIfNull(topology);
         if (topology.Nodes.FirstOrDefault(n => n.Name == node)?.Interfaces is not { Count: > 0 } names)
             return topology;
+        var local = new InterfaceNames(names);
         return topology with
         {
-            Paths = [.. topology.Paths.Select(p => p with { Interface = Omits(names, p) ? None : Local(p.Interface, names) })],
-            Groups = [.. topology.Groups.Select(group => Renamed(group, names))],
+            Paths = [.. topology.Paths.Select(p => p with { Interface = Omits(names, p) ? None : local.Of(p.Interface) })],
+            Groups = [.. topology.Groups.Select(group => Renamed(group, local))],
         };
     }
 
@@ -33,31 +36,10 @@ public static class LocalInterfaces
     private static bool Omits(IReadOnlyDictionary<string, string> names, HeartbeatPath path) =>
         PortOf(path) is { } port && names.GetValueOrDefault(port) == None;
 
-    internal static Resource Renamed(Resource resource, IReadOnlyDictionary<string, string> names) => resource switch
+    private static Group Renamed(Group group, InterfaceNames names) => group with
     {
-        IpResource ip => ip with { Interface = Local(ip.Interface, names), Label = Label(ip.Label, names) },
-        RouteResource route => route with { Interface = Local(route.Interface, names) },
-        RuleResource rule => rule with
-        {
-            IncomingInterface = Local(rule.IncomingInterface, names),
-            OutgoingInterface = Local(rule.OutgoingInterface, names),
-        },
-        DirectorResource { SyncDaemon: { } daemon } director =>
-            director with { SyncDaemon = daemon with { Interface = Local(daemon.Interface, names)! } },
-        _ => resource,
-    };
-
-    private static Group Renamed(Group group, IReadOnlyDictionary<string, string> names) => group with
-    {
-        Resources = [.. group.Resources.Select(resource => Renamed(resource, names))],
+        Resources = [.. group.Resources.Select(resource => ResourceDescriptor.Of(resource).WithInterfaces(resource, names))],
         Conditions = group.Conditions?
-            .Select(c => c is InterfaceCondition link ? link with { Interface = Local(link.Interface, names)! } : c).ToList(),
+            .Select(c => c is InterfaceCondition link ? link with { Interface = names.Of(link.Interface) } : c).ToList(),
     };
-
-    private static string? Local(string? name, IReadOnlyDictionary<string, string> names) =>
-        name is null ? null : names.GetValueOrDefault(name, name);
-
-    /// <summary>eth0:1 becomes ens33:1, unless that exceeds the kernel's 15 characters.</summary>
-    private static string? Label(string? label, IReadOnlyDictionary<string, string> names) =>
-        label?.Split(':', 2) is [var name, var alias] && $"{Local(name, names)}:{alias}" is { Length: <= 15 } local ? local : label;
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterPortal.Shared.Topology.Kinds;
 
 namespace ClusterPortal.Shared.Topology;
 
@@ -17,6 +18,14 @@ namespace ClusterPortal.Shared.Topology;
 [JsonDerivedType(typeof(RuleResource), "rule")]
 public abstract record Resource
 {
+    /// <value>One for each derived type above.</value>
+    internal static IReadOnlyList<ResourceDescriptor> Descriptors { get; } =
+    [
+        new IpDescriptor(), new DirectorDescriptor(), new SystemdDescriptor(), new LsbDescriptor(), new OcfDescriptor(),
+        new PrimaryDescriptor(), new FilesystemDescriptor(), new VmDescriptor(), new RouteDescriptor(), new CommandDescriptor(),
+        new RuleDescriptor(),
+    ];
+
     public required string Name { get; init; }
 
     /// <value>True by default: two copies at once do harm. False: the user accepts two copies for a moment.</value>

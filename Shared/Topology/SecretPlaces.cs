@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterPortal.Shared.Topology.Kinds;
 
 namespace ClusterPortal.Shared.Topology;
 
@@ -84,28 +86,7 @@ public sealed class SecretPlaces
         }),
     };
 
-    private Resource In(Resource resource, Place at) => resource switch
-    {
-        OcfResource ocf => ocf with { Parameters = In(ocf.Parameters, at, mounts: ocf.Type == "Filesystem") },
-        FilesystemResource disk => disk with
-        {
-            Device = Text(disk.Device, at, "device")!,
-            Options = disk.Options is null ? null : MountOptions(disk.Options, at),
-        },
-        LsbResource script => script with { Arguments = Arguments(script.Arguments, at, "arguments") },
-        CommandResource command => command with
-        {
-            Start = Arguments(command.Start, at, "start"),
-            Stop = Arguments(command.Stop, at, "stop"),
-            Monitor = Arguments(command.Monitor, at, "monitor"),
-        },
-        VmResource machine => machine with
-        {
-            Hypervisor = Text(machine.Hypervisor, at, "hypervisor")!,
-            MigrationUri = Text(machine.MigrationUri, at, "migrationUri"),
-        },
-        _ => resource,
-    };
+    private Resource In(Resource resource, Place at) => ResourceDescriptor.Of(resource).WithSecrets(resource, new Fields(this, at));
 
     private NodeCondition In(NodeCondition condition, Place at) => condition switch
     {
@@ -180,7 +161,22 @@ public sealed class SecretPlaces
     /// <summary>Documents come here before their rules are checked, when a name may still have megabytes.</summary>
     private static string Short(string name) => name.Length <= 200 ? name : name[..200];
 
-    private readonly record struct Place(string Pointer, string Key, string Alias)
+    /// <summary>The ways in which a field of one resource can hold a secret. Each returns the field's new value.</summary>
+    internal readonly struct Fields(SecretPlaces places, Place at)
+    {
+        [return: NotNullIfNotNull(nameof(text))]
+        public string? Text(string? text, string field) => places.Text(text, at, field);
+
+        public IReadOnlyList<string> Arguments(IReadOnlyList<string> arguments, string field) => places.Arguments(arguments, at, field);
+
+        public string? MountOptions(string? options) => options is null ? null : places.MountOptions(options, at);
+
+        /// <param name="mounts">The parameter <c>options</c> holds mount options.</param>
+        public SortedDictionary<string, string> Parameters(IReadOnlyDictionary<string, string> parameters, bool mounts) =>
+            places.In(parameters, at, mounts);
+    }
+
+    internal readonly record struct Place(string Pointer, string Key, string Alias)
     {
         public Place(string pointer, string key)
             : this(pointer, key, key)

@@ -77,8 +77,7 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         if (group.Constraints.Any(constraint => constraint.Kind != ConstraintKind.Apart))
             yield break;
         var provided = new List<IPNetwork>();
-        foreach (var resource in group.Resources.TakeWhile(r =>
-            r is IpResource or RouteResource or RuleResource or DirectorResource || GroupConditions.OnlyMonitors(r)))
+        foreach (var resource in group.Resources.TakeWhile(r => r.Has(ResourceTraits.NetworkOnly)))
         {
             var need = resource is RouteResource { Type: null } route
                 ? new IpResource { Name = route.Name, Address = route.Via ?? "0.0.0.0", Interface = route.Interface }

@@ -25,7 +25,7 @@ internal sealed class HeldIdentities(NodeContext node)
             if (!_holders.TryGetValue(identity, out var groups))
                 _holders.Add(identity, groups = []);
             groups.Add(group);
-            if (!resource.EndsWithLease && !node.Declares(resource) && ResourceKeys.Nameless(resource) is { } nameless)
+            if (!resource.EndsWithLease && !node.Declares(resource) && resource.NamelessIdentity() is { } nameless)
                 _dropped.Add((group, nameless));
         }
     }
@@ -34,7 +34,7 @@ internal sealed class HeldIdentities(NodeContext node)
     public bool Conflict(Group wanted) =>
         _unknown.Exists(group => group != wanted.Name)
         || (_dropped.Count > 0 && _dropped.Exists(held =>
-            held.Group != wanted.Name && wanted.Resources.Any(resource => ResourceKeys.Nameless(resource) == held.Nameless)))
+            held.Group != wanted.Name && wanted.Resources.Any(resource => resource.NamelessIdentity() == held.Nameless)))
         || (_holders.Count > 0 && wanted.Resources.Any(resource =>
             resource.Exclusive && _holders.TryGetValue(resource.Identity, out var groups)
                 && groups.Exists(group => group != wanted.Name)));

@@ -41,13 +41,5 @@ internal sealed class ProbedResources
 
     public int Bits(IEnumerable<Resource> resources) => resources.Aggregate(0, (bits, resource) => bits | Bit(resource));
 
-    private static bool IsProbed(Resource resource) => GroupTakeover.OutlivesAgent(resource) && resource switch
-    {
-        PrimaryResource => false, // its status call belongs to the running clone, and changes the promotion score
-        CommandResource command => command.Monitor.Count > 0 && !GroupConditions.OnlyMonitors(command),
-        // No other node can reach these, and any mount on the same directory would pass for them.
-        FilesystemResource mount => mount.FsType is not ("tmpfs" or "ramfs")
-            && !(mount.Options ?? "").Split(',').Any(option => option is "bind" or "rbind"),
-        _ => true,
-    };
+    private static bool IsProbed(Resource resource) => GroupTakeover.OutlivesAgent(resource) && resource.Has(ResourceTraits.Probed);
 }

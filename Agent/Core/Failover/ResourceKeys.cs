@@ -10,20 +10,11 @@ internal static class ResourceKeys
     /// <summary>Of those that may go on running on a node without a lease.</summary>
     public static IEnumerable<uint> Of(NodeContext node, IEnumerable<Resource> resources) => resources
         .Where(resource => resource is { Exclusive: true, OnEveryMember: false } && (node.Quorum.FencingGates || !resource.EndsWithLease))
-        .SelectMany(resource => new[] { resource.Identity, Nameless(resource) }).OfType<string>().Select(Holding.Hash);
+        .SelectMany(resource => new[] { resource.Identity, resource.NamelessIdentity() }).OfType<string>().Select(Holding.Hash);
 
     /// <summary>What a node's report says that it runs.</summary>
     /// <param name="unknown">Stands for a group that no revision known here describes.</param>
     public static IEnumerable<uint> Reported(NodeContext node, Heartbeat report, IEnumerable<uint> unknown) => report.Groups
         .Where(word => word.State is not (GroupState.Stopped or GroupState.Failed))
         .SelectMany(word => node.Composition.ResourcesOf(word) is { } resources ? Of(node, resources) : unknown);
-
-    /// <summary>What the resource does, for the kinds whose identity is their name.</summary>
-    public static string? Nameless(Resource resource) => resource switch
-    {
-        CommandResource command => string.Join('\0', ["command", .. command.Start, "", .. command.Stop]),
-        OcfResource ocf => string.Join('\0',
-            ["ocf", ocf.Provider, ocf.Type, .. ocf.Parameters.Select(p => $"{p.Key}={p.Value}").Order(StringComparer.Ordinal)]),
-        _ => null,
-    };
 }

@@ -65,7 +65,7 @@ internal sealed class HostFindings
                 missing.Add(place.Resource.Name);
         }
 
-        foreach (var resource in resources.Where(r => candidate && r is not (RouteResource or RuleResource)))
+        foreach (var resource in resources.Where(r => candidate && !r.Has(ResourceTraits.RoutingEntry)))
         {
             if (GroupConditions.IsStoredScript(resource) || ResourceKinds.Of(resource, around) is not { } kind
                 || new ResourceControl(resource, kind).Probe(cancellation) is not { } word)

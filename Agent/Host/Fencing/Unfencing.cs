@@ -115,7 +115,8 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     }
 
     private static bool MayWrite(Resource resource) =>
-        resource is FilesystemResource or ({ Exclusive: true, EndsWithLease: false } and not (RouteResource or RuleResource));
+        resource.Has(ResourceTraits.Mounts)
+        || (resource is { Exclusive: true, EndsWithLease: false } && !resource.Has(ResourceTraits.RoutingEntry));
 
     private static bool IsQuorate(NodeReport report) => report.Membership.Quorate || report.Membership.MayRun;
 

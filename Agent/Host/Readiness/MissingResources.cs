@@ -39,5 +39,5 @@ public static class MissingResources
     }
 
     /// <summary>A command after a mount may lie on it.</summary>
-    private static bool MayBringPrograms(Resource resource) => resource is FilesystemResource or OcfResource { Type: "Filesystem" };
+    private static bool MayBringPrograms(Resource resource) => resource.Has(ResourceTraits.Mounts);
 }

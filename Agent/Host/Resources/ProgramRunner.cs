@@ -196,7 +196,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             if (cancellation.IsCancellationRequested)
                 return;
             var word = Control(resource).Ask(cancellation);
-            if (resource is RouteResource or RuleResource && word?.Condition is ResourceCondition.Stopped)
+            if (resource.Has(ResourceTraits.RoutingEntry) && word?.Condition is ResourceCondition.Stopped)
                 word = Restore(group, resource, cancellation);
             if (cancellation.IsCancellationRequested || word is null)
                 return;
@@ -219,7 +219,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <summary>Network managers flush routes, and looking is cheap.</summary>
     private static TimeSpan Interval(Resource resource) =>
         TimeSpan.FromMilliseconds(
-            resource is RouteResource or RuleResource ? Math.Min(resource.MonitorIntervalMs, 1_000) : resource.MonitorIntervalMs);
+            resource.Has(ResourceTraits.RoutingEntry) ? Math.Min(resource.MonitorIntervalMs, 1_000) : resource.MonitorIntervalMs);
 
     /// <summary>
     /// The route may have gone with the address that its gateway needs, which is being restored too: so it is tried for two seconds.

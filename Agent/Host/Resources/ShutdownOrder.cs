@@ -29,7 +29,7 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
         if (OrderOf(resource) is not { } order || Run("systemctl", "is-active", "--quiet", NameOf(resource)).Ok)
             return;
         // That would be a cycle, which systemd may break by never stopping the agent.
-        if (UnitOf(resource) is { } unit && Run("systemctl", "show", "--property=After", "--value", "--", unit)
+        if (ResourceKinds.Support(resource).Unit is { } unit && Run("systemctl", "show", "--property=After", "--value", "--", unit)
             .Output.Split().Contains(agentUnit, StringComparer.Ordinal))
         {
             LogUnordered(resource.Name, $"{unit} has After={agentUnit}; remove that line");
@@ -51,10 +51,10 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
     public static string? Release(Resource resource, Func<string?> stop)
     {
         ArgumentNullException.ThrowIfNull(stop);
-        if (!IsMachine(resource))
+        if (!resource.Has(ResourceTraits.VirtualMachine))
             Release(resource);
         var refusal = stop();
-        if (IsMachine(resource))
+        if (resource.Has(ResourceTraits.VirtualMachine))
             Release(resource);
         return refusal;
     }
@@ -65,28 +65,19 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
             Run("systemctl", "stop", "--job-mode=ignore-dependencies", NameOf(resource));
     }
 
-    private static bool IsMachine(Resource resource) => resource is VmResource or OcfResource { Type: "VirtualDomain" };
-
     private static bool IsOfSystemService(string cgroup) =>
         (cgroup.StartsWith("0::", StringComparison.Ordinal) || cgroup.Contains(":name=systemd:", StringComparison.Ordinal))
         && cgroup.EndsWith(".service", StringComparison.Ordinal) && !cgroup.Contains("/user@", StringComparison.Ordinal);
 
     /// <summary>Null for what systemd does not stop before the agent anyway: it lives in the agent's control group.</summary>
-    private static string? OrderOf(Resource resource) => resource switch
-    {
-        FilesystemResource mount => MountedAt(mount.Directory),
-        OcfResource { Type: "Filesystem" } ocf when ocf.Parameters.TryGetValue("directory", out var directory) => MountedAt(directory),
-        _ when IsMachine(resource) => "After=libvirtd.service virtqemud.service libvirt-guests.service virt-guest-shutdown.target",
-        _ => UnitOf(resource) is { } unit ? $"After={Quoted(unit)}" : null,
-    };
-
-    /// <summary>Distributions pass the calls of an init script on to the unit of its name.</summary>
-    private static string? UnitOf(Resource resource) => resource switch
-    {
-        SystemdResource systemd => SystemdUnit.FullName(systemd.Unit),
-        LsbResource lsb => Path.GetFileName(lsb.Script).Replace(".sh", "", StringComparison.Ordinal) + ".service",
-        _ => null,
-    };
+    private static string? OrderOf(Resource resource) => resource.Has(ResourceTraits.VirtualMachine)
+        ? "After=libvirtd.service virtqemud.service libvirt-guests.service virt-guest-shutdown.target"
+        : ResourceKinds.Support(resource) switch
+        {
+            { Directory: { } directory } => MountedAt(directory),
+            { Unit: { } unit } => $"After={Quoted(unit)}",
+            _ => null,
+        };
 
     private static string MountedAt(string directory) => $"RequiresMountsFor={Quoted(MountPoint.Resolve(directory, MountTable.Here()))}";
 

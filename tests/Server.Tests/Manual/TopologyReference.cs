@@ -15,7 +15,7 @@ internal sealed class TopologyReference
     private const string Introduction = """
         # Topology reference
 
-        <!-- Generated from the JSON Schema by TopologyReferenceTests. Edit Shared/Topology/TopologyDescriptions.cs instead. -->
+        <!-- Generated from the JSON Schema by TopologyReferenceTests. Edit the descriptions in Shared/Topology instead. -->
 
         A topology describes one cluster, in YAML or JSON. The portal rejects unknown fields, and serves the JSON Schema at
         `/api/v1/schema/topology.json`. Start from one of the [examples](../examples).

@@ -18,35 +18,46 @@ internal sealed record KindSurroundings(IKernel Kernel, string Node, int Nodes)
     public static string DefaultOcfRoot => Environment.GetEnvironmentVariable("OCF_ROOT") ?? "/usr/lib/ocf";
 }
 
+/// <summary>How this node runs one resource.</summary>
+/// <param name="Create">Null for addresses and directors, which the agent holds itself.</param>
+/// <param name="Programs">What must be installed.</param>
+/// <param name="Unit">The systemd unit that a shutdown would stop out of the group's order.</param>
+/// <param name="Directory">The mount point that a shutdown would unmount out of the group's order.</param>
+internal sealed record KindSupport(
+    Func<KindSurroundings, IResourceKind>? Create, IEnumerable<string> Programs, string? Unit, string? Directory);
+
 internal static class ResourceKinds
 {
-    /// <summary>Null for addresses and directors, which the agent holds itself.</summary>
-    public static IResourceKind? Of(Resource resource, KindSurroundings around) => resource switch
+    public static KindSupport Support(Resource resource) => resource switch
     {
-        SystemdResource systemd => SystemdUnit.Of(systemd),
-        LsbResource lsb => InitScript.Of(lsb),
-        OcfResource { Promotable: true } clone when around.Copies is { } copies => new PromotableCopy(clone, around, copies),
-        PrimaryResource role => new PrimaryRole(role, around, around.Copies ?? throw new ArgumentException("No copies.", nameof(around))),
-        OcfResource ocf => OcfAgent.Of(ocf, around),
-        CommandResource command => Command.Of(command),
-        FilesystemResource filesystem => new MountedFilesystem(filesystem),
-        VmResource vm => new VirtualMachine(vm),
-        RouteResource route => new DeclaredRoute(route, around.Kernel),
-        RuleResource rule => new DeclaredRule(rule, around.Kernel),
-        _ => null,
+        IpResource or DirectorResource => new(Create: null, [], Unit: null, Directory: null),
+        SystemdResource unit => new(_ => SystemdUnit.Of(unit), [], SystemdUnit.FullName(unit.Unit), Directory: null),
+        // Distributions pass the calls of an init script on to the unit of its name.
+        LsbResource lsb => new(_ => InitScript.Of(lsb), [InitScript.PathOf(lsb.Script)],
+            Path.GetFileName(lsb.Script).Replace(".sh", "", StringComparison.Ordinal) + ".service", Directory: null),
+        OcfResource ocf => new(around => Ocf(ocf, around), [OcfAgent.PathOf(ocf, KindSurroundings.DefaultOcfRoot)],
+            Unit: null, ocf.Has(ResourceTraits.Mounts) ? ocf.Parameters.GetValueOrDefault("directory") : null),
+        PrimaryResource role => new(around => Role(role, around), [], Unit: null, Directory: null),
+        CommandResource command => new(_ => Command.Of(command),
+            [.. command.Start.Take(1), .. command.Stop.Take(1), .. command.Monitor.Take(1)], Unit: null, Directory: null),
+        FilesystemResource mount => new(_ => new MountedFilesystem(mount), [], Unit: null, mount.Directory),
+        VmResource machine => new(_ => new VirtualMachine(machine), ["virsh"], Unit: null, Directory: null),
+        RouteResource route => new(around => new DeclaredRoute(route, around.Kernel), [], Unit: null, Directory: null),
+        RuleResource rule => new(around => new DeclaredRule(rule, around.Kernel), [], Unit: null, Directory: null),
+        _ => throw new NotSupportedException($"The agent cannot run a {resource.GetType().Name}. Add it to ResourceKinds."),
     };
+
+    /// <summary>Null for addresses and directors.</summary>
+    public static IResourceKind? Of(Resource resource, KindSurroundings around) => Support(resource).Create?.Invoke(around);
 
     /// <summary>The unit or program that the resource needs and this node lacks; null: none.</summary>
-    public static string? Missing(Resource resource) => resource switch
-    {
-        SystemdResource systemd => SystemdUnit.IsMissing(systemd.Unit) ? SystemdUnit.FullName(systemd.Unit) : null,
-        LsbResource lsb => Absent(InitScript.PathOf(lsb.Script)),
-        OcfResource ocf => Absent(OcfAgent.PathOf(ocf, KindSurroundings.DefaultOcfRoot)),
-        CommandResource command => command.Start.Take(1).Concat(command.Stop.Take(1)).Concat(command.Monitor.Take(1))
-            .FirstOrDefault(program => Absent(program) is not null),
-        VmResource => Absent("virsh"),
-        _ => null,
-    };
+    public static string? Missing(Resource resource) => resource is SystemdResource { Unit: var unit } && SystemdUnit.IsMissing(unit)
+        ? SystemdUnit.FullName(unit)
+        : Support(resource).Programs.FirstOrDefault(program => ProgramRun.Find(program) is null);
 
-    private static string? Absent(string program) => ProgramRun.Find(program) is null ? program : null;
+    private static IResourceKind Ocf(OcfResource ocf, KindSurroundings around) =>
+        ocf.Promotable is true && around.Copies is { } copies ? new PromotableCopy(ocf, around, copies) : OcfAgent.Of(ocf, around);
+
+    private static PrimaryRole Role(PrimaryResource role, KindSurroundings around) =>
+        new(role, around, around.Copies ?? throw new ArgumentException("No copies.", nameof(around)));
 }

@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Net;
+using ClusterPortal.Shared.Topology.Rules;
+
+namespace ClusterPortal.Shared.Topology.Kinds;
+
+internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
+{
+    public override Dictionary<string, string> Fields => new(StringComparer.Ordinal)
+    {
+        ["IpResource.address"] = "The VIP: an IPv4 or IPv6 address without a prefix length.",
+        ["IpResource.prefixLength"] = "The prefix length; 32 or 128 unless set.",
+        ["IpResource.interface"] = "The interface for the VIP; unless set, the one whose connected network contains it.",
+        ["IpResource.label"] = "An address label, such as eth0:0.",
+        ["IpResource.broadcast"] = "For IPv4: the broadcast address.",
+        ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a takeover.",
+    };
+
+    protected override ResourceTraits Traits(IpResource ip) => ResourceTraits.NetworkOnly;
+
+    protected override void Check(IpResource ip, ClusterTopology topology, string at, Findings findings)
+    {
+        if (ip.OnEveryMember)
+            findings.Error(at + "/clone", "clone-address", $"A VIP cannot be cloned: every member would answer for it at once.");
+        Names.Interface(ip.Interface, at + "/interface", findings);
+        if (ip.Label is { Length: 0 or > 15 })
+            findings.Error(at + "/label", "label-form", $"A label has 1 to 15 characters, e.g. eth0:0.");
+        findings.Range(at + "/arpBurst", ip.ArpBurst, 1, 60);
+        if (AddressForm.Check(ip.Address, at + "/address", findings) is not { } address)
+            return;
+        if (IPAddress.IsLoopback(address) || Multicasting.IsGroup(address)
+            || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any))
+            findings.Error(at + "/address", "not-a-host-address", $"{ip.Address} is not a valid host address.");
+        if (ip.PrefixLength is { } prefix)
+            findings.Range(at + "/prefixLength", prefix, 1, AddressForm.IsIpv6(address) ? 128 : 32);
+        if (ip.Broadcast is not null && AddressForm.Check(ip.Broadcast, at + "/broadcast", findings) is not null
+            && AddressForm.IsIpv6(address))
+            findings.Error(at + "/broadcast", "no-broadcast", $"IPv6 has no broadcast.");
+    }
+
+    protected override IpResource WithSecrets(IpResource ip, SecretPlaces.Fields secrets) => ip;
+
+    protected override IpResource WithInterfaces(IpResource ip, InterfaceNames names) =>
+        ip with { Interface = names.Of(ip.Interface), Label = names.Label(ip.Label) };
+
+    protected override ManualStep? Start(IpResource ip) =>
+        new($"RTM_NEWADDR {ip.Address}",
+            ["ip", "address", "add", .. Address(ip), .. Option("broadcast", ip.Broadcast), .. Option("label", ip.Label)]);
+
+    protected override ManualStep? Stop(IpResource ip) => new($"RTM_DELADDR {ip.Address}", ["ip", "address", "del", .. Address(ip)]);
+
+    private static string[] Address(IpResource ip)
+    {
+        var prefix = ip.PrefixLength ?? (ip.Address.Contains(':', StringComparison.Ordinal) ? 128 : 32);
+        return [string.Create(CultureInfo.InvariantCulture, $"{ip.Address}/{prefix}"), .. Option("dev", ip.Interface)];
+    }
+}

@@ -1,0 +1,58 @@
+using ClusterPortal.Shared.Topology.Rules;
+
+namespace ClusterPortal.Shared.Topology.Kinds;
+
+internal sealed class OcfDescriptor : ResourceDescriptor<OcfResource>
+{
+    public override Dictionary<string, string> Fields => new(StringComparer.Ordinal)
+    {
+        ["OcfResource.provider"] = "The provider of the OCF resource agent.",
+        ["OcfResource.type"] = "The name of the OCF resource agent.",
+        ["OcfResource.parameters"] = "Parameters for the resource agent.",
+        ["OcfResource.secretParameters"] = "The names of parameters to hide like passwords. The API never returns their values.",
+        ["OcfResource.promotable"] =
+            "For a clone: its copies start as secondaries, and a resource of the kind primary promotes one of them.",
+    };
+
+    protected override ResourceTraits Traits(OcfResource ocf) =>
+        ResourceTraits.Probed | When(Mounts(ocf), ResourceTraits.Mounts) | When(HoldsData(ocf), ResourceTraits.HoldsData)
+        | When(ocf.Type == "VirtualDomain", ResourceTraits.VirtualMachine);
+
+    protected override void Check(OcfResource ocf, ClusterTopology topology, string at, Findings findings)
+    {
+        ResourceRules.Name(ocf.Type, at, "type", findings);
+        if (!Names.WellFormed(ocf.Provider))
+            findings.Error(at + "/provider", "name-form", $"\"{ocf.Provider}\" is not a valid OCF provider. An example is heartbeat.");
+        findings.SecretParameters(at, ocf.SecretParameters, ocf.Parameters);
+    }
+
+    protected override OcfResource WithSecrets(OcfResource ocf, SecretPlaces.Fields secrets) =>
+        ocf with { Parameters = secrets.Parameters(ocf.Parameters, Mounts(ocf)) };
+
+    protected override OcfResource WithInterfaces(OcfResource ocf, InterfaceNames names) => ocf;
+
+    protected override ManualStep? Start(OcfResource ocf) => Step(ocf, "start");
+
+    protected override ManualStep? Stop(OcfResource ocf) => Step(ocf, "stop");
+
+    protected override OcfResource Canonical(OcfResource ocf) => ocf with
+    {
+        Parameters = CanonicalJson.Sorted(ocf.Parameters),
+        SecretParameters = ocf.SecretParameters is [] ? null : ocf.SecretParameters,
+    };
+
+    protected override string NamelessIdentity(OcfResource ocf) => string.Join('\0',
+        ["ocf", ocf.Provider, ocf.Type, .. ocf.Parameters.Select(p => $"{p.Key}={p.Value}").Order(StringComparer.Ordinal)]);
+
+    private static bool Mounts(OcfResource ocf) => ocf.Type == "Filesystem";
+
+    private static bool HoldsData(OcfResource ocf) =>
+        Mounts(ocf) ? StorageNames.NeedsBlockDevice(ocf.Parameters.GetValueOrDefault("fstype", "")) : StorageNames.IsDataAgent(ocf.Type);
+
+    private static ManualStep Step(OcfResource ocf, string verb) => new($"{verb} {ocf.Name}",
+    [
+        "env", "OCF_ROOT=/usr/lib/ocf", "OCF_RESOURCE_INSTANCE=" + ocf.Name,
+        .. ocf.Parameters.Select(p => $"OCF_RESKEY_{p.Key}={p.Value}"),
+        $"/usr/lib/ocf/resource.d/{ocf.Provider}/{ocf.Type}", verb,
+    ]);
+}
