@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Formats;
+using ClusterPortal.Shared.Formats.Ipvsadm;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -80,15 +81,15 @@ internal sealed class IpvsadmProgram(string name, IIpvs ipvs, TextReader input, 
     {
         try
         {
-            var command = IpvsadmLine.Parse(name, words);
+            var command = IpvsadmLine.Parse(name, words, SystemNames.Address, SystemNames.Port);
             if (command.Option != "restore")
                 return (CarryOut(command), false);
-            return restoring ? throw IpvsadmLine.TryHelp(name) : (Restore(), false);
+            return restoring ? throw IpvsadmException.TryHelp(name) : (Restore(), false);
         }
         catch (IpvsadmException e)
         {
             errors.WriteLine(e.Message);
-            return (e.ExitCode, e.ExitCode != IpvsadmException.Refused || e.Message == IpvsadmLine.TryHelp(name).Message);
+            return (e.ExitCode, e.ExitCode != IpvsadmException.Refused || e.Message == IpvsadmException.TryHelp(name).Message);
         }
     }
 
