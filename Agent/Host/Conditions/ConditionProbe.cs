@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

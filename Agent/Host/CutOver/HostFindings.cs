@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core.Failover;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;

@@ -15,6 +15,7 @@ using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;

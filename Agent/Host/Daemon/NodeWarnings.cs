@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Daemon;

@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,7 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

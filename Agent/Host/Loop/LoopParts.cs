@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using Microsoft.Extensions.Logging;
 

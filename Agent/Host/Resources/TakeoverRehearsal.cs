@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Topology;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Networking;

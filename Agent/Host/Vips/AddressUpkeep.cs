@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Compares the held VIPs with the kernel: restores what is gone, announces again where a link has changed, keeps VIPs from becoming the

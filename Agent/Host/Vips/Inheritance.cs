@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// What a predecessor left running, from the moment at which the agent joins until each group has started or stopped. The node has no

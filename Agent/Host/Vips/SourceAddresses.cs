@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Finds, in one reading of the host's addresses, the VIPs that the kernel would choose as the source of its own connections.

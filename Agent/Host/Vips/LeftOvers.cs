@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Addresses that an earlier life of this agent left (kill -9 takes no leave): removed and said before the first heartbeat, so that what this

@@ -2,7 +2,7 @@ using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Waits for changes of links and addresses on a thread of its own, and passes them to a worker, never more than one at a time.

@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Formats.Ipvsadm;
 
-namespace ClusterPortal.Agent.Host.Cli;
+namespace ClusterPortal.Agent.Host.Ipvsadm;
 
 /// <summary>Stands in for ipvsadm(8) in scripts: its syntax, its output and its exit codes.</summary>
 internal sealed class IpvsadmProgram(string name, IIpvs ipvs, TextReader input, TextWriter output, TextWriter errors)

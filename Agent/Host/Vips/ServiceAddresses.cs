@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>Where VIPs belong on this host.</summary>
 public static class ServiceAddresses

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Finds VIPs on this host that the agent did not add. The VIP filter hides them from the owner's probes, but it goes when the agent stops,

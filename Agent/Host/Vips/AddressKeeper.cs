@@ -11,7 +11,7 @@ using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Adds, keeps, announces and removes VIPs on a thread of its own: these calls wait for the kernel's network lock, which others may hold

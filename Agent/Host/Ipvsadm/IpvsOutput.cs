@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Ipvs;
 
-namespace ClusterPortal.Agent.Host.Cli;
+namespace ClusterPortal.Agent.Host.Ipvsadm;
 
 /// <summary>What <c>ipvs list</c> and <c>ipvs save</c> print.</summary>
 internal static class IpvsOutput

@@ -8,7 +8,7 @@ using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Asks the neighbours, on a thread of its own, who else answers for an address that this node holds: a real server that is not quiet about

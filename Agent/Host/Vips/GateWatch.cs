@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Time;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>Repairs the VIP filter on a thread of its own as soon as the kernel reports a change.</summary>
 internal sealed partial class GateWatch : IDisposable

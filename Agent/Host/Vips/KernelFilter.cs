@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>The kernel's VIP filter for the core: what the kernel refuses is logged and returned as a message.</summary>
 public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) : IVipFilter

@@ -7,7 +7,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// When gratuitous ARP and neighbour advertisements are sent: a burst, then repeats at growing intervals, then periodically.

@@ -4,7 +4,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>A VIP that this agent has added. All but <see cref="Service"/> belongs to the keeper's thread.</summary>
 internal sealed class HeldAddress(InterfaceAddress address)

@@ -2,7 +2,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Ipvs;
 
-namespace ClusterPortal.Agent.Host.Cli;
+namespace ClusterPortal.Agent.Host.Ipvsadm;
 
 /// <summary>Carries out one parsed command, in either syntax.</summary>
 internal static class IpvsActions

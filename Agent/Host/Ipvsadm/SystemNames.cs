@@ -4,7 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Shared.Ipvs;
 
-namespace ClusterPortal.Agent.Host.Cli;
+namespace ClusterPortal.Agent.Host.Ipvsadm;
 
 /// <summary>Names of hosts and services as this machine knows them: hosts(5), DNS, services(5).</summary>
 internal static class SystemNames

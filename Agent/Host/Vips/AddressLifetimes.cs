@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 
-namespace ClusterPortal.Agent.Host.Resources;
+namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// Writes VIPs to the kernel with a lifetime, so that they expire behind a dead agent. Used by the keeper's thread alone.
