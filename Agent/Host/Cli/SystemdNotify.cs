@@ -16,8 +16,6 @@ public static class SystemdNotify
 
     public static bool Ready(string? status = null) => Send(status is null ? "READY=1" : $"READY=1\nSTATUS={status}");
 
-    public static bool Reloading() => Send($"RELOADING=1\nMONOTONIC_USEC={Environment.TickCount64 * 1000}");
-
     public static bool Stopping() => Send("STOPPING=1");
 
     /// <summary>The start or stop under way may take this much longer from now.</summary>

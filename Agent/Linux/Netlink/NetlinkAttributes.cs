@@ -23,10 +23,6 @@ internal readonly ref struct NetlinkAttribute(ushort type, ReadOnlySpan<byte> va
 
     public ushort NetworkUInt16 => BinaryPrimitives.ReverseEndianness(Read<ushort>());
 
-    public uint NetworkUInt32 => BinaryPrimitives.ReverseEndianness(Read<uint>());
-
-    public ulong NetworkUInt64 => BinaryPrimitives.ReverseEndianness(Read<ulong>());
-
     /// <summary>Up to the first NUL.</summary>
     public string Text
     {

@@ -44,6 +44,4 @@ public static class RealTime
 public sealed record RealTimeOutcome(string? SchedulingRefusal, string? MemoryRefusal)
 {
     public bool Scheduled => SchedulingRefusal is null;
-
-    public bool MemoryLocked => MemoryRefusal is null;
 }
