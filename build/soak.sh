@@ -23,6 +23,7 @@ soak() {
 # The tests that take too long for CI.
 soak_tests() { # project
   local suite=soak
+  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent de3be97 CLUSTERPORTAL_PREVIOUS_AGENT; fi
   run_suite "$@"
 }
 
@@ -71,21 +72,22 @@ soak_guests() { # filter
   (package --arch arm64 agent)
   prepare_guests
   build_tests Machines.Tests
-  publish_first_release
+  publish_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
   dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter "Proof!=bench${1:+&FullyQualifiedName~$1}" </dev/null
 }
 
-# The agent of release 0.1.0, built from the repository's history as its manual said.
-publish_first_release() {
-  local folder=$release/first
-  export CLUSTERPORTAL_FIRST_AGENT=$folder/clusterportal-agent
-  [ ! -e "$CLUSTERPORTAL_FIRST_AGENT" ] || return 0
-  step "Building the agent of release 0.1.0"
+# The agent of an earlier release, built from the repository's history: with NativeAOT since 0.2.0.
+publish_old_agent() { # commit, variable for its path
+  local folder=$release/$1
+  export "$2=$folder/clusterportal-agent"
+  [ ! -e "$folder/clusterportal-agent" ] || return 0
+  step "Building the agent of $1"
   (
     source=$(mktemp -d)
     trap 'rm -rf "$source"' EXIT
-    git -C "$root" archive 2fee6c7 | tar -x -C "$source" || fail "This needs the commit 2fee6c7: use a full clone."
-    dotnet publish "$source/Agent/Host" "${quick_build[@]}" -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet </dev/null
+    git -C "$root" archive "$1" | tar -x -C "$source" || fail "This needs the commit $1: use a full clone."
+    dotnet publish "$source/Agent/Host" "${quick_build[@]}" -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
+      -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
   )
 }
 
