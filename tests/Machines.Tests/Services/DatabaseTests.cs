@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Machines.Tests.Services;
@@ -38,6 +39,38 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         writer.Restart();
         cluster.Lab.Until(() => writer.Steady == primary, $"{primary} does not write without its secondary");
         cluster.Say($"loss of the secondary: down for {writer.LongestGap.TotalSeconds:F1} s");
+    }
+
+    [RootFact]
+    public void Disconnected_frozen_and_standalone_DRBD_are_warnings_that_end_with_their_cause()
+    {
+        _database.Start();
+        var (cluster, writer) = (_database.Cluster, _database.Writer);
+        cluster.Lab.Until(() => writer.Steady is not null && _database.IsInSync(), "DRBD is not in sync");
+        var (primary, secondary) = (writer.Answers[^1], DatabaseCluster.PeerOf(writer.Answers[^1]));
+
+        Expect(NodeWarning.ReplicaDegraded, primary,
+            () => cluster.Plug(secondary, "eth1", plugged: false), () => cluster.Plug(secondary, "eth1", plugged: true));
+        Expect(NodeWarning.ReplicaSplit, secondary,
+            () => cluster.Run(secondary, "drbdadm disconnect data"), () => cluster.Run(secondary, "drbdadm connect data"));
+        // A handler that fails leaves the writes suspended.
+        const string Handler = "sed -i 's|\"/usr/sbin/clusterportal|\"exit 1; /usr/sbin/clusterportal|' /etc/drbd.d/data.res";
+        cluster.Run(primary, Handler);
+        Expect(NodeWarning.ReplicaFrozen, primary,
+            () => cluster.Plug(secondary, "eth1", plugged: false), () => cluster.Plug(secondary, "eth1", plugged: true));
+        _database.AssertNoRowIsLost();
+
+        void Expect(string code, string node, Action cause, Action repair)
+        {
+            cause();
+            cluster.Lab.Until(() => cluster.Warns(node, code), $"{node} does not report {code}");
+            cluster.Say(string.Join('\n', cluster.Report(node)!.Warnings));
+            repair();
+            cluster.Lab.Until(() => _database.IsInSync() && !cluster.Warns(primary, "replica-") && !cluster.Warns(secondary, "replica-"),
+                $"{code} outlives its cause");
+            writer.Restart();
+            cluster.Lab.Until(() => writer.Steady == primary, $"{primary} does not write after {code}");
+        }
     }
 
     public void Dispose() => _database.Dispose();

@@ -93,6 +93,8 @@ internal sealed class ExampleCluster : IDisposable
 
     public bool Runs(string node, string group) => Report(node)?.Groups.Any(g => g.Group == group && g.State == GroupState.Started) == true;
 
+    public bool Warns(string node, string code) => Report(node)?.Warnings.Any(w => w.StartsWith(code, StringComparison.Ordinal)) == true;
+
     /// <summary>Whether the node has lost its power since the fault began.</summary>
     public bool WasOff(string node) => !Lab.IsOn(GuestOf(node)) || BootOf(node) != _bootBeforeFault;
 

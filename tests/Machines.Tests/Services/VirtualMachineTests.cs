@@ -23,19 +23,46 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
         Suffer(Importer.Read(new ImportRequest { Name = "kvm", Files = [.. files] }).Topology!, Fault.Standby, Fault.PowerCut);
     }
 
+    [RootFact]
+    public void A_machine_that_is_migrated_by_hand_is_adopted_and_not_booted_again()
+    {
+        using var cluster = new ExampleCluster(ExampleCluster.Example("kvm-ocfs2"), output);
+        using var machine = Start(cluster);
+        WaitForMachine(cluster, machine);
+        var from = machine.Answers[^1];
+        var to = cluster.Topology.Nodes.First(n => n.Name != from).Name;
+        machine.Restart();
+
+        cluster.Run(from, $"virsh migrate --live vm1 qemu+ssh://{to}/system");
+        cluster.Lab.Until(() => cluster.Runs(to, "vm1") && cluster.Warns(to, NodeWarning.CopyAdopted), $"{to} has not adopted the machine");
+        cluster.Lab.Until(() => machine.Steady == to, $"the machine does not run on {to}");
+        Assert.Equal([from, to], machine.Turns);
+        Assert.Null(cluster.Try(from, "pgrep qemu-system"));
+    }
+
+    private static Client Start(ExampleCluster cluster)
+    {
+        foreach (var node in cluster.Topology.Nodes)
+            cluster.Lab.Copy(cluster.GuestOf(node.Name), "/root/.ssh", MachineLab.SshKey);
+        cluster.Prepare(_ => KvmHosts.Host);
+        cluster.Run("kvm1", KvmHosts.Storage);
+        var machine = Client.OfBeacons(cluster.Lab, (guest, sent) => sent is [0] ? Booted : cluster.NodeOf(guest));
+        cluster.Start();
+        return machine;
+    }
+
+    private static void WaitForMachine(ExampleCluster cluster, Client machine) => cluster.Lab.Until(
+        () => cluster.Topology.Nodes.All(n => cluster.Runs(n.Name, "storage")) && machine.Steady is { } host && cluster.Runs(host, "vm1"),
+        "the storage or the virtual machine does not run");
+
     private void Suffer(ClusterTopology topology, params Fault[] faults)
     {
         using var cluster = new ExampleCluster(topology, output);
+        using var machine = Start(cluster);
         var nodes = topology.Nodes.Select(n => n.Name).ToList();
-        nodes.ForEach(node => cluster.Lab.Copy(cluster.GuestOf(node), "/root/.ssh", MachineLab.SshKey));
-        cluster.Prepare(_ => KvmHosts.Host);
-        cluster.Run("kvm1", KvmHosts.Storage);
-        using var machine = Client.OfBeacons(cluster.Lab, (guest, sent) => sent is [0] ? Booted : cluster.NodeOf(guest));
-        cluster.Start();
         foreach (var fault in faults)
         {
-            cluster.Lab.Until(() => nodes.All(n => cluster.Runs(n, "storage")) && machine.Steady is { } host && cluster.Runs(host, "vm1"),
-                "the storage or the virtual machine does not run");
+            WaitForMachine(cluster, machine);
             var from = machine.Answers[^1];
             machine.Restart();
             if (fault is Fault.PowerCut)

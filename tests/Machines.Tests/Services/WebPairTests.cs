@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Machines.Tests.Services;
@@ -50,6 +51,30 @@ public sealed class WebPairTests(ITestOutputHelper output) : IDisposable
         _cluster.Lab.Until(() => client.Steady == "web2", "web2 has not taken over");
         _cluster.AssertOneOwner(WebServers.Vip);
         _cluster.Say($"down for {client.LongestGap.TotalSeconds:F1} s");
+    }
+
+    [RootFact]
+    public void A_copy_on_the_standby_is_reported_and_a_slow_restart_by_hand_is_no_failure()
+    {
+        _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : """
+            mkdir -p /etc/systemd/system/apache2.service.d
+            printf '[Service]\nExecStopPost=/bin/sh -c "test ! -e /run/slow || sleep 35"\n' >/etc/systemd/system/apache2.service.d/slow.conf
+            systemctl daemon-reload
+            """);
+        _cluster.Start();
+        using var client = WebServers.Client(_cluster.Lab);
+        _cluster.Lab.Until(() => client.Steady == "web1", "web1 does not serve");
+        client.Restart();
+
+        _cluster.Run("web2", "systemctl start apache2");
+        _cluster.Lab.Until(() => _cluster.Warns("web2", NodeWarning.UnorderedCopy), "the copy is not reported");
+        _cluster.Run("web2", "systemctl stop apache2");
+        _cluster.Lab.Until(() => !_cluster.Warns("web2", NodeWarning.UnorderedCopy), "the warning outlives the copy");
+
+        _cluster.Run("web1", "touch /run/slow; systemctl restart apache2; rm /run/slow");
+        _cluster.Lab.Until(() => client.Steady is not null, "nobody serves after the restart");
+        Assert.Equal(["web1"], client.Turns);
+        Assert.Null(_cluster.Try("web1", "journalctl -u clusterportal-agent | grep -e resource-failed -e group-stopping"));
     }
 
     public void Dispose() => _cluster.Dispose();
