@@ -74,6 +74,7 @@ internal static partial class RunCommand
     private static async Task<End> RunAsync(string directory, Func<AgentSettings> read, TimeProvider time, CancellationToken stop)
     {
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        BundledAssemblies.LoadAll();
         StartupPages.Release(); // before memory is locked, and before the rehearsal maps what a failover needs
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
