@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Recovery;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -8,7 +9,7 @@ namespace ClusterPortal.Server.Agents;
 /// Enrols a node together with the cluster that it runs. The key that signed its revision is lost, so the admin's token
 /// vouches for what the node sends.
 /// </summary>
-public sealed class Adoption(RevisionStore revisions, ClusterLoader loader)
+public sealed class Adoption(AdoptionStore store, ClusterLoader loader)
 {
     /// <param name="token">An adoption token that this node may use.</param>
     public async Task<Answer<EnrollResponse>> AdoptAsync(
@@ -38,7 +39,7 @@ public sealed class Adoption(RevisionStore revisions, ClusterLoader loader)
             Keys = keys,
             OnTrialAt = revision.OnTrial ? [request.Node] : null,
         };
-        var adopted = await revisions.AdoptAsync(token, held, topology, cancellationToken);
+        var adopted = await store.AdoptAsync(token, held, topology, cancellationToken);
         if (adopted.Value is { } head)
         {
             await loader.ReadAgentsAsync(only: null, cancellationToken);

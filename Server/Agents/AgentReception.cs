@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Recovery;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.SignalR;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Server.Agents;
 
 /// <summary>Makes sure that the portal is not behind an agent before that agent is given a revision or keys.</summary>
 public sealed partial class AgentReception(
-    RevisionStore revisions, LiveClusters live, ClusterLoader loader, ReturnBarrier barrier,
+    RevisionRecovery recovery, LiveClusters live, ClusterLoader loader, ReturnBarrier barrier,
         Database database, ILogger<AgentReception> log) : IDisposable
 {
     /// <summary>What this replica has written as <see cref="ClusterRow.Applied"/>.</summary>
@@ -83,7 +84,7 @@ public sealed partial class AgentReception(
         };
         try
         {
-            var now = await revisions.ReconcileAsync(head.Id, held, cancellationToken) ?? head;
+            var now = await recovery.ReconcileAsync(head.Id, held, cancellationToken) ?? head;
             if (state is not null && (now.Revision.Number, now.Keys.Generation) != (head.Revision.Number, head.Keys.Generation))
                 Recovered(log, head.Name, agent.Node, now.Revision.Number);
             await loader.TakeAsync(now);
@@ -105,7 +106,7 @@ public sealed partial class AgentReception(
         await _noting.WaitAsync(CancellationToken.None);
         try
         {
-            await revisions.NoteAppliedAsync(head.Id, head.Revision.Number, CancellationToken.None);
+            await recovery.NoteAppliedAsync(head.Id, head.Revision.Number, CancellationToken.None);
         }
         catch (Exception e) when (Database.IsAway(e))
         {

@@ -1,13 +1,14 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Recovery;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Agents;
 
 /// <summary>Brings stored clusters and enrolments into this replica's memory and on to the agents that are connected to it.</summary>
 public sealed partial class ClusterLoader(
-    RevisionStore revisions, AgentStore agentStore, AgentDirectory agents, AgentConnections connections, LiveClusters live,
-    ILogger<ClusterLoader> log) : IDisposable
+    RevisionStore revisions, RevisionRecovery recovery, AgentStore agentStore, AgentDirectory agents, AgentConnections connections,
+    LiveClusters live, ILogger<ClusterLoader> log) : IDisposable
 {
     private readonly SemaphoreSlim _readingAgents = new(1, 1);
 
@@ -80,7 +81,7 @@ public sealed partial class ClusterLoader(
             OnTrialAt = held.Trial?.Released.ToList(),
             Version = held.Version,
         };
-        return await revisions.ReconcileAsync(held.Id, holding, cancellationToken) ?? stored;
+        return await recovery.ReconcileAsync(held.Id, holding, cancellationToken) ?? stored;
     }
 
     [LoggerMessage(LogLevel.Warning,

@@ -67,7 +67,7 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         var now = Microseconds.Truncate(time.GetUtcNow());
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        await RevisionStore.ForgetUnknownAsync(db, token.ClusterId, node, cancellationToken);
+        await UnknownRevisions.ForgetAsync(db, token.ClusterId, node, cancellationToken);
         if (!await UseAsync(db, token, node, now, cancellationToken))
             return null;
         await db.Agents.Where(a => a.ClusterId == token.ClusterId && a.Node == node && a.RevokedAt == null)
@@ -85,7 +85,7 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        await RevisionStore.ForgetUnknownAsync(db, clusterId, node, cancellationToken);
+        await UnknownRevisions.ForgetAsync(db, clusterId, node, cancellationToken);
         var revoked = await db.Agents.Where(a => a.ClusterId == clusterId && a.Node == node && a.RevokedAt == null)
             .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, time.GetUtcNow()), cancellationToken);
         if (revoked == 0)

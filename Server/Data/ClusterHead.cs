@@ -23,6 +23,12 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
 
     public ClusterInfo Info => new(Id, Name, Revision.Number, ETag, CreatedAt);
 
+    /// <value>
+    /// What the next rollout returns to if it fails: the newest revision, or its predecessor if the newest is an unfinished rollout.
+    /// A base from before a gap in the history does not count, because the nodes may have left it long ago.
+    /// </value>
+    public long LastInForce => Trial is { } trial && trial.Base.Hash == Revision.PreviousHash ? trial.Base.Number : Revision.Number;
+
     /// <summary>The newest revision is this one, its successor, or on trial after it.</summary>
     public bool Continues(long number, string hash) =>
         (number, hash) == (Revision.Number, Revision.Hash)
@@ -38,11 +44,13 @@ public sealed record ClusterHead(Guid Id, string Name, DateTimeOffset CreatedAt,
         Secrets.Hide(earlier, SecretMark.AddTo(earlier, MarksSince(number)));
 
     /// <summary>The revision that a node is to have now.</summary>
-    public RevisionEnvelope RevisionFor(string node) => Trial is null ? Revision : Trial.Released.Contains(node) ? Revision with { OnTrial = true } : Trial.Base;
+    public RevisionEnvelope RevisionFor(string node) => Trial is null ? Revision
+        : Trial.Released.Contains(node) || Trial.Base.Number == Revision.Number ? Revision with { OnTrial = true }
+        : Trial.Base;
 }
 
 /// <summary>The newest revision is on trial.</summary>
-/// <param name="Base">What all others keep meanwhile.</param>
+/// <param name="Base">What all others keep meanwhile. After an adoption it can be the newest itself: no other is known yet.</param>
 /// <param name="Released">The nodes that have been given it.</param>
 public sealed record Trial(RevisionEnvelope Base, IReadOnlySet<string> Released);
 

@@ -34,12 +34,35 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
         };
     }
 
-    public async Task AddAsync(Guid clusterId, ClusterOperation operation, string? context, DateTimeOffset now, CancellationToken cancellationToken)
+    /// <summary>For an operation that has begun already, whatever else runs.</summary>
+    public Task AddAsync(
+        Guid clusterId, ClusterOperation operation, string? context, DateTimeOffset now, CancellationToken cancellationToken) =>
+        TryAddAsync(Row(clusterId, operation, context, now), rivals: [], ended: [], cancellationToken);
+
+    /// <summary>False, and nothing is stored, if an operation of one of the kinds <paramref name="rivals"/> runs in the cluster.</summary>
+    /// <param name="ended">Operations whose end is not stored yet.</param>
+    internal async Task<bool> TryAddAsync(OperationRow row, string[] rivals, Guid[] ended, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        db.Operations.Add(Row(clusterId, operation, context, now));
+        await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
+        if (rivals.Length > 0)
+        {
+            // A statement of its own, so that the query's snapshot includes the insert of whoever held the lock before.
+            await db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({row.ClusterId.ToString()}), 3)", cancellationToken);
+            var running = db.Operations.FromSql(
+                $"""
+                SELECT * FROM operations WHERE cluster_id = {row.ClusterId}
+                AND state = {(int)OperationState.Running} AND kind = ANY({rivals}) AND id <> ALL({ended})
+                """);
+            if (await running.AnyAsync(cancellationToken))
+                return false;
+        }
+
+        db.Operations.Add(row);
         await db.SaveChangesAsync(cancellationToken);
-        await db.NotifyAsync(Notifications.Operation, $"{clusterId} {operation.Id} {replica.Id}", cancellationToken);
+        await db.NotifyAsync(Notifications.Operation, $"{row.ClusterId} {row.Id} {replica.Id}", cancellationToken);
+        await transaction.CommitAsync(CancellationToken.None); // a client that hangs up must not leave the outcome unknown
+        return true;
     }
 
     /// <summary>Writes progress and renews the lease.</summary>
@@ -67,14 +90,15 @@ public sealed class OperationStore(IDbContextFactory<PortalDb> databases, Replic
         await db.Database.ExecuteSqlAsync($"UPDATE operations SET owned_until = now() WHERE id = {id} AND owner = {replica.Id}", cancellationToken);
     }
 
-    /// <summary>Takes over what is under way and belongs to nobody who lives. What this replica is at itself it goes on with, however long the database was away.</summary>
-    public async Task<IReadOnlyList<AdoptedOperation>> AdoptAsync(CancellationToken cancellationToken)
+    /// <summary>Takes over the running operations whose lease has expired.</summary>
+    /// <param name="active">What this replica runs. It continues those, however long the database was away.</param>
+    public async Task<IReadOnlyList<AdoptedOperation>> AdoptAsync(Guid[] active, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         var rows = await db.Operations.FromSql(
             $"""
             UPDATE operations SET owner = {replica.Id}, owned_until = now() + {Lease}
-            WHERE state = {(int)OperationState.Running} AND owned_until < now() AND owner <> {replica.Id} RETURNING *
+            WHERE state = {(int)OperationState.Running} AND owned_until < now() AND id <> ALL({active}) RETURNING *
             """).AsNoTracking().ToListAsync(cancellationToken);
         return [.. rows.Select(r => new AdoptedOperation(r.ClusterId, Shape(r), r.Context, r.CancelledBy))];
     }

@@ -12,13 +12,13 @@ public sealed partial class RevisionStore
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        if (await LockAsync(db, clusterId, cancellationToken) is not { TrialBase: not null } row || row.Head != number)
+        if (await ClusterRecords.LockAsync(db, clusterId, cancellationToken) is not { TrialBase: not null } row || row.Head != number)
             return null;
         if (!await IsOursAsync(db, operation, cancellationToken))
             return null;
         row.TrialBase = nodes is null ? null : row.TrialBase;
         row.Released = nodes is null ? [] : [.. row.Released.Union(nodes, StringComparer.Ordinal)];
-        return await ChangedAsync(db, row, transaction, cancellationToken);
+        return await records.ChangedAsync(db, row, transaction, cancellationToken);
     }
 
     /// <summary>Changes the heartbeat key ring. Null from <paramref name="change"/> leaves it as it is.</summary>
@@ -27,39 +27,15 @@ public sealed partial class RevisionStore
         ArgumentNullException.ThrowIfNull(change);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        if (await LockAsync(db, clusterId, cancellationToken) is not { } row || change(keys.OpenRing(row.SealedKeyRing)) is not { } ring)
+        if (await ClusterRecords.LockAsync(db, clusterId, cancellationToken) is not { } row
+            || change(keys.OpenRing(row.SealedKeyRing)) is not { } ring)
             return null;
         row.SealedKeyRing = keys.Seal(ring with { Generation = keys.OpenRing(row.SealedKeyRing).Generation + 1 });
         await audit.AppendAsync(db, by, OperationKind.RotateKeys, row.Name, detail, "ok", cancellationToken);
-        return await ChangedAsync(db, row, transaction, cancellationToken);
+        return await records.ChangedAsync(db, row, transaction, cancellationToken);
     }
 
     /// <summary>Nobody takes the operation over before this transaction has ended.</summary>
     private async Task<bool> IsOursAsync(PortalDb db, Guid operation, CancellationToken cancellationToken) =>
         (await db.Operations.FromSql($"SELECT * FROM operations WHERE id = {operation} AND owner = {replica.Id} AND state = {(int)OperationState.Running} FOR UPDATE").AsNoTracking().ToListAsync(cancellationToken)).Count > 0;
-
-    /// <summary>Whoever tried the newest revision has failed and will neither end it nor take it back: the next change takes its place.</summary>
-    private static async Task<bool> IsLeftAsync(PortalDb db, Guid clusterId, CancellationToken cancellationToken) =>
-        !await db.Operations.AnyAsync(o => o.ClusterId == clusterId && o.Kind == OperationKind.Apply && o.State == (int)OperationState.Running, cancellationToken);
-
-    private static Task<ClusterRow?> LockAsync(PortalDb db, Guid clusterId, CancellationToken cancellationToken) =>
-        db.Clusters.FromSql($"SELECT * FROM clusters WHERE id = {clusterId} AND deleted_at IS NULL FOR UPDATE").SingleOrDefaultAsync(cancellationToken);
-
-    private async Task<ClusterHead> ChangedAsync(PortalDb db, ClusterRow row, Microsoft.EntityFrameworkCore.Storage.IDbContextTransaction transaction, CancellationToken cancellationToken)
-    {
-        row.Version++;
-        await db.SaveChangesAsync(cancellationToken);
-        await db.NotifyAsync(Notifications.Cluster, row.Id, cancellationToken);
-        var head = await WithTrialAsync(db, row, Head(row, await HeadRowAsync(db, row, cancellationToken)), cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-        return head;
-    }
-
-    private async Task<ClusterHead> WithTrialAsync(PortalDb db, ClusterRow row, ClusterHead head, CancellationToken cancellationToken)
-    {
-        if (row.TrialBase is not { } number)
-            return head;
-        var before = await db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == number, cancellationToken);
-        return head with { Trial = new(Envelope(before, keys.OpenText(before.Document)), row.Released.ToHashSet(StringComparer.Ordinal)) };
-    }
 }

@@ -41,10 +41,9 @@ public sealed record Commit(string Cluster, ClusterTopology Topology, string? ET
 }
 
 /// <summary>Clusters and their revisions. A revision, its audit entry and its notification are one transaction.</summary>
-public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases, ClusterKeys keys, AuditLog audit, Replica replica, TimeProvider time)
+public sealed partial class RevisionStore(
+    IDbContextFactory<PortalDb> databases, ClusterRecords records, ClusterKeys keys, AuditLog audit, Replica replica, TimeProvider time)
 {
-    private readonly RevisionDocuments _documents = new(keys);
-
     /// <summary>Revision 1 of a new cluster.</summary>
     public async Task<CommitResult> CreateAsync(Commit commit, CancellationToken cancellationToken)
     {
@@ -83,18 +82,20 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         var row = await db.Clusters.FromSql($"SELECT * FROM clusters WHERE name = {commit.Cluster} AND deleted_at IS NULL FOR UPDATE").SingleOrDefaultAsync(cancellationToken);
         if (row is null)
             return new CommitResult.NotFound();
-        var head = await HeadRowAsync(db, row, cancellationToken);
+        var head = await ClusterRecords.HeadRowAsync(db, row, cancellationToken);
         if (TopologyETag.Of(head.Number, head.Hash) != commit.ETag)
-            return new CommitResult.Stale(Head(row, head));
-        if (UnknownOf(row) is { Count: > 0 } unknown)
-            return new CommitResult.Refused(Refusal(unknown.Values));
-        if (row.TrialBase is not null && !(commit.EndsTrial is { } trial ? await IsOursAsync(db, trial, cancellationToken) : await IsLeftAsync(db, row.Id, cancellationToken)))
+            return new CommitResult.Stale(records.Head(row, head));
+        if (UnknownRevisions.Of(row) is { Count: > 0 } unknown)
+            return new CommitResult.Refused(UnknownRevisions.Refusal(unknown.Values));
+        if (row.TrialBase is not null && !(commit.EndsTrial is { } trial
+            ? await IsOursAsync(db, trial, cancellationToken)
+            : await ClusterRecords.IsLeftAsync(db, row.Id, cancellationToken)))
             return new CommitResult.OnTrial(head.Number);
         var document = CanonicalJson.Write(commit.Topology);
         // Taking back a trial keeps its marks. If they were all that it changed, it still has to end.
-        if (commit.EndsTrial is null && document == _documents.OfNewest(head).Text)
-            return new CommitResult.Unchanged(Head(row, head), Info(head));
-        if (commit.Refusal(Head(row, head)) is { } refusal)
+        if (commit.EndsTrial is null && document == records.Documents.OfNewest(head).Text)
+            return new CommitResult.Unchanged(records.Head(row, head), Info(head));
+        if (commit.Refusal(records.Head(row, head)) is { } refusal)
             return new CommitResult.Refused(refusal);
         var result = await AppendAsync(db, row, head, commit, document, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
@@ -109,7 +110,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         var row = await db.Clusters.FromSql($"SELECT * FROM clusters WHERE name = {cluster} AND deleted_at IS NULL FOR UPDATE").SingleOrDefaultAsync(cancellationToken);
         if (row is null)
             return false;
-        var head = await HeadRowAsync(db, row, cancellationToken);
+        var head = await ClusterRecords.HeadRowAsync(db, row, cancellationToken);
         if (TopologyETag.Of(head.Number, head.Hash) != etag)
             return false;
         row.DeletedAt = time.GetUtcNow();
@@ -120,7 +121,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         await db.NotifyAsync(Notifications.Cluster, row.Id, cancellationToken);
         await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
-        _documents.Forget(row.Id);
+        records.Documents.Forget(row.Id);
         return true;
     }
 
@@ -132,10 +133,10 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             .Join(db.Revisions, c => new { c.Id, Number = c.Head }, r => new { Id = r.ClusterId, r.Number }, (c, r) => new { c, r })
             .ToListAsync(cancellationToken);
         if (only is { } id && rows.Count == 0)
-            _documents.Forget(id);
+            records.Documents.Forget(id);
         var heads = new List<ClusterHead>(rows.Count);
         foreach (var x in rows)
-            heads.Add(await WithTrialAsync(db, x.c, Head(x.c, x.r), cancellationToken));
+            heads.Add(await records.WithTrialAsync(db, x.c, x.r, cancellationToken));
         return heads;
     }
 
@@ -151,7 +152,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         return await db.Revisions.AsNoTracking().SingleOrDefaultAsync(r => r.ClusterId == clusterId && r.Number == number, cancellationToken) is { } row
-            ? (Info(row), _documents.Of(row).Topology)
+            ? (Info(row), records.Documents.Of(row).Topology)
             : null;
     }
 
@@ -170,7 +171,7 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
     {
         using var key = keys.OpenSigningKey(row.SealedSigningKey);
         var envelope = RevisionSigning.Sign(row.Id, (previous?.Number ?? 0) + 1, previous?.Hash ?? "", document, key);
-        var before = previous is null ? null : _documents.Of(previous).Topology;
+        var before = previous is null ? null : records.Documents.Of(previous).Topology;
         var changes = before is null ? 0 : TopologyDiff.Compute(before, commit.Topology).Count;
         var revision = new RevisionRow
         {
@@ -187,12 +188,12 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
             Changes = changes,
         };
         db.Revisions.Add(revision);
-        _documents.Remember(revision, document);
+        records.Documents.Remember(revision, document);
         FormerMark.Note(row, before, commit.Topology);
         row.Head = envelope.Number;
         row.Version++;
         row.Released = [];
-        row.TrialBase = commit.Trial is null ? null : previous?.Number;
+        row.TrialBase = commit.Trial is null ? null : row.TrialBase ?? previous?.Number; // an unfinished rollout stays held back
         if (commit.Trial is { } operation)
             db.Operations.Add(operation);
         if (before is null || VoterSet.Differs(before, commit.Topology))
@@ -200,42 +201,12 @@ public sealed partial class RevisionStore(IDbContextFactory<PortalDb> databases,
         await audit.AppendAsync(db, commit.By, commit.What, row.Name, changes == 1 ? (Sentence)$"revision {envelope.Number}, one change: {commit.Why}" : $"revision {envelope.Number}, {changes} changes: {commit.Why}", "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken);
         await db.NotifyAsync(Notifications.Cluster, row.Id, cancellationToken);
-        return new CommitResult.Committed(await WithTrialAsync(db, row, Head(row, revision), cancellationToken), Info(revision));
+        return new CommitResult.Committed(await records.WithTrialAsync(db, row, revision, cancellationToken), Info(revision));
     }
-
-    private static Task<RevisionRow> HeadRowAsync(PortalDb db, ClusterRow row, CancellationToken cancellationToken) =>
-        db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == row.Head, cancellationToken);
 
     private static RevisionInfo Info(RevisionRow row) =>
         new(row.Number, row.At, row.By, Why(row.Why, row.KeyedWhy), row.Hash, row.Changes);
 
     private static string Why(string text, string? keyed) =>
         keyed is null ? text : KeyedText.Link(text, StoredJson.Read<KeyedMessage>(keyed));
-
-    private ClusterHead Head(ClusterRow row, RevisionRow revision) => Head(row, revision, _documents.OfNewest(revision));
-
-    private ClusterHead Head(ClusterRow row, RevisionRow revision, RevisionDocuments.Opened document) => new(
-        row.Id,
-        row.Name,
-        row.CreatedAt,
-        row.Version,
-        Envelope(revision, document.Text),
-        document.Topology,
-        keys.OpenRing(row.SealedKeyRing),
-        row.PublicKey,
-        row.VotersSince)
-    {
-        Unknown = UnknownOf(row),
-        FormerMarks = FormerMark.Of(row),
-    };
-
-    private static RevisionEnvelope Envelope(RevisionRow row, string document) => new()
-    {
-        ClusterId = row.ClusterId,
-        Number = row.Number,
-        Document = document,
-        Hash = row.Hash,
-        PreviousHash = row.PreviousHash,
-        Signature = row.Signature,
-    };
 }

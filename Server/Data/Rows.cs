@@ -31,7 +31,7 @@ public sealed class ClusterRow
     /// <value>JSON: a list of <see cref="FormerMark"/>. Null: none.</value>
     public string? FormerMarks { get; set; }
 
-    /// <value>The revision before the newest, while the newest is on trial; null: it is in force everywhere.</value>
+    /// <value>The number of <see cref="Trial.Base"/> while the newest revision is on trial; null: it is in force everywhere.</value>
     public long? TrialBase { get; set; }
 
     /// <value>The nodes that have been given the revision on trial.</value>

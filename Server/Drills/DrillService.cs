@@ -11,7 +11,8 @@ namespace ClusterPortal.Server.Drills;
 /// Lets agents drop heartbeats step by step and puts what happened beside what was predicted. Each command says for how long it is good,
 /// so the cluster heals by itself when the portal is gone.
 /// </summary>
-public sealed class DrillService(LiveClusters live, WhatIfService whatIf, AgentCommands agents, OperationRunner runner, PortalEvents events, TimeProvider time)
+public sealed class DrillService(
+    LiveClusters live, WhatIfService whatIf, AgentCommands agents, OperationRunner runner, PortalEvents events)
 {
     private const int MostSteps = 20;
     private const int MostSeconds = 300;
@@ -30,24 +31,17 @@ public sealed class DrillService(LiveClusters live, WhatIfService whatIf, AgentC
         if (Mistake(there, plan) is { } mistake)
             return new(null, mistake);
         var predicted = await whatIf.PredictAsync(there, p => p.Answer(plan.Steps), cancellationToken);
-        events.Say(there.Head.Id, EventKind.OperatorAction, EventSeverity.Warning, ("verb", OperationKind.Drill), ("target", plan.Name), ("group", ""), ("by", actor.Name));
-        var operation = new ClusterOperation
+        var start = new OperationStart(there.Head.Id, OperationKind.Drill, plan.Name, actor.Name, plan.Why)
         {
-            Id = Guid.NewGuid(),
-            Kind = OperationKind.Drill,
-            Subject = plan.Name,
-            By = actor.Name,
-            Why = KeyedText.OrVerbatim(plan.Why),
-            StartedAt = time.GetUtcNow(),
-            State = OperationState.Running,
-            MayCancel = true,
             Drill = [.. plan.Steps.Zip(predicted, (s, p) => new DrillStepReport(s.Name, s.Cuts, p, Happened: null, AsPredicted: null))],
         };
-        return Answers.Ok(await runner.StartAsync(there.Head.Id, operation, run => DoAsync(run, there, plan), context: null, cancellationToken));
+        return await runner.StartAsync(start, run => DoAsync(run, there, plan), cancellationToken);
     }
 
     private async Task DoAsync(OperationRun run, LiveCluster cluster, DrillPlan plan)
     {
+        events.Say(run.ClusterId, EventKind.OperatorAction, EventSeverity.Warning,
+            ("verb", OperationKind.Drill), ("target", plan.Name), ("group", ""), ("by", run.Now.By));
         var touched = plan.Steps.SelectMany(s => s.Cuts).SelectMany(c => (string[])[c.From, c.To]).Distinct(StringComparer.Ordinal).ToList();
         try
         {
@@ -98,10 +92,8 @@ public sealed class DrillService(LiveClusters live, WhatIfService whatIf, AgentC
             return Invalid("/steps", "out-of-range", $"A step takes 1 to {MostSeconds} seconds.");
         if (WhatIfService.UnknownNode(cluster.Head.Topology, plan.Steps.SelectMany((s, i) => WhatIfService.Ends($"/steps/{i}/cuts", s.Cuts))) is { } unknown)
             return unknown;
-        if (plan.Steps.SelectMany(s => s.Cuts).All(c => c.From == c.To))
-            return Invalid("/steps", "missing", $"Specify the links to cut.");
-        return cluster.Snapshots.Now.Operations.Any(o => o.Kind is OperationKind.Drill or OperationKind.Apply && o.State == OperationState.Running)
-            ? PortalError.Of(Codes.Conflict, $"Another drill or a staged rollout is in progress. Wait until it has finished, or cancel it.")
+        return plan.Steps.SelectMany(s => s.Cuts).All(c => c.From == c.To)
+            ? Invalid("/steps", "missing", $"Specify the links to cut.")
             : null;
     }
 

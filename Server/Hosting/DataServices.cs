@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Recovery;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Identity;
@@ -65,7 +66,10 @@ public static class DataServices
         services.AddSingleton<EventStore>();
         services.AddSingleton<AlertStore>();
         services.AddSingleton<DeliveryStore>();
+        services.AddSingleton<ClusterRecords>();
         services.AddSingleton<RevisionStore>();
+        services.AddSingleton<RevisionRecovery>();
+        services.AddSingleton<AdoptionStore>();
         services.AddSingleton<AgentStore>();
         services.AddSingleton<AccessStore>();
         services.AddSingleton<AccessCache>();

@@ -101,6 +101,7 @@ public static class PortalServices
         services.AddSingleton<CutOverService>();
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.TakeOver));
         services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.HandBack));
+        services.AddSingleton(s => s.GetRequiredService<CutOverService>().Resuming(Shared.Contracts.OperationKind.CheckTakeOver));
         services.AddSingleton<KeyRotation>();
         services.AddSingleton<IResumable>(s => s.GetRequiredService<KeyRotation>());
         services.AddSingleton<TrialService>();

@@ -34,19 +34,8 @@ public sealed class ActionService(
         var plan = planned.Value!;
         events.Say(there.Head.Id, EventKind.OperatorAction, EventSeverity.Info,
             ("verb", request.Kind), ("target", request.Target ?? request.Node ?? plan.Subject), ("group", request.Group ?? ""), ("by", actor.Name));
-        var operation = new ClusterOperation
-        {
-            Id = Guid.NewGuid(),
-            Kind = request.Kind,
-            Subject = plan.Subject,
-            By = actor.Name,
-            Why = KeyedText.OrVerbatim(request.Why),
-            StartedAt = time.GetUtcNow(),
-            State = OperationState.Running,
-            MayCancel = true,
-            Steps = [.. plan.Nodes.Select(n => new OperationStep(KeyedText.OrVerbatim(n), OperationState.Waiting))],
-        };
-        return Answers.Ok(await runner.StartAsync(there.Head.Id, operation, run => DoAsync(run, there, actor, plan), context: null, cancellationToken));
+        var start = new OperationStart(there.Head.Id, request.Kind, plan.Subject, actor.Name, request.Why) { Nodes = plan.Nodes };
+        return await runner.StartAsync(start, run => DoAsync(run, there, actor, plan), cancellationToken);
     }
 
     private async Task DoAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)

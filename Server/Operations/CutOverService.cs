@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
@@ -31,31 +32,24 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
         var status = cluster.Snapshots.Now;
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may take over or hand back.");
-        if (status.Operations.Any(o => o.State == OperationState.Running && (Handles(o.Kind) || o.Kind == OperationKind.Apply)))
-            return Answers.Not<ClusterOperation>(Codes.Conflict, $"A take-over, hand-back or rollout is in progress. Wait until it has finished.");
         if (Absent(status) is { } absent)
             return Answers.Not<ClusterOperation>(Codes.Conflict, absent);
-        var operation = new ClusterOperation
+        var start = new OperationStart(cluster.Head.Id, request.Kind, KeyedText.OrVerbatim(cluster.Head.Name), actor.Name, request.Why)
         {
-            Id = Guid.NewGuid(),
-            Kind = request.Kind,
-            Subject = KeyedText.OrVerbatim(cluster.Head.Name),
-            By = actor.Name,
-            Why = KeyedText.OrVerbatim(request.Why),
-            StartedAt = time.GetUtcNow(),
-            State = OperationState.Running,
+            MayCancel = false,
+            Context = StoredJson.Write(new CutOverCheckpoint { Stage = CutOverStage.Preflight }),
         };
-        return Answers.Ok(await runner.StartAsync(cluster.Head.Id, operation, RunAsync, context: "{}", cancellationToken));
+        return await runner.StartAsync(start, RunAsync, cancellationToken);
     }
 
-    /// <summary>The agents hold all progress, so the next portal simply runs the operation again.</summary>
     public IResumable Resuming(string kind) => new Resumable(kind, this);
 
     internal CutOverNodes Nodes(Guid cluster, OperationRun? run, CancellationToken cancellation) => new(
         async (node, command) => (await agents.AskAsync(cluster, node, command, AnswerWithin, cancellation)).Value, time, cancellation)
     {
         Progress = (phase, state) => run?.Step(Sentence.Text(phase), state),
-        Found = findings => run?.Find(findings),
+        Found = findings => run?.Find(findings.Where(f => !run.Now.Findings.Contains(Sentence.Text(f), StringComparer.Ordinal))),
+        Save = checkpoint => run?.CheckpointAsync(StoredJson.Write(checkpoint)) ?? Task.CompletedTask,
     };
 
     private async Task RunAsync(OperationRun run)
@@ -63,12 +57,15 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
         var head = live.Find(run.ClusterId)?.Head ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
         var nodes = Nodes(head.Id, run, run.Ending);
         var takeOver = new TakeOver(head.Topology, head.Revision.Number, nodes);
+        var checkpoint = StoredJson.Read<CutOverCheckpoint>(run.Context!);
+        // The phase that the last portal showed as running may have ended since. If it has not, it is shown again.
+        run.Tell(o => o with { Steps = [.. o.Steps.Where(s => s.State != OperationState.Running)] });
         try
         {
             await (run.Now.Kind switch
             {
-                OperationKind.TakeOver => takeOver.RunAsync(),
-                OperationKind.HandBack => new HandBack(head.Topology, nodes).RunAsync(),
+                OperationKind.TakeOver => takeOver.ResumeAsync(checkpoint),
+                OperationKind.HandBack => new HandBack(head.Topology, nodes).ResumeAsync(checkpoint),
                 _ => takeOver.CheckAsync(),
             });
         }

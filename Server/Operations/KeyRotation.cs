@@ -13,7 +13,7 @@ namespace ClusterPortal.Server.Operations;
 /// in the portal. Cancelled, the ring stays as it is, and works.
 /// </summary>
 public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner, LiveClusters live,
-    ClusterLoader loader, TimeProvider time) : IResumable
+    ClusterLoader loader) : IResumable
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
@@ -25,25 +25,15 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         ArgumentNullException.ThrowIfNull(cluster);
         if (!actor.Has(Roles.Admin))
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may rotate keys.");
-        if (cluster.Snapshots.Now.Operations.Any(o => o.Kind == Kind && o.State == OperationState.Running))
-            return Answers.Not<ClusterOperation>(Codes.Conflict, $"A key rotation is already in progress.");
         if (cluster.Head.Unknown.Count > 0)
-            return new(null, RevisionStore.Refusal(cluster.Head.Unknown.Values));
+            return new(null, UnknownRevisions.Refusal(cluster.Head.Unknown.Values));
         var held = cluster.Head.Keys.Keys.Select(k => k.Id).ToHashSet();
         var fresh = Enumerable.Range(1, byte.MaxValue).Select(i => (byte)i).First(i => !held.Contains(i));
-        var operation = new ClusterOperation
+        var start = new OperationStart(cluster.Head.Id, Kind, Sentence.Text($"heartbeat key {fresh}"), actor.Name, why)
         {
-            Id = Guid.NewGuid(),
-            Kind = Kind,
-            Subject = Sentence.Text($"heartbeat key {fresh}"),
-            By = actor.Name,
-            Why = KeyedText.OrVerbatim(why),
-            StartedAt = time.GetUtcNow(),
-            State = OperationState.Running,
-            MayCancel = true,
+            Context = fresh.ToString(CultureInfo.InvariantCulture),
         };
-        var context = fresh.ToString(CultureInfo.InvariantCulture);
-        return Answers.Ok(await runner.StartAsync(cluster.Head.Id, operation, ResumeAsync, context, cancellationToken));
+        return await runner.StartAsync(start, ResumeAsync, cancellationToken);
     }
 
     /// <summary>Every step is what the ring should be, so one that was done already does nothing.</summary>
@@ -81,7 +71,8 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         while (true)
         {
             var nodes = live.Find(run.ClusterId)?.Snapshots.Now.Nodes ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
-            var without = nodes.Where(n => n.Enrolled && (n.Connected ? !has(n.Report?.KeyIds ?? []) : alsoForAway || IsHeard(nodes, n.Name))).Select(n => n.Name).ToList();
+            var without = nodes.Where(n => n.Enrolled && (n.Connected ? !has(n.Report?.KeyIds ?? []) : alsoForAway || !IsDown(nodes, n)))
+                .Select(n => n.Name).ToList();
             if (without.Count == 0)
                 return;
             run.Step(Sentence.Text(phase), OperationState.Running, $"waits for {string.Join(", ", without)}");
@@ -89,7 +80,11 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         }
     }
 
-    /// <summary>Cut off from the portal alone, a node goes on in the cluster, and would not understand the others any more.</summary>
-    private static bool IsHeard(IEnumerable<NodeStatus> nodes, string name) =>
-        nodes.Any(n => n.Connected && n.Report?.Peers.Any(p => p.Node == name && p.Up) == true);
+    /// <summary>
+    /// A node that has lost only the portal stays in the cluster and needs the key, so it counts as down only on its peers' reports.
+    /// There are none just after the portal's start.
+    /// </summary>
+    private static bool IsDown(IEnumerable<NodeStatus> nodes, NodeStatus node) =>
+        nodes.Where(n => n.Connected).Select(n => n.Report).OfType<NodeReport>().ToList() is [_, ..] reports
+        && !reports.Exists(report => report.Peers.Any(p => p.Node == node.Name && p.Up));
 }

@@ -13,7 +13,9 @@ public interface IResumable
 }
 
 /// <summary>Goes on with operations whose portal has ended, and closes those that nobody can go on with.</summary>
-public sealed partial class OperationAdopter(OperationStore store, OperationRunner runner, LiveClusters live, Database database, IEnumerable<IResumable> resumables, TimeProvider time, ILogger<OperationAdopter> log) : BackgroundService
+public sealed partial class OperationAdopter(
+    OperationRunner runner, LiveClusters live, Database database, IEnumerable<IResumable> resumables, TimeProvider time,
+    ILogger<OperationAdopter> log) : BackgroundService
 {
     private readonly Dictionary<string, IResumable> _resumables = resumables.ToDictionary(r => r.Kind, StringComparer.Ordinal);
 
@@ -26,8 +28,7 @@ public sealed partial class OperationAdopter(OperationStore store, OperationRunn
                 continue;
             try
             {
-                foreach (var adopted in await store.AdoptAsync(stoppingToken))
-                    GoOn(adopted);
+                await runner.AdoptAsync(ResumeAsync, stoppingToken);
             }
             catch (Exception e) when (Database.IsAway(e))
             {
@@ -36,17 +37,14 @@ public sealed partial class OperationAdopter(OperationStore store, OperationRunn
         }
     }
 
-    private void GoOn(AdoptedOperation adopted)
+    private Task ResumeAsync(AdoptedOperation adopted, OperationRun run)
     {
         var operation = adopted.Operation;
         Adopted(log, operation.Kind, operation.Subject);
         var canGoOn = adopted.Context is not null && _resumables.ContainsKey(operation.Kind) && live.Find(adopted.ClusterId) is not null;
-        runner.Begin(adopted.ClusterId, operation, adopted.Context, run =>
-        {
-            if (adopted.CancelledBy is { } by)
-                run.Cancel(by); // before the next step, which it was meant to prevent
-            return canGoOn ? _resumables[operation.Kind].ResumeAsync(run) : Close(run);
-        });
+        if (adopted.CancelledBy is { } by)
+            run.Cancel(by); // before the next step, which it was meant to prevent
+        return canGoOn ? _resumables[operation.Kind].ResumeAsync(run) : Close(run);
     }
 
     private static Task Close(OperationRun run) =>

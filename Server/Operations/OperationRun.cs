@@ -8,10 +8,13 @@ public sealed class OperationFailedException(Sentence message) : Exception(Sente
 /// <summary>One operation under way in this process: tells its progress, and hears when it is to end. Safe from any thread.</summary>
 public sealed class OperationRun : IDisposable
 {
+    private static readonly TimeSpan LongestCheckpoint = TimeSpan.FromSeconds(2);
+
     private readonly Lock _changing = new();
     private readonly TimeProvider _time;
     private readonly Action<ClusterOperation> _told;
     private readonly CancellationTokenSource _ending;
+    private TaskCompletionSource? _checkpoint;
 
     /// <param name="context">See <see cref="Context"/>.</param>
     /// <param name="told">Called with each change.</param>
@@ -27,7 +30,7 @@ public sealed class OperationRun : IDisposable
     public ClusterOperation Now { get; private set; }
 
     /// <value>What another replica needs to go on with it, as JSON; null: it ends with this process.</value>
-    public string? Context { get; }
+    public string? Context { get; private set; }
 
     /// <value>Who asked for its end; null: nobody.</value>
     public string? CancelledBy { get; private set; }
@@ -78,6 +81,29 @@ public sealed class OperationRun : IDisposable
 
     /// <summary>A moment of waiting that ends with the operation.</summary>
     public Task PauseAsync(TimeSpan time) => Task.Delay(time, _time, Ending);
+
+    /// <summary>
+    /// Replaces the <see cref="Context"/> and waits until it is stored. It goes on after <see cref="LongestCheckpoint"/> all the same,
+    /// because a cluster must not be left between two steps for want of the database. The runner stores it when that is back.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The operation is to end here, or belongs to another portal now.</exception>
+    internal async Task CheckpointAsync(string context)
+    {
+        var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_changing)
+            (Context, _checkpoint) = (context, stored);
+        await stored.Task.WaitAsync(LongestCheckpoint, _time, Ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Ending.ThrowIfCancellationRequested();
+    }
+
+    internal void Stored(string? context)
+    {
+        lock (_changing)
+        {
+            if (context == Context)
+                _checkpoint?.TrySetResult();
+        }
+    }
 
     public void Dispose() => _ending.Dispose();
 }

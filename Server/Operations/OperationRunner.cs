@@ -15,33 +15,55 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
     private static readonly TimeSpan SaveAtMostEvery = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RenewEvery = OperationStore.Lease / 3;
 
+    /// <summary>Each is listed from before its insert until its end is stored.</summary>
     private readonly ConcurrentDictionary<Guid, OperationRun> _running = new();
+    private readonly Lock _starting = new();
 
-    /// <summary>Starts an operation and answers how it begins. Works without the database, too: an operator must be able to act.</summary>
-    public async Task<ClusterOperation> StartAsync(Guid clusterId, ClusterOperation first, Func<OperationRun, Task> work, string? context, CancellationToken cancellationToken)
+    /// <summary>
+    /// Starts an operation unless one of its <see cref="Rivals"/> runs. Works without the database too, because an operator must be able
+    /// to act; it then sees only the rivals that this portal knows of.
+    /// </summary>
+    internal async Task<Answer<ClusterOperation>> StartAsync(
+        OperationStart start, Func<OperationRun, Task> work, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(first);
+        var (first, rivals) = (Build(start), Rivals.Of(start.Kind));
+        OperationRun run;
+        lock (_starting)
+        {
+            if (rivals is not null && _running.Values.Any(r => r.ClusterId == start.ClusterId && rivals.Include(r.Now)))
+                return new(null, rivals.Error);
+            run = Register(start.ClusterId, first, start.Context);
+        }
+
+        var started = false;
         try
         {
-            await store.AddAsync(clusterId, first, context, time.GetUtcNow(), cancellationToken);
+            var refusal = start.Insert is { } insert
+                ? await insert(store.Row(start.ClusterId, first, start.Context, time.GetUtcNow()))
+                : await InsertAsync(run, rivals, cancellationToken);
+            if (refusal is not null)
+                return new(null, refusal);
+            Launch(run, work);
+            started = true;
+            return Answers.Ok(first);
         }
-        catch (Exception e) when (Database.IsAway(e))
+        finally
         {
-            NotStored(log, first.Kind, e.Message);
+            if (!started)
+                Release(run);
         }
-
-        return Begin(clusterId, first, context, work);
     }
 
-    /// <summary>Goes on with an operation that is stored already and belongs to this replica.</summary>
-    public ClusterOperation Begin(Guid clusterId, ClusterOperation first, string? context, Func<OperationRun, Task> work)
+    /// <summary>Takes over the stored operations that no portal runs. That includes an own one whose commit was never confirmed.</summary>
+    internal async Task AdoptAsync(Func<AdoptedOperation, OperationRun, Task> work, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(first);
-        var run = new OperationRun(clusterId, first, context, time, o => live.Find(clusterId)?.Operated(o), lifetime.ApplicationStopping);
-        _running[first.Id] = run;
-        live.Find(clusterId)?.Operated(first);
-        _ = Task.Run(() => RunAsync(run, work), CancellationToken.None);
-        return first;
+        if (lifetime.ApplicationStopping.IsCancellationRequested)
+            return; // it would take back what it has just handed over
+        foreach (var adopted in await store.AdoptAsync([.. _running.Keys], cancellationToken))
+        {
+            if (!_running.ContainsKey(adopted.Operation.Id))
+                Launch(Register(adopted.ClusterId, adopted.Operation, adopted.Context), run => work(adopted, run));
+        }
     }
 
     public async Task<Answer<ClusterOperation>> CancelAsync(Actor actor, string cluster, Guid id, CancellationToken cancellationToken)
@@ -81,6 +103,53 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
             run.Cancel(by);
         else if (run is null)
             live.Find(clusterId)?.OperationRead(found.Operation);
+    }
+
+    private ClusterOperation Build(OperationStart start) => new()
+    {
+        Id = Guid.NewGuid(),
+        Kind = start.Kind,
+        Subject = start.Subject,
+        By = start.By,
+        Why = KeyedText.OrVerbatim(start.Why),
+        StartedAt = time.GetUtcNow(),
+        State = OperationState.Running,
+        MayCancel = start.MayCancel,
+        Revision = start.Revision,
+        Steps = [.. start.Nodes.Select(node => new OperationStep(KeyedText.OrVerbatim(node), OperationState.Waiting))],
+        Drill = start.Drill,
+    };
+
+    private async Task<PortalError?> InsertAsync(OperationRun run, Rivals? rivals, CancellationToken cancellationToken)
+    {
+        // A client sees the end of an operation a moment before it is stored, and may start the next one at once.
+        Guid[] ended = [.. _running.Values.Select(r => r.Now).Where(o => o.State != OperationState.Running).Select(o => o.Id)];
+        try
+        {
+            var row = store.Row(run.ClusterId, run.Now, run.Context, time.GetUtcNow());
+            return await store.TryAddAsync(row, rivals?.Kinds ?? [], ended, cancellationToken) ? null : rivals?.Error;
+        }
+        catch (Exception e) when (Database.IsAway(e))
+        {
+            NotStored(log, run.Now.Kind, e.Message);
+            var known = live.Find(run.ClusterId)?.Snapshots.Now.Operations ?? [];
+            return rivals is not null && known.Any(o => rivals.Include(o) && !ended.Contains(o.Id)) ? rivals.Error : null;
+        }
+    }
+
+    private OperationRun Register(Guid clusterId, ClusterOperation first, string? context) => _running[first.Id] =
+        new OperationRun(clusterId, first, context, time, o => live.Find(clusterId)?.Operated(o), lifetime.ApplicationStopping);
+
+    private void Launch(OperationRun run, Func<OperationRun, Task> work)
+    {
+        live.Find(run.ClusterId)?.Operated(run.Now);
+        _ = Task.Run(() => RunAsync(run, work), CancellationToken.None);
+    }
+
+    private void Release(OperationRun run)
+    {
+        _running.TryRemove(run.Now.Id, out _);
+        run.Dispose();
     }
 
     /// <summary>Stored first, so that a portal that resumes the operation knows. It works without the database too.</summary>
@@ -127,26 +196,32 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         }
 
         await over.CancelAsync();
-        await keeping;
-        _running.TryRemove(run.Now.Id, out _);
-        await (goesOn ? HandOverAsync(run) : EndAsync(run));
-        run.Dispose();
+        try
+        {
+            await keeping;
+            await (goesOn ? HandOverAsync(run) : EndAsync(run));
+        }
+        finally
+        {
+            Release(run);
+        }
     }
 
     /// <summary>Stores what is new, and shows the other replicas that somebody is at it.</summary>
     private async Task KeepAsync(OperationRun run, CancellationToken over)
     {
-        var (saved, savedAt) = (run.Now, time.GetUtcNow());
+        var (saved, savedContext, savedAt) = (run.Now, run.Context, time.GetUtcNow());
         while (!over.IsCancellationRequested)
         {
             await Task.Delay(SaveAtMostEvery, time, over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var now = run.Now;
-            if (ReferenceEquals(now, saved) && time.GetUtcNow() - savedAt < RenewEvery)
+            var (context, now) = (run.Context, run.Now);
+            if (ReferenceEquals(now, saved) && context == savedContext && time.GetUtcNow() - savedAt < RenewEvery)
                 continue;
             try
             {
-                await SaveAsync(run, now);
-                (saved, savedAt) = (now, time.GetUtcNow());
+                await SaveAsync(run, now, context);
+                (saved, savedContext, savedAt) = (now, context, time.GetUtcNow());
+                run.Stored(context);
             }
             catch (Exception e) when (Database.IsAway(e))
             {
@@ -155,13 +230,13 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         }
     }
 
-    private async Task SaveAsync(OperationRun run, ClusterOperation now)
+    private async Task SaveAsync(OperationRun run, ClusterOperation now, string? context)
     {
-        var (isOurs, cancelledBy) = await store.SaveAsync(run.ClusterId, now, run.Context, CancellationToken.None);
+        var (isOurs, cancelledBy) = await store.SaveAsync(run.ClusterId, now, context, CancellationToken.None);
         if (cancelledBy is not null && now.MayCancel)
             run.Cancel(cancelledBy);
         else if (!isOurs && await store.FindAsync(run.ClusterId, now.Id, CancellationToken.None) is null)
-            await store.AddAsync(run.ClusterId, now, run.Context, time.GetUtcNow(), CancellationToken.None); // begun while the database was away
+            await store.AddAsync(run.ClusterId, now, context, time.GetUtcNow(), CancellationToken.None); // begun without the database
         else if (!isOurs)
             run.Lose();
     }
@@ -171,12 +246,12 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         run.Tell(o => o with { EndedAt = time.GetUtcNow(), MayCancel = false });
         var ended = run.Now;
 
-        // Until its end is stored it counts as running, which blocks changes, and no portal adopts its own operations.
+        // Until its end is stored it counts as running, which blocks changes and its rivals.
         for (var attempt = 0; attempt == 0 || !lifetime.ApplicationStopping.IsCancellationRequested; attempt++)
         {
             try
             {
-                await SaveAsync(run, ended);
+                await SaveAsync(run, ended, run.Context);
                 break;
             }
             catch (Exception e) when (Database.IsAway(e))

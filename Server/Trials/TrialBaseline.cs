@@ -9,6 +9,9 @@ public sealed record TrialBaseline
     /// <value>The revision on trial.</value>
     public required long Revision { get; init; }
 
+    /// <value>See <see cref="Data.ClusterHead.LastInForce"/>. Null: stored by 0.2.0 or earlier.</value>
+    public long? InForce { get; init; }
+
     /// <value>Nodes that were connected, and the peers that each heard.</value>
     public required IReadOnlyDictionary<string, IReadOnlyList<string>> Peers { get; init; }
 
@@ -23,6 +26,8 @@ public sealed record TrialBaseline
 
     /// <value>How long a node is watched after it has taken the revision: a loss needs deadtime to show, and a report a second to come.</value>
     public required TimeSpan Watch { get; init; }
+
+    public long RollbackTarget() => InForce ?? Revision - 1;
 
     /// <param name="after">What the revision declares: what it takes away itself is not missed.</param>
     public static TrialBaseline Of(ClusterStatus status, ClusterTopology after, long revision)

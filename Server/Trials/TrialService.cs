@@ -14,7 +14,7 @@ namespace ClusterPortal.Server.Trials;
 /// How far it is stands in the database, so another replica goes on where this one has left it; only the one that owns the operation
 /// gives the revision to more nodes.
 /// </summary>
-public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations,
+public sealed class TrialService(TopologyService topologies, RevisionStore revisions,
     OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
 {
     /// <summary>The author of a rollback.</summary>
@@ -36,29 +36,21 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         if (await loader.FindAsync(cluster, etag, cancellationToken) is not { } there)
             return Answers.NoCluster<ClusterOperation>(cluster);
         var revision = there.Head.Revision.Number + 1; // the ETag sees to it
-        var baseline = TrialBaseline.Of(there.Snapshots.Now, topology, revision);
-        var operation = new ClusterOperation
+        var baseline = TrialBaseline.Of(there.Snapshots.Now, topology, revision) with { InForce = there.Head.LastInForce };
+        var start = new OperationStart(there.Head.Id, Kind, Sentence.Text($"revision {revision}"), actor.Name, why)
         {
-            Id = Guid.NewGuid(),
-            Kind = OperationKind.Apply,
-            Subject = Sentence.Text($"revision {revision}"),
-            By = actor.Name,
-            Why = KeyedText.OrVerbatim(why),
-            StartedAt = time.GetUtcNow(),
-            State = OperationState.Running,
             Revision = revision,
-            MayCancel = true,
-            Steps = [.. TrialWaves.All(there.Snapshots.Now with { Topology = topology }).SelectMany(w => w)
-                .Select(n => new OperationStep(KeyedText.OrVerbatim(n), OperationState.Waiting))],
+            Nodes = TrialWaves.All(there.Snapshots.Now with { Topology = topology }).SelectMany(w => w),
+            Context = StoredJson.Write(baseline),
+            Insert = async row =>
+            {
+                var saved = await topologies.SaveAsync(new(actor, cluster, topology, etag, why) { Trial = row }, cancellationToken);
+                return saved.Value is { } info && info.Number != revision
+                    ? PortalError.Of(Codes.Conflict, $"The document contains no changes.")
+                    : saved.Error;
+            },
         };
-        var context = StoredJson.Write(baseline);
-        var saved = await topologies.SaveAsync(new(actor, cluster, topology, etag, why) { Trial = operations.Row(there.Head.Id, operation, context, time.GetUtcNow()) }, cancellationToken);
-        if (saved.Error is { } error)
-            return new(null, error);
-        return saved.Value!.Number == revision
-            ? Answers.Ok(runner.Begin(there.Head.Id, operation, context,
-                run => RunAsync(run, baseline, () => ReleaseAllAsync(run, baseline))))
-            : Answers.Not<ClusterOperation>(Codes.Conflict, $"The document contains no changes.");
+        return await runner.StartAsync(start, run => RunAsync(run, baseline, () => ReleaseAllAsync(run, baseline)), cancellationToken);
     }
 
     public async Task ResumeAsync(OperationRun run)
@@ -89,7 +81,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
             return true;
         }
 
-        if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before
+        if (await revisions.FindAsync(run.ClusterId, baseline.RollbackTarget(), CancellationToken.None) is not { } before
             || TopologyDiff.Compute(SecretMark.AddTo(before.Topology, SecretMark.In(next.Topology)), next.Topology).Count > 0)
             return false; // a recovery has replaced it
         TellRolledBack(run, baseline, next.Info.Number);
@@ -137,7 +129,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     {
         foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running))
             run.Step(step.Name, OperationState.RolledBack);
-        run.Step(Sentence.Text($"revision {number}"), OperationState.Done, $"as revision {baseline.Revision - 1}");
+        run.Step(Sentence.Text($"revision {number}"), OperationState.Done, $"as revision {baseline.RollbackTarget()}");
     }
 
     /// <summary>Null: everybody has it and is well. Else what harm it did.</summary>
@@ -239,8 +231,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         {
             try
             {
-                if (await revisions.FindAsync(run.ClusterId, baseline.Revision - 1, CancellationToken.None) is not { } before)
-                    throw new OperationFailedException($"There is no revision {baseline.Revision - 1} to go back to.");
+                if (await revisions.FindAsync(run.ClusterId, baseline.RollbackTarget(), CancellationToken.None) is not { } before)
+                    throw new OperationFailedException($"There is no revision {baseline.RollbackTarget()} to go back to.");
                 var saved = await topologies.SaveAsync(
                     new(new Actor(Portal, Roles.Admin), head.Name, before.Topology, head.ETag,
                         Sentence.Text(

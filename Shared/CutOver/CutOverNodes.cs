@@ -16,6 +16,9 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
 
     public Action<IEnumerable<Sentence>>? Found { get; init; }
 
+    /// <value>Stores a checkpoint. The next step waits for it.</value>
+    public Func<CutOverCheckpoint, Task> Save { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>On all nodes at once. It waits for every node, also when one fails.</summary>
     /// <exception cref="CutOverException">A node refused, failed or is out of reach.</exception>
     public async Task<Dictionary<string, CutOverAnswer>> RunAsync(
@@ -24,6 +27,20 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
         var command = new AgentCommand(Guid.Empty, CutOverStep.Verb) { Step = step, Peers = peers ?? [] };
         var answers = await Task.WhenAll(nodes.Select(async node => (Node: node, Answer: await RunAsync(node, command))));
         return answers.ToDictionary(a => a.Node, a => a.Answer, StringComparer.Ordinal);
+    }
+
+    /// <summary>The first step after an interruption. Without every node's state, it is safe neither to continue nor to undo.</summary>
+    internal async Task<Dictionary<string, CutOverAnswer>> InspectForResumeAsync(IEnumerable<string> nodes)
+    {
+        try
+        {
+            return await RunAsync(CutOverStep.Inspect, nodes);
+        }
+        catch (CutOverException e)
+        {
+            throw new CutOverException($"The operation was interrupted and cannot continue: {e.Reason} "
+                + $"Failover may be off. Correct the cause, then run take-over or hand-back again.");
+        }
     }
 
     /// <summary>Inspects the nodes until nothing is missing.</summary>

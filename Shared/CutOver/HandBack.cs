@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.CutOver;
 
-/// <summary>Returns a cluster to the predecessor that a take-over retired. It can be run again after an interruption.</summary>
+/// <summary>Returns a cluster to the predecessor that a take-over retired. It can be resumed after any step.</summary>
 public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
 {
     /// <summary>All agents have to leave within one deadtime, or those that remain would fail over.</summary>
@@ -19,12 +19,52 @@ public sealed class HandBack(ClusterTopology topology, CutOverNodes nodes)
             var found = await nodes.RunAsync(CutOverStep.Inspect, _all);
             return Obstacles(found).ToList() is [_, ..] obstacles ? throw new CutOverException(Sentence.Join(obstacles)) : found;
         });
+        await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Changing, before));
         await RestoreAsync(before, release: true);
     }
 
+    /// <summary>Continues an interrupted hand-back from the last checkpoint that it saved.</summary>
+    /// <exception cref="CutOverException">As for <see cref="RunAsync"/>.</exception>
+    public async Task ResumeAsync(CutOverCheckpoint checkpoint)
+    {
+        ArgumentNullException.ThrowIfNull(checkpoint);
+        if (checkpoint.Stage == CutOverStage.Preflight)
+        {
+            await RunAsync();
+            return;
+        }
+
+        var now = await nodes.InspectForResumeAsync(_all);
+        var before = checkpoint.Stage == CutOverStage.Unknown ? now : checkpoint.Answers(_all);
+        var releasing = AllObserve(now) || now.Any(a => a.Value.Report!.Observing && !before[a.Key].Report!.Observing);
+        // With no node released yet, the preflight runs again: the cluster may have failed over meanwhile.
+        await (releasing ? RestoreAsync(Origin(before, now), release: true) : RunAsync());
+    }
+
     /// <param name="joined">Agents may have joined the cluster, and groups may have moved since <paramref name="before"/>.</param>
-    internal async Task UndoAsync(Dictionary<string, CutOverAnswer> before, bool joined) =>
-        await RestoreAsync(joined ? await nodes.RunAsync(CutOverStep.Inspect, _all) : before, release: joined);
+    internal async Task UndoAsync(Dictionary<string, CutOverAnswer> before, bool joined, Sentence failure)
+    {
+        var origin = joined ? await nodes.RunAsync(CutOverStep.Inspect, _all) : before;
+        await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Undoing, origin) with { Joined = joined, Failure = Sentence.Text(failure) });
+        await RestoreAsync(origin, release: joined);
+    }
+
+    internal async Task ResumeUndoAsync(CutOverCheckpoint checkpoint)
+    {
+        var before = checkpoint.Answers(_all);
+        var origin = checkpoint.Joined ? Origin(before, await nodes.RunAsync(CutOverStep.Inspect, _all)) : before;
+        await RestoreAsync(origin, release: checkpoint.Joined);
+    }
+
+    private static bool AllObserve(Dictionary<string, CutOverAnswer> answers) => answers.Values.All(a => a.Report!.Observing);
+
+    /// <summary>
+    /// Where the groups are to be restored. While a member is left, they may still move. After that only the checkpoint is reliable,
+    /// because a predecessor that is starting drops its addresses for an election.
+    /// </summary>
+    private static Dictionary<string, CutOverAnswer> Origin(
+        Dictionary<string, CutOverAnswer> before, Dictionary<string, CutOverAnswer> now) =>
+        AllObserve(now) || GroupOwners.Nodes(now).Count == 0 ? before : now;
 
     private IEnumerable<Sentence> Obstacles(Dictionary<string, CutOverAnswer> found)
     {

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.CutOver;
 
 /// <summary>
-/// Replaces a running predecessor and leaves its addresses, table and services in place. It can be run again after an interruption.
+/// Replaces a running predecessor and leaves its addresses, table and services in place. It can be resumed after any step.
 /// </summary>
 public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNodes nodes)
 {
@@ -24,20 +24,52 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
     public async Task RunAsync()
     {
         var before = await CheckAsync();
+        await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Changing, before));
+        await ChangeAsync(before, joined: false, retired: false);
+    }
+
+    /// <summary>Continues an interrupted take-over, or its undo, from the last checkpoint that it saved.</summary>
+    /// <exception cref="CutOverException">As for <see cref="RunAsync"/>.</exception>
+    public async Task ResumeAsync(CutOverCheckpoint checkpoint)
+    {
+        ArgumentNullException.ThrowIfNull(checkpoint);
+        if (checkpoint.Stage == CutOverStage.Undoing)
+            throw await UndoAsync($"{KeyedText.OrLegacy(checkpoint.Failure)}", handBack => handBack.ResumeUndoAsync(checkpoint));
+        if (checkpoint.Stage == CutOverStage.Preflight)
+        {
+            await RunAsync();
+            return;
+        }
+
+        var now = await nodes.InspectForResumeAsync(_all);
+        var before = checkpoint.Stage == CutOverStage.Unknown ? Reconstruct(now) : checkpoint.Answers(_all);
+        var joined = now.Any(a => before[a.Key].Report!.Observing && !a.Value.Report!.Observing);
+        // With nothing changed yet, the preflight runs again: the predecessor may have failed over meanwhile.
+        await (joined || now.Values.Any(a => a.Report!.Retired.Count > 0)
+            ? ChangeAsync(before, joined, retired: joined && now.Values.All(a => a.Report!.Predecessors.Count == 0))
+            : RunAsync());
+    }
+
+    /// <summary>A node on which something is retired observed before, and what it is starting ran there.</summary>
+    private static Dictionary<string, CutOverAnswer> Reconstruct(Dictionary<string, CutOverAnswer> now) => now.ToDictionary(
+        a => a.Key,
+        a => a.Value.Report is { Observing: false, Retired: [_, ..] } joined
+            ? new CutOverAnswer(joined with { Observing = true, Groups = [.. joined.Groups, .. joined.PartialGroups], PartialGroups = [] })
+            : a.Value,
+        StringComparer.Ordinal);
+
+    /// <param name="joined">A node has joined the cluster since <paramref name="before"/>.</param>
+    /// <param name="retired">The predecessor is gone from all nodes.</param>
+    private async Task ChangeAsync(Dictionary<string, CutOverAnswer> before, bool joined, bool retired)
+    {
         var owners = GroupOwners.Nodes(before);
         var standbys = _all.Except(owners, StringComparer.Ordinal).ToList();
-        var joining = before.Values.Any(a => !a.Report!.Observing && a.Report.Groups.Count + a.Report.PartialGroups.Count > 0);
+        var joining = joined
+            || before.Values.Any(a => !a.Report!.Observing && a.Report.Groups.Count + a.Report.PartialGroups.Count > 0);
         try
         {
-            await nodes.PhaseAsync($"Prepare", () => nodes.RunAsync(CutOverStep.Prepare, _all));
-            await nodes.PhaseAsync($"Check again", () => ConfirmAsync(before, retired: false));
-            // Back to back: a predecessor that outlives its peer by a deadtime takes the peer's addresses, or fences it.
-            await nodes.PhaseAsync($"Retire on the standby nodes", () => nodes.RunAsync(CutOverStep.Retire, standbys));
-            await nodes.PhaseAsync($"Retire on the owners", async () =>
-            {
-                await nodes.RunAsync(CutOverStep.Retire, owners);
-                return await ConfirmAsync(before, retired: true);
-            });
+            if (!retired)
+                await RetireAsync(before, owners, standbys);
             joining = true;
             await nodes.PhaseAsync($"Adopt", async () =>
             {
@@ -49,8 +81,21 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
         }
         catch (CutOverException failure) when (!before.Values.Any(IsEstablished))
         {
-            throw await UndoAsync(failure, before, joining);
+            throw await UndoAsync(failure.Reason, handBack => handBack.UndoAsync(before, joining, failure.Reason));
         }
+    }
+
+    private async Task RetireAsync(Dictionary<string, CutOverAnswer> before, List<string> owners, List<string> standbys)
+    {
+        await nodes.PhaseAsync($"Prepare", () => nodes.RunAsync(CutOverStep.Prepare, _all));
+        await nodes.PhaseAsync($"Check again", () => ConfirmAsync(before, retired: false));
+        // Back to back: a predecessor that outlives its peer by a deadtime takes the peer's addresses, or fences it.
+        await nodes.PhaseAsync($"Retire on the standby nodes", () => nodes.RunAsync(CutOverStep.Retire, standbys));
+        await nodes.PhaseAsync($"Retire on the owners", async () =>
+        {
+            await nodes.RunAsync(CutOverStep.Retire, owners);
+            return await ConfirmAsync(before, retired: true);
+        });
     }
 
     // Its groups never were the predecessor's, so a hand-back would leave them without failover.
@@ -62,16 +107,16 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
             throw new CutOverException(Sentence.Join(found));
     }
 
-    private async Task<CutOverException> UndoAsync(CutOverException failure, Dictionary<string, CutOverAnswer> before, bool joined)
+    private async Task<CutOverException> UndoAsync(Sentence failure, Func<HandBack, Task> undo)
     {
         try
         {
-            await new HandBack(topology, nodes).UndoAsync(before, joined);
-            return new CutOverException($"{failure.Reason} The previous software is in charge again.") { HandedBack = true };
+            await undo(new HandBack(topology, nodes));
+            return new CutOverException($"{failure} The previous software is in charge again.") { HandedBack = true };
         }
         catch (CutOverException second)
         {
-            return new CutOverException($"{failure.Reason} The hand-back failed too: {second.Reason} "
+            return new CutOverException($"{failure} The hand-back failed too: {second.Reason} "
                 + $"Failover may be off. Correct the cause, then run take-over or hand-back again.");
         }
     }

@@ -23,6 +23,8 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
 
     private PortalAddress Address => PortalAddress.Parse(portal.Address.ToString());
 
+    private ClusterHead Head => portal.Live.Find(_cluster)!.Head;
+
     [Fact]
     public async Task Nodes_that_come_at_once_make_one_cluster_with_its_id_keys_and_newest_revision()
     {
@@ -41,6 +43,78 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         using var admin = portal.Admin();
         Assert.Equal(3,
             (await admin.GetFromJsonAsync<List<EnrollmentTokenInfo>>("/api/v1/enrollment-tokens"))!.Count(t => t.Cluster == _cluster));
+    }
+
+    [Theory]
+    [InlineData("lb1 lb2 web1")]
+    [InlineData("lb1 web1 lb2")]
+    [InlineData("lb2 lb1 web1")]
+    [InlineData("web1 lb1 lb2")]
+    public async Task An_unfinished_rollout_reaches_no_more_nodes_in_any_order_of_adoption(string order)
+    {
+        var nodes = UnfinishedRollout();
+
+        foreach (var name in order.Split(' '))
+        {
+            await AdoptAsync(nodes[name], _cluster);
+            Assert.True(name == "lb1" ? Head.RevisionFor(name).OnTrial : Head.RevisionFor(name).Number < 7, name);
+        }
+
+        Assert.Equal((7, true), (Head.RevisionFor("lb1").Number, Head.RevisionFor("lb1").OnTrial));
+        Assert.Equal(nodes["lb2"].ReadRevision()!.Hash, Head.RevisionFor("web1").Hash);
+        using var admin = portal.Admin();
+        admin.DefaultRequestHeaders.TryAddWithoutValidation("If-Match", Head.ETag);
+        using var rollback = await admin.PostAsync($"/api/v1/clusters/{_cluster}/revisions/6/rollback", content: null);
+        Assert.True(rollback.IsSuccessStatusCode, await rollback.Content.ReadAsStringAsync());
+        Assert.Equal(("revision 6", 8, null), (Head.Topology.Description, Head.RevisionFor("lb2").Number, Head.Trial));
+    }
+
+    [Fact]
+    public async Task A_rollout_after_an_unfinished_one_neither_releases_nor_restores_that_revision()
+    {
+        var nodes = UnfinishedRollout();
+        await AdoptAsync(nodes["lb2"], _cluster);
+        await AdoptAsync(nodes["lb1"], _cluster);
+        await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "web2");
+        await agent.HelloAsync();
+        await agent.ReportAsync(TestAgent.Report("web2", 1));
+        await portal.UntilAsync(_cluster, s => s.Nodes[^1].Report is not null);
+        using var admin = portal.Admin();
+        using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{_cluster}/topology?trial=true");
+        request.Content = PortalFixture.Json(Head.Topology with { Description = "corrected" });
+        request.Headers.TryAddWithoutValidation("If-Match", Head.ETag);
+
+        using var answer = await admin.SendAsync(request);
+
+        var rollout = (await answer.Content.ReadFromJsonAsync<ClusterOperation>())!;
+        Assert.Equal((8, 6), (Head.Revision.Number, Head.RevisionFor("lb2").Number));
+        await admin.PostAsync($"/api/v1/clusters/{_cluster}/operations/{rollout.Id}/cancel", content: null);
+        Assert.Equal(OperationState.Cancelled, (await portal.EndedAsync(_cluster, rollout)).State);
+        Assert.Equal((9, "revision 6"), (Head.Revision.Number, Head.Topology.Description));
+    }
+
+    [Fact]
+    public async Task A_node_of_another_history_does_not_release_an_unfinished_rollout()
+    {
+        var nodes = UnfinishedRollout();
+        await AdoptAsync(nodes["lb2"], _cluster);
+        await AdoptAsync(nodes["lb1"], _cluster);
+
+        await AdoptAsync(Node("web2", revision: 7), _cluster);
+
+        Assert.Equal(6, Head.RevisionFor("lb2").Number);
+    }
+
+    [Fact]
+    public async Task A_rollout_that_one_node_knows_to_be_finished_is_in_force()
+    {
+        var nodes = UnfinishedRollout();
+        nodes["lb2"].WriteRevision(nodes["lb1"].ReadRevision()! with { OnTrial = false });
+
+        await AdoptAsync(nodes["lb1"], _cluster);
+        await AdoptAsync(nodes["lb2"], _cluster);
+
+        Assert.Equal((7, null), (Head.Revision.Number, Head.Trial));
     }
 
     [Fact]
@@ -110,14 +184,23 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
     private async Task<AgentIdentity> AdoptAsync(StateDirectory node, string cluster) =>
         await Enrolment.AdoptAsync(node, Address, await TestAgent.TokenAsync(portal, cluster, node: null, AgentKinds.Adopt), default);
 
-    private StateDirectory Node(string name, int revision)
+    /// <summary>lb1 has the staged revision 7, lb2 has 6, and web1 has missed that one.</summary>
+    private Dictionary<string, StateDirectory> UnfinishedRollout()
+    {
+        var lb2 = Node("lb2", revision: 6);
+        var lb1 = Node("lb1", revision: 7, lb2.ReadRevision()!.Hash);
+        lb1.WriteRevision(lb1.ReadRevision()! with { OnTrial = true });
+        return new(StringComparer.Ordinal) { ["lb1"] = lb1, ["lb2"] = lb2, ["web1"] = Node("web1", revision: 4) };
+    }
+
+    private StateDirectory Node(string name, int revision, string? previousHash = null)
     {
         var state = StateDirectory.Open(Path.Combine(_folder.FullName, name));
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         state.WriteKey(key);
         state.WriteKeyRing(_keys);
         var document = CanonicalJson.Write(Samples.Topology(_cluster) with { Description = $"revision {revision}" });
-        state.WriteRevision(RevisionSigning.Sign(_id, revision, new string('0', 64), document, _lostKey));
+        state.WriteRevision(RevisionSigning.Sign(_id, revision, previousHash ?? new string('0', 64), document, _lostKey));
         state.WriteIdentity(new()
         {
             AgentId = Guid.NewGuid(),

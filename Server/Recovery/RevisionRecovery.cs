@@ -1,21 +1,15 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;
 
-namespace ClusterPortal.Server.Data;
+namespace ClusterPortal.Server.Recovery;
 
 /// <summary>Brings a database that has lost writes back in line with what the nodes run.</summary>
-public sealed partial class RevisionStore
+public sealed class RevisionRecovery(
+    IDbContextFactory<PortalDb> databases, ClusterRecords records, ClusterKeys keys, AuditLog audit, TimeProvider time)
 {
     private const string Portal = "portal";
-
-    /// <summary>Why nothing may be changed: any change would be made to a topology that these nodes do not run.</summary>
-    public static PortalError Refusal(IEnumerable<UnknownRevision> unknown)
-    {
-        var nodes = string.Join(", ", unknown.OrderBy(u => u.Node, StringComparer.Ordinal).Select(u => $"{u.Node} ({u.Number})"));
-        return PortalError.Of(Codes.Conflict, $"The portal's database lacks the revisions that these nodes run: {nodes}. "
-            + $"A change would undo them. Upgrade one of these agents so that the portal can recover its revision, or revoke them.");
-    }
 
     public async Task NoteAppliedAsync(Guid clusterId, long number, CancellationToken cancellationToken)
     {
@@ -34,40 +28,25 @@ public sealed partial class RevisionStore
         ArgumentNullException.ThrowIfNull(held);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        if (await LockAsync(db, clusterId, cancellationToken) is not { } row)
+        if (await ClusterRecords.LockAsync(db, clusterId, cancellationToken) is not { } row)
             return null;
         var before = (row.Head, row.SealedKeyRing, row.UnknownRevisions);
         await ReconcileAsync(db, row, held, cancellationToken);
         if (before == (row.Head, row.SealedKeyRing, row.UnknownRevisions) && row.Version > held.Version)
-            return await WithTrialAsync(db, row, Head(row, await HeadRowAsync(db, row, cancellationToken)), cancellationToken);
+            return await records.WithTrialAsync(db, row, await ClusterRecords.HeadRowAsync(db, row, cancellationToken), cancellationToken);
         row.Version = Math.Max(row.Version, held.Version);
-        return await ChangedAsync(db, row, transaction, cancellationToken);
+        return await records.ChangedAsync(db, row, transaction, cancellationToken);
     }
-
-    /// <summary>A revoked agent no longer blocks changes. In the caller's transaction.</summary>
-    internal static async Task ForgetUnknownAsync(PortalDb db, Guid clusterId, string node, CancellationToken cancellationToken)
-    {
-        if (await LockAsync(db, clusterId, cancellationToken) is not { UnknownRevisions: not null } row)
-            return;
-        SetUnknown(row, UnknownOf(row).Where(u => u.Value.Node != node));
-        row.Version++;
-        await db.NotifyAsync(Notifications.Cluster, clusterId, cancellationToken);
-    }
-
-    private static Dictionary<Guid, UnknownRevision> UnknownOf(ClusterRow row) =>
-        row.UnknownRevisions is { } json ? StoredJson.Read<Dictionary<Guid, UnknownRevision>>(json) : [];
-
-    private static void SetUnknown(ClusterRow row, IEnumerable<KeyValuePair<Guid, UnknownRevision>> unknown) =>
-        row.UnknownRevisions = unknown.OrderBy(u => u.Key).ToDictionary() is { Count: > 0 } some ? StoredJson.Write(some) : null;
 
     /// <summary>An agent takes only a higher number, and the very next one only if it follows from its own revision.</summary>
     private static bool WouldTake(long number, string hash, RevisionRow head) =>
         head.Number > number + 1 || (head.Number == number + 1 && head.PreviousHash == hash) || (head.Number, head.Hash) == (number, hash);
 
-    private async Task ReconcileAsync(PortalDb db, ClusterRow row, Holding held, CancellationToken cancellationToken)
+    /// <summary>In the caller's transaction, which holds the lock on the row.</summary>
+    internal async Task ReconcileAsync(PortalDb db, ClusterRow row, Holding held, CancellationToken cancellationToken)
     {
-        var head = await HeadRowAsync(db, row, cancellationToken);
-        var unknown = UnknownOf(row);
+        var head = await ClusterRecords.HeadRowAsync(db, row, cancellationToken);
+        var unknown = UnknownRevisions.Of(row);
         unknown.Remove(held.Agent?.Id ?? Guid.Empty);
 
         // Once agents run a revision at least as high, the holder is a straggler and follows them.
@@ -87,11 +66,10 @@ public sealed partial class RevisionStore
         {
             var number = Math.Max(head.Number + 1, held.Number + 2);
             Sentence why = $"revision {head.Number} again, as {number}: {held.Holder} holds revision {held.Number} of another history";
-            await InsertAsync(db, row, head, (number, head.Hash, _documents.Of(head).Text), why, cancellationToken);
-            (row.TrialBase, row.Released) = (null, []);
+            await InsertAsync(db, row, head, (number, head.Hash, records.Documents.Of(head).Text), why, cancellationToken);
         }
 
-        SetUnknown(row, unknown);
+        UnknownRevisions.Set(row, unknown);
         await RecoverKeysAsync(db, row, held, isLost, cancellationToken);
     }
 
@@ -131,14 +109,29 @@ public sealed partial class RevisionStore
         await db.SaveChangesAsync(cancellationToken);
     }
 
-    /// <summary>Signing does not change the hash, so the nodes recognise a revision that they hold.</summary>
-    private async Task InsertAsync(PortalDb db, ClusterRow row, RevisionRow? before,
+    /// <summary>Makes a revision the newest one.</summary>
+    internal async Task InsertAsync(PortalDb db, ClusterRow row, RevisionRow? before,
         (long Number, string PreviousHash, string Document) next, Sentence why, CancellationToken cancellationToken)
+    {
+        var topology = CanonicalJson.Read(next.Document);
+        var earlier = before is null ? null : records.Documents.Of(before).Topology;
+        if (earlier is null || next.PreviousHash != before!.Hash || VoterSet.Differs(earlier, topology))
+            row.VotersSince = next.Number; // a lost revision may have changed the voters
+        FormerMark.Note(row, earlier, topology);
+        if (row.TrialBase == row.Head)
+            row.TrialBase = next.Number; // still no revision in force is known
+        row.Head = next.Number;
+        await StoreAsync(db, row, next, earlier is null ? 0 : TopologyDiff.Compute(earlier, topology).Count, why,
+            before is null ? AuditAction.AdoptCluster : AuditAction.RecoverRevision, cancellationToken);
+    }
+
+    /// <summary>Signing does not change the hash, so the nodes recognise a revision that they hold.</summary>
+    internal async Task StoreAsync(PortalDb db, ClusterRow row, (long Number, string PreviousHash, string Document) next, int changes,
+        Sentence why, string action, CancellationToken cancellationToken)
     {
         using var key = keys.OpenSigningKey(row.SealedSigningKey);
         var envelope = RevisionSigning.Sign(row.Id, next.Number, next.PreviousHash, next.Document, key);
-        var (text, topology) = (Sentence.Text(why), CanonicalJson.Read(next.Document));
-        var earlier = before is null ? null : _documents.Of(before).Topology;
+        var text = Sentence.Text(why);
         db.Revisions.Add(new RevisionRow
         {
             ClusterId = row.Id,
@@ -151,14 +144,9 @@ public sealed partial class RevisionStore
             Why = text,
             KeyedWhy = StoredJson.Write(KeyedText.Of(text) ?? KeyedMessage.Verbatim),
             At = Microseconds.Truncate(time.GetUtcNow()),
-            Changes = earlier is null ? 0 : TopologyDiff.Compute(earlier, topology).Count,
+            Changes = changes,
         });
-        if (earlier is null || next.PreviousHash != before!.Hash || VoterSet.Differs(earlier, topology))
-            row.VotersSince = next.Number; // a lost revision may have changed the voters
-        FormerMark.Note(row, earlier, topology);
-        row.Head = next.Number;
-        var what = before is null ? AuditAction.AdoptCluster : AuditAction.RecoverRevision;
-        await audit.AppendAsync(db, Portal, what, row.Name, why, "ok", cancellationToken);
+        await audit.AppendAsync(db, Portal, action, row.Name, why, "ok", cancellationToken);
         await db.SaveChangesAsync(cancellationToken); // the next audit entry is chained to this one
     }
 }

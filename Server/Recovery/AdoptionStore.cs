@@ -1,12 +1,15 @@
 using System.Security.Cryptography;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;
 
-namespace ClusterPortal.Server.Data;
+namespace ClusterPortal.Server.Recovery;
 
 /// <summary>Takes over a running cluster from one of its nodes. Its id and keys stay, because heartbeats depend on them.</summary>
-public sealed partial class RevisionStore
+public sealed class AdoptionStore(
+    IDbContextFactory<PortalDb> databases, ClusterRecords records, RevisionRecovery recovery, ClusterKeys keys, AuditLog audit,
+    TimeProvider time)
 {
     /// <summary>Uses up the token, creates the cluster unless another node has, and enrols the agent, in one transaction.</summary>
     /// <param name="held">With its agent, revision and keys.</param>
@@ -22,7 +25,7 @@ public sealed partial class RevisionStore
 
         // Nodes that come at once have no row to wait on yet.
         await db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({topology.Name}), 1)", cancellationToken);
-        var row = await LockAsync(db, agent.ClusterId, cancellationToken);
+        var row = await ClusterRecords.LockAsync(db, agent.ClusterId, cancellationToken);
         if (await ObstacleAsync(db, row, agent, topology.Name, cancellationToken) is { } obstacle)
             return Answers.Not<ClusterHead>(Codes.Conflict, obstacle);
         if (!await AgentStore.UseAsync(db, token, agent.Node, now, cancellationToken))
@@ -30,11 +33,13 @@ public sealed partial class RevisionStore
         if (row is null)
             row = await CreateAdoptedAsync(db, held, topology, now, cancellationToken);
         await EnrolAdoptedAsync(db, agent, now, cancellationToken);
-        await ReconcileAsync(db, row, held, cancellationToken);
+        await recovery.ReconcileAsync(db, row, held, cancellationToken);
+        if (row.TrialBase is not null && await ClusterRecords.IsLeftAsync(db, row.Id, cancellationToken))
+            await CompleteTrialAsync(db, row, held, cancellationToken);
         var by = Sentence.Text($"token of {token.CreatedBy}");
         await audit.AppendAsync(db, by, AuditAction.Enroll, row.Name, $"{agent.Node}", "ok", cancellationToken);
         await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
-        return Answers.Ok(await ChangedAsync(db, row, transaction, cancellationToken));
+        return Answers.Ok(await records.ChangedAsync(db, row, transaction, cancellationToken));
     }
 
     private static async Task<Sentence?> ObstacleAsync(
@@ -92,8 +97,31 @@ public sealed partial class RevisionStore
             PublicKey = Convert.ToBase64String(nobody.ExportSubjectPublicKeyInfo()),
             EnrolledAt = now,
         }));
-        Sentence why = $"revision {revision.Number} adopted from {held.Holder}; earlier revisions are not known";
-        await InsertAsync(db, row, before: null, (revision.Number, revision.PreviousHash, revision.Document), why, cancellationToken);
+        await recovery.InsertAsync(
+            db, row, before: null, (revision.Number, revision.PreviousHash, revision.Document), Why(held), cancellationToken);
+        // An unfinished rollout may be harmful. The revision in force is not known until a node that holds it is adopted.
+        row.TrialBase = held.OnTrialAt is null ? null : revision.Number;
         return row;
     }
+
+    /// <summary>Takes what this node knows of an unfinished rollout: that it has the revision, or which one is in force.</summary>
+    private async Task CompleteTrialAsync(PortalDb db, ClusterRow row, Holding held, CancellationToken cancellationToken)
+    {
+        var revision = held.Revision!;
+        if (held.Hash == (await ClusterRecords.HeadRowAsync(db, row, cancellationToken)).Hash)
+        {
+            // The lost portal confirmed the revision to a node only after the last wave.
+            row.TrialBase = held.OnTrialAt is null ? null : row.TrialBase;
+            row.Released = held.OnTrialAt is null ? [] : [.. row.Released.Union(held.OnTrialAt, StringComparer.Ordinal)];
+        }
+        else if (held.Number < row.Head && (row.TrialBase == row.Head || (held.Number > row.TrialBase && held.OnTrialAt is null))
+            && !await db.Revisions.AnyAsync(r => r.ClusterId == row.Id && r.Number == held.Number, cancellationToken))
+        {
+            await recovery.StoreAsync(db, row, (revision.Number, revision.PreviousHash, revision.Document), changes: 0, Why(held),
+                AuditAction.RecoverRevision, cancellationToken);
+            row.TrialBase = held.Number;
+        }
+    }
+
+    private static Sentence Why(Holding held) => $"revision {held.Number} adopted from {held.Holder}; earlier revisions are not known";
 }
