@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
@@ -108,6 +109,34 @@ public sealed class AgentDaemonTests : IDisposable
         daemon.Duties.Revisions.ApplyRevision(_samples.Revision());
         Assert.Equal(1, state.ReadRevision()?.Number);
         Assert.Empty(daemon.Duties.Status.Report().LoopLateness);
+    }
+
+    /// <summary>Without a revision each handler refuses or has nothing to do.</summary>
+    [Fact]
+    public async Task Each_verb_is_accepted_from_its_senders_and_from_no_other()
+    {
+        string[] portal = ["standby", "online", "move", "cleanup", "fence", "confirm-fenced", "drill", "run-check", "self-test",
+            AgentDescription.Verb, "cut-over", "restart"];
+        string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
+            SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over"];
+        string[] member = ["report", "cleanup", "confirm-fenced"];
+        await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
+        daemon.Start();
+        Assert.True(daemon.Replacement.TryKeepPlace()); // restart is refused from now on
+
+        foreach (var verb in portal.Union(socket, StringComparer.Ordinal).Append("unknown"))
+        {
+            var command = new AgentCommand(Guid.Empty, verb);
+            string?[] errors =
+            [
+                (await daemon.Duties.Commands.ExecuteAsync(command)).Error,
+                daemon.Control.Answer(new ControlRequest(verb), portal: "none").Error,
+                daemon.Control.AnswerMember(command).Result.Error,
+            ];
+            Assert.Equal((verb, portal.Contains(verb), socket.Contains(verb), member.Contains(verb)),
+                (verb, errors[0] != $"The agent of a does not support {verb}.", errors[1] != $"The agent does not support {verb}.",
+                    errors[2] != $"{verb} cannot be relayed."));
+        }
     }
 
     private static Link Link(int number) => new(number, $"eth{number}", new PhysicalAddress([2, 0, 0, 0, 0, (byte)number]), Up: true, Carrier: true, Loopback: false);

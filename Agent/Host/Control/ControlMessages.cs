@@ -3,9 +3,7 @@ using System.Text.Json.Serialization;
 namespace ClusterPortal.Agent.Host.Control;
 
 /// <summary>One line of JSON to the agent's control socket.</summary>
-/// <param name="Verb">
-/// status, report, drill, standby, online, ipvs-list, move, cleanup, confirm-fenced, restart, incarnation, take-over, cut-over.
-/// </param>
+/// <param name="Verb">See <c>CommandTable</c>.</param>
 /// <param name="Group">For move and cleanup.</param>
 /// <param name="Target">The node, for move, cleanup and confirm-fenced.</param>
 public sealed record ControlRequest(string Verb, string? Group = null, string? Target = null)

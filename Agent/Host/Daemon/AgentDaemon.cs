@@ -100,11 +100,11 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
         _relayClient = new RelayClient(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
         var cluster = new ClusterCommands(status, commands, _relayClient);
-        _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, cluster.Answer);
         var cutOver = ComposeCutOver(parts, commands);
-        Control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, Replacement, _director, cutOver,
-            new ReplicaCommands(node, _replicas, status, cluster));
-        Duties = new PortalDuties(status, _revisions, cutOver) { Held = () => new(Memory.Revision, Memory.Keys) };
+        var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
+        Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement);
+        _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
+        Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys) };
 
         Startup.Announce(state, parts.IncarnationText, Events, log);
         Startup.WarmUp(Memory.Topology, node, kernel);
@@ -118,7 +118,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     public Shutdown Shutdown { get; }
 
-    public ControlRequests Control { get; }
+    public CommandTable Control { get; }
 
     public PortalDuties Duties { get; }
 

@@ -9,15 +9,12 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// </summary>
 internal sealed class ClusterCommands(StatusReporter status, NodeCommands commands, RelayClient relay)
 {
-    private static readonly AgentCommand AskForReport = new(Guid.Empty, "report");
+    public const string ReportVerb = "report";
 
-    /// <summary>Carries out what another member relays.</summary>
-    public RelayAnswer Answer(AgentCommand command) => command.Verb switch
-    {
-        "report" => new RelayAnswer(new CommandResult(true), status.Report() with { Table = new(), Checks = [], Resources = [] }),
-        "cleanup" or "confirm-fenced" => new RelayAnswer(Here(command)),
-        _ => new RelayAnswer(new CommandResult(false, $"{command.Verb} cannot be relayed.")),
-    };
+    private static readonly AgentCommand AskForReport = new(Guid.Empty, ReportVerb);
+
+    /// <summary>For another member's <see cref="Survey"/>.</summary>
+    public RelayAnswer Report() => new(new CommandResult(true), status.Report() with { Table = new(), Checks = [], Resources = [] });
 
     /// <summary>The reports of the members that this node hears.</summary>
     public PeerReports Survey(NodeReport own)
@@ -32,7 +29,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
     /// <summary>Heartbeats carry a move to the coordinator. It is asked only to tell the operator if the move must wait.</summary>
     public ControlResponse Move(AgentCommand command)
     {
-        if (Here(command) is { Ok: false } refusal)
+        if (commands.Move(command) is { Ok: false } refusal)
             return new ControlResponse(false, Error: refusal.Error);
         if (command.Target is null)
             return new ControlResponse(true, $"{command.Group} is no longer pinned to a node.\n");
@@ -58,7 +55,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
                 : new ControlResponse(false, Error: $"There is no node {named} in revision {own.RevisionNumber}.");
         }
 
-        if (Here(command) is { Ok: false } refusal)
+        if (commands.Cleanup(command) is { Ok: false } refusal)
             return new ControlResponse(false, Error: refusal.Error);
         var peers = command.Target is null ? Survey(own) : PeerReports.None;
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
@@ -85,7 +82,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
             ? relay.Ask([coordinator], command).GetValueOrDefault(coordinator)?.Result
             : null;
         // A coordinator that takes no relayed commands learns it from this node's heartbeats.
-        result ??= Here(command);
+        result ??= commands.ConfirmFenced(command);
         return result.Ok ? new ControlResponse(true, $"Confirmed that {target} is off. status shows the result.\n")
             : new ControlResponse(false, Error: result.Error);
     }
@@ -104,6 +101,4 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
 
         string NoAnswer(string node) => $"No answer from {node}. Run this there: clusterportal-agent cleanup {command.Group}";
     }
-
-    private CommandResult Here(AgentCommand command) => commands.ExecuteAsync(command).GetAwaiter().GetResult();
 }

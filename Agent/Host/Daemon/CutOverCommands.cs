@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Loop;
-using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
@@ -10,9 +9,9 @@ using ClusterPortal.Shared.CutOver;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
-/// <summary>Carries out the steps of a cut-over, and <c>online</c> for a node that observes. Other commands are passed on.</summary>
+/// <summary>Carries out the steps of a cut-over, and <c>online</c> for a node that observes.</summary>
 internal sealed class CutOverCommands(
-    Observer observer, AgentMemory memory, LoopLifecycle loop, ReportBoard board, Release release, NodeCommands others) : ICommandExecutor
+    Observer observer, AgentMemory memory, LoopLifecycle loop, ReportBoard board, Release release, NodeCommands others)
 {
     /// <summary>After this the answer is that the step is under way. The control socket and the portal wait 10 s.</summary>
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(3);
@@ -24,14 +23,12 @@ internal sealed class CutOverCommands(
 
     public bool Observing => observer.Observing;
 
-    public Task<CommandResult> ExecuteAsync(AgentCommand command) => command.Verb switch
-    {
-        CutOverStep.Verb when memory.Topology is null =>
-            Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} has not joined the cluster yet.")),
-        CutOverStep.Verb => RunAsync(command.Step ?? "", () => CarryOut(command)),
-        "online" when observer.Observing => OnlineAsync(force: false, "portal"),
-        _ => others.ExecuteAsync(command),
-    };
+    public Task<CommandResult> StepAsync(AgentCommand command) => memory.Topology is null
+        ? Task.FromResult(CommandResult.Refused($"The agent of {memory.Identity.Node} has not joined the cluster yet."))
+        : RunAsync(command.Step ?? "", () => CarryOut(command));
+
+    public Task<CommandResult> OnlineFromPortalAsync() =>
+        observer.Observing ? OnlineAsync(force: false, "portal") : Task.FromResult(others.SetStandby(standby: false, "portal"));
 
     /// <param name="force">Also beside a predecessor, which then has to manage other addresses.</param>
     public Task<CommandResult> OnlineAsync(bool force, string by)

@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
-using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
@@ -13,7 +12,6 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
 internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, TimeProvider time)
-    : ICommandExecutor
 {
     private volatile Drill _drill = Drill.None;
 
@@ -22,27 +20,17 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
 
     private string Node => memory.Identity.Node;
 
-    public Task<CommandResult> ExecuteAsync(AgentCommand command)
-    {
-        if (command.Verb == "run-check")
-            return CheckNow.RunAsync(memory.Topology, command, time);
-        if (command.Verb == AgentDescription.Verb)
-            return InstalledAgents.DescribeAsync(command.Agent);
-        if (command.Verb == "self-test")
-            return director.SelfTestAsync(command.Service);
-        return Task.FromResult(command.Verb switch
-        {
-            "standby" => SetStandby(standby: true, "portal"),
-            "online" => SetStandby(standby: false, "portal"),
-            "cleanup" => Act(command, new CleanupRequested(command.Group ?? "")),
-            "restart" => Act(command, new RestartRequested(command.Group ?? "")),
-            "move" => Move(command),
-            "drill" => Practise(command),
-            "fence" => OnNode(command, new FenceRequested(command.Target ?? "")),
-            "confirm-fenced" => ConfirmFenced(command),
-            _ => CommandResult.Refused($"The agent of {Node} does not support {command.Verb}."),
-        });
-    }
+    public static Task<CommandResult> DescribeAsync(AgentCommand command) => InstalledAgents.DescribeAsync(command.Agent);
+
+    public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, time);
+
+    public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service);
+
+    public CommandResult Cleanup(AgentCommand command) => Act(command, new CleanupRequested(command.Group ?? ""));
+
+    public CommandResult RestartGroup(AgentCommand command) => Act(command, new RestartRequested(command.Group ?? ""));
+
+    public CommandResult Fence(AgentCommand command) => OnNode(command, new FenceRequested(command.Target ?? ""));
 
     public CommandResult SetStandby(bool standby, string by)
     {
@@ -61,10 +49,10 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
     public static bool AwaitsRemoved(NodeReport? report, string? node) =>
         report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true;
 
-    private CommandResult Move(AgentCommand command) =>
-        NoCoordinator(command) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
+    public CommandResult Move(AgentCommand command) =>
+        NoCoordinator(command, mayBeRemoved: false) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
 
-    private CommandResult ConfirmFenced(AgentCommand command) => Hears(board.Latest, command.Target)
+    public CommandResult ConfirmFenced(AgentCommand command) => Hears(board.Latest, command.Target)
         ? CommandResult.Refused($"{command.Target} is not off: {Node} receives its heartbeats.")
         : OnNode(command, new NodeFenced(command.Target ?? ""));
 
@@ -72,7 +60,7 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
     {
         if (command.Target is null || command.Target == Node)
             return CommandResult.Refused($"{Node} is the coordinator. Name a different node.");
-        if (NoCoordinator(command) is { } refusal)
+        if (NoCoordinator(command, mayBeRemoved: input is NodeFenced) is { } refusal)
             return refusal;
         // Nobody cuts itself off: who coordinates is cut off by the best of the others, who are all asked.
         if (input is FenceRequested && board.Latest?.Membership.Coordinator is var best && best != Node && best != command.Target)
@@ -82,17 +70,17 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
     }
 
     /// <summary>Any member may take a move or a confirmation: its heartbeats carry them to the coordinator.</summary>
-    private CommandResult? NoCoordinator(AgentCommand command)
+    private CommandResult? NoCoordinator(AgentCommand command, bool mayBeRemoved)
     {
         if (command.Target is { } target && memory.Topology?.Nodes.Any(n => n.Name == target) != true
-            && !(command.Verb == "confirm-fenced" && AwaitsRemoved(board.Latest, target)))
+            && !(mayBeRemoved && AwaitsRemoved(board.Latest, target)))
             return CommandResult.Refused($"There is no node {target} in revision {memory.Revision?.Number ?? 0}.");
         return board.Latest?.Membership.Coordinator is null
             ? CommandResult.Refused($"{Node} is not the coordinator, and the cluster has none right now.")
             : null;
     }
 
-    private CommandResult Practise(AgentCommand command)
+    public CommandResult Practise(AgentCommand command)
     {
         if (command.Seconds is < 0 or > Drill.LongestSeconds)
             return CommandResult.Refused($"A drill lasts at most {Drill.LongestSeconds} s, not {command.Seconds}; 0 ends it.");

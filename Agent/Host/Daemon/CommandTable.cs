@@ -1,0 +1,74 @@
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Daemon;
+
+/// <summary>Every verb of the agent, with its handler for each sender: the portal, the control socket and other members.</summary>
+internal sealed class CommandTable(
+    string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
+    Replacement replacement) : ICommandExecutor
+{
+    private readonly Row[] _rows =
+    [
+        new("status", Socket: call => control.Status(call.Request.AskPeers, call.PortalState)),
+        new(ClusterCommands.ReportVerb, Socket: _ => control.Report(), Member: _ => cluster.Report()),
+        new("ipvs-list", Socket: _ => control.ListTable()),
+        new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true)),
+        new("online", Portal: _ => cutOver.OnlineFromPortalAsync(), Socket: call => control.Online(call.Request.Force)),
+        new("move", Portal: AtOnce(here.Move), Socket: call => cluster.Move(call.Command)),
+        new("cleanup", Portal: AtOnce(here.Cleanup), Socket: call => cluster.Cleanup(call.Command), Member: c => new(here.Cleanup(c))),
+        new("fence", Portal: AtOnce(here.Fence)),
+        new("confirm-fenced", Portal: AtOnce(here.ConfirmFenced), Socket: call => cluster.ConfirmFenced(call.Command),
+            Member: c => new(here.ConfirmFenced(c))),
+        new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
+        new("run-check", Portal: here.RunCheckAsync),
+        new("self-test", Portal: here.SelfTestAsync),
+        new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync),
+        new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command)),
+        new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),
+        new(SoleCopy.UnverifiedVerb, Socket: call => replicas.WriteAlone(call.Request)),
+        new(SoleCopy.AcceptVerb, Socket: call => replicas.AcceptCopy(call.Request.Group)),
+
+        // The portal restarts a group, and the command line restarts the agent.
+        new("restart", Portal: AtOnce(here.RestartGroup), Socket: _ => replacement.Restart()),
+
+        // Between the two processes of a restart in place. This take-over is not the one of a cut-over.
+        new("incarnation", Socket: _ => control.Incarnation()),
+        new("take-over", Socket: call => replacement.AskedForPlace(call.Request.ReplacesFilter)),
+    ];
+
+    /// <summary>From the portal.</summary>
+    public Task<CommandResult> ExecuteAsync(AgentCommand command) => Find(command.Verb)?.Portal?.Invoke(command)
+        ?? Task.FromResult(CommandResult.Refused($"The agent of {node} does not support {command.Verb}."));
+
+    /// <summary>From the control socket.</summary>
+    /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
+    public ControlResponse Answer(ControlRequest request, string portal) => Find(request.Verb)?.Socket?.Invoke(new Call(request, portal))
+        ?? new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
+
+    /// <summary>From another member.</summary>
+    public RelayAnswer AnswerMember(AgentCommand command) => Find(command.Verb)?.Member?.Invoke(command)
+        ?? new RelayAnswer(new CommandResult(false, $"{command.Verb} cannot be relayed."));
+
+    private static Func<AgentCommand, Task<CommandResult>> AtOnce(Func<AgentCommand, CommandResult> handler) =>
+        command => Task.FromResult(handler(command));
+
+    private Row? Find(string verb) => Array.Find(_rows, row => row.Verb == verb);
+
+    /// <summary>A sender without a handler may not send the verb.</summary>
+    private sealed record Row(
+        string Verb, Func<AgentCommand, Task<CommandResult>>? Portal = null, Func<Call, ControlResponse>? Socket = null,
+        Func<AgentCommand, RelayAnswer>? Member = null);
+
+    private sealed record Call(ControlRequest Request, string PortalState)
+    {
+        public AgentCommand Command => new(Guid.Empty, Request.Verb, Request.Group, Request.Target)
+        {
+            Peers = Request.Peers,
+            Seconds = Request.Seconds,
+            Step = Request.Step,
+        };
+    }
+}
