@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Linux.Processes;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -50,16 +51,7 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
     }
 
     /// <summary>False if the condition is still not met after that time.</summary>
-    public static bool WaitUntil(Func<bool> condition, TimeSpan longest)
-    {
-        for (var began = Stopwatch.GetTimestamp(); !condition(); Thread.Sleep(Poll))
-        {
-            if (Stopwatch.GetElapsedTime(began) >= longest)
-                return false;
-        }
-
-        return true;
-    }
+    public static bool WaitUntil(Func<bool> condition, TimeSpan longest) => Polling.Until(condition, longest, Poll);
 
     private static Task OnOwnThread(Action work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

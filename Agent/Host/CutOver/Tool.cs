@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 
@@ -25,10 +25,7 @@ internal static class Tool
     /// <exception cref="CutOverException">It did not come true in time.</exception>
     public static void Wait(Func<bool> condition, TimeSpan pause, Sentence otherwise)
     {
-        for (var until = LeaseClock.Now + Longest; !condition(); Thread.Sleep(pause))
-        {
-            if (LeaseClock.Now > until)
-                throw new CutOverException(otherwise);
-        }
+        if (!Polling.Until(condition, Longest, pause))
+            throw new CutOverException(otherwise);
     }
 }

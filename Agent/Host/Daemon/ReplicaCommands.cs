@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
@@ -14,6 +15,8 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
 
     private static readonly TimeSpan AcceptWait = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
+
     /// <summary>Agrees once a majority has stored that the missing peers are stale.</summary>
     public ControlResponse WriteAlone(ControlRequest request)
     {
@@ -22,7 +25,7 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
             return WithoutRecord(request);
         var since = request.Since is { } ticks ? new Instant(ticks) : LeaseClock.Now;
         watch.Observe(disk, asksToWrite: true);
-        if (Wait(() => watch.StatusOf(disk)?.Granted >= since, GrantWait))
+        if (Polling.Until(() => watch.StatusOf(disk)?.Granted >= since, GrantWait, Interval))
             return new ControlResponse(true);
         var standing = watch.StatusOf(disk);
         return standing?.Obstacle == ReplicaObstacle.OlderAgent
@@ -36,23 +39,12 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
         if (disks.Count == 0)
             return new ControlResponse(false, Error: $"{node} has no DRBD clone in a group named {group}.");
         disks.ForEach(watch.Accept);
-        if (Wait(() => disks.TrueForAll(IsAccepted), AcceptWait))
+        if (Polling.Until(() => disks.TrueForAll(IsAccepted), AcceptWait, Interval))
             return new ControlResponse(true, $"The copy of {group} on {node} is now the current one. The others are stale.\n");
         var refused = disks.Find(disk => !IsAccepted(disk)) ?? disks[0];
         return new ControlResponse(false, Error: watch.StatusOf(refused)?.Obstacle is null or ReplicaObstacle.NoMajority
             ? $"{node} is not in a view with a majority of the votes. Bring more voters back."
             : $"Another node holds the primary role of {group}. Put that node into standby first.");
-    }
-
-    private static bool Wait(Func<bool> done, TimeSpan longest)
-    {
-        for (var until = LeaseClock.Now + longest; !done(); Thread.Sleep(10))
-        {
-            if (LeaseClock.Now >= until)
-                return false;
-        }
-
-        return true;
     }
 
     private bool IsAccepted(WatchedDisk disk) => watch.StatusOf(disk)?.Record.Current is [var only] && only == node;

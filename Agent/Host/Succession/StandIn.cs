@@ -22,6 +22,8 @@ public static class StandIn
 
     private const string Mark = "CLUSTERPORTAL_STAND_IN";
 
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(5);
+
     private static volatile Process? _started;
 
     /// <value>This process is one: it gives the place to whoever asks.</value>
@@ -40,10 +42,25 @@ public static class StandIn
     /// </summary>
     public static void WaitUntilItAnswers(string stateDirectory, Action waiting)
     {
-        while (_started is { HasExited: false } && !Answers(stateDirectory))
+        if (_started is { } standIn && !AnswersOrEnds(standIn, stateDirectory, LongestSilence, waiting))
+            Console.Error.WriteLine($"The stand-in did not answer within {LongestSilence.TotalMinutes:0} minutes and was killed.");
+    }
+
+    /// <summary>False: it did neither within the limit and was killed, so that two agents never act for one node.</summary>
+    internal static bool AnswersOrEnds(Process standIn, string stateDirectory, TimeSpan limit, Action waiting)
+    {
+        if (Polling.Until(IsSettled, limit, TimeSpan.FromMilliseconds(20)))
+            return true;
+        standIn.Kill();
+        standIn.WaitForExit(TimeSpan.FromSeconds(2)); // a thread that hangs on the disk may outlast this, but runs no code again
+        return false;
+
+        bool IsSettled()
         {
+            if (standIn.HasExited || Answers(stateDirectory))
+                return true;
             waiting();
-            Thread.Sleep(20);
+            return false;
         }
     }
 

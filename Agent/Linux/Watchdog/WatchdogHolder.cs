@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using ClusterPortal.Agent.Linux.Interop;
 using ClusterPortal.Agent.Linux.Processes;
@@ -82,11 +81,7 @@ internal sealed class WatchdogHolder(string path, FileDescriptor device)
     }
 
     /// <summary>Polls for as long as a killed holder may take to exit.</summary>
-    public static void WaitForExit(Func<bool> exited)
-    {
-        for (var began = Stopwatch.GetTimestamp(); !exited() && Stopwatch.GetElapsedTime(began) < LongestExit;)
-            Thread.Sleep(1);
-    }
+    public static void WaitForExit(Func<bool> exited) => Polling.Until(exited, LongestExit, TimeSpan.FromMilliseconds(1));
 
     // systemd's last phase kills every process except those whose argv[0] begins with @. Later versions must find this command line.
     private static string[] Arguments(string path) => ["@clusterportal-watchdog", "-c", "trap '' HUP INT TERM; read line", path];
