@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Linux;
 
 /// <summary>
 /// All that the agent asks of the kernel, in the network namespace it runs in. Two implementations pass one contract test suite:
-/// <c>LinuxKernel</c> speaks netlink, <c>MemoryKernel</c> keeps everything in memory.
+/// <c>LinuxKernel</c> speaks netlink, and the tests' <c>MemoryKernel</c> keeps everything in memory.
 /// Calls are synchronous, made from the agent's own threads, never the thread pool; each is safe from any thread.
 /// A refusal is a <see cref="KernelException"/> that says what was asked, of what, and why not.
 /// </summary>

@@ -32,7 +32,7 @@ internal static partial class Startup
         events.Emit(EventKind.AgentStarted, state.Damage.Count > 0 ? EventSeverity.Warning : EventSeverity.Info, data);
     }
 
-    /// <summary>Runs the code of a failover once, so that a real one does not wait for the compiler.</summary>
+    /// <summary>Runs the core's part of a failover once, so that the loop later waits for neither the compiler nor the disk.</summary>
     public static void WarmUp(ClusterTopology? topology, string node, IKernel kernel)
     {
         Rehearse(topology, node, kernel);
@@ -43,10 +43,9 @@ internal static partial class Startup
 
     private static void Rehearse(ClusterTopology? topology, string node, IKernel kernel)
     {
-        TakeoverRehearsal.Play();
+        Rehearsal.Play(topology);
         if (topology is null)
             return;
-        Rehearsal.Play(topology);
         // The first reading of links and routes is slow too.
         ServiceAddresses.ResolveAll([.. AddressGate.VipsOf(topology, node).Take(1).Select(r => r with { Interface = null })], kernel);
     }

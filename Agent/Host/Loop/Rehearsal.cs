@@ -27,7 +27,16 @@ internal sealed class Rehearsal
     // Three nodes run the same code as sixteen.
     private Rehearsal(ClusterTopology topology) => _topology = topology with { Nodes = [.. topology.Nodes.OrderByDescending(node => node.Roles.Contains(NodeRole.Director)).Take(3)] };
 
-    public static void Play(ClusterTopology topology) => new Rehearsal(topology).Play();
+    /// <param name="topology">Null: the agent has no revision yet.</param>
+    public static void Play(ClusterTopology? topology) => new Rehearsal(topology ?? Sample()).Play();
+
+    private static ClusterTopology Sample() => new()
+    {
+        Name = "sample",
+        Nodes = [new Node { Name = "a" }, new Node { Name = "b" }, new Node { Name = "c" }],
+        Paths = [new HeartbeatPath { Name = "lan", Kind = PathKind.Unicast }],
+        Groups = [new Group { Name = "vip", Resources = [new IpResource { Name = "ip", Address = "192.0.2.1" }] }],
+    };
 
     private void Play()
     {

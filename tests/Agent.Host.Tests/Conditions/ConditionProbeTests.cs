@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

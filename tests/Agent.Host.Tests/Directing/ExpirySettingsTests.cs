@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Linux.Memory;
 
 namespace ClusterPortal.Agent.Host.Tests.Directing;
 

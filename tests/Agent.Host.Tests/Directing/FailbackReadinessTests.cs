@@ -5,7 +5,6 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Readiness;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -6,7 +6,6 @@ using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

@@ -6,7 +6,6 @@ using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Logging.Abstractions;

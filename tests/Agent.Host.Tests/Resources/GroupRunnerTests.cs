@@ -6,7 +6,6 @@ using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Tests.Programs;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

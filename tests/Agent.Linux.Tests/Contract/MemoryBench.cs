@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,4 +1,6 @@
-namespace ClusterPortal.Agent.Linux.Memory;
+using ClusterPortal.Agent.Linux;
+
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryTunnels : ITunnels
 {

@@ -1,9 +1,10 @@
 using System.Net;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryGate(MemoryClock clock) : IGate
 {

@@ -1,6 +1,7 @@
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Interop;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryRoutes : IRoutes
 {

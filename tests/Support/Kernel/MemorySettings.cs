@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Linux;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Every setting is there, and 0 at first.</summary>
 internal sealed class MemorySettings : ISettings

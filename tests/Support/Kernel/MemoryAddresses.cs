@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Route;
 using ClusterPortal.Shared.Networking;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IAddresses
 {

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Linux;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryAnnouncer(MemoryLinks links) : IAnnouncer
 {

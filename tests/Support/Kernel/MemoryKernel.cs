@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
+using ClusterPortal.Agent.Linux.Memory;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>A kernel of one node in memory, with the real one's semantics and errors. Time is the given provider's.</summary>
 public sealed class MemoryKernel : IKernel

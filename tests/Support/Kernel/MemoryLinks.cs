@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Interop;
 
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 internal sealed class MemoryLinks(IReadOnlyList<Link> links) : ILinks
 {

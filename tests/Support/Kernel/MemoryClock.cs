@@ -1,4 +1,4 @@
-namespace ClusterPortal.Agent.Linux.Memory;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>Time since the clock was made, by the monotonic half of a <see cref="TimeProvider"/>.</summary>
 internal sealed class MemoryClock(TimeProvider time)
