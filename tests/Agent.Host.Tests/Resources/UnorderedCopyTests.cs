@@ -40,7 +40,7 @@ public sealed class UnorderedCopyTests : IDisposable
         _hosts.WaitForStatus(2, "confirm-fenced a");
 
         _hosts.Revise(3, topology with { Nodes = [.. topology.Nodes.Skip(1)] });
-        _hosts.Until(() => _hosts.Report(2)?.Placement is [{ Remedies: [{ Action: "confirm-fenced", Node: "a" }] }], "nothing waits");
+        _hosts.Until(() => _hosts.TryReport(2)?.Placement is [{ Remedies: [{ Action: "confirm-fenced", Node: "a" }] }], "nothing waits");
         Assert.Empty(_hosts.Lines(2, "log"));
 
         _hosts.PowerOff(1);
@@ -57,7 +57,7 @@ public sealed class UnorderedCopyTests : IDisposable
         File.WriteAllText(_hosts.Own(1, "slow"), "");
 
         _hosts.Revise(3, topology with { Nodes = [.. topology.Nodes.Skip(1)] });
-        _hosts.Until(() => _hosts.Report(2)?.Placement is [{ Remedies: [{ Action: "confirm-fenced", Node: "a" }] }], "nothing waits");
+        _hosts.Until(() => _hosts.TryReport(2)?.Placement is [{ Remedies: [{ Action: "confirm-fenced", Node: "a" }] }], "nothing waits");
         Assert.Empty(_hosts.Lines(2, "log"));
 
         File.Delete(_hosts.Own(1, "slow"));
@@ -70,9 +70,9 @@ public sealed class UnorderedCopyTests : IDisposable
         _folder.Dispose();
     }
 
-    private GroupState? State(int host) => _hosts.Report(host)?.Groups is [var group, ..] ? group.State : null;
+    private GroupState? State(int host) => _hosts.TryReport(host)?.Groups is [var group, ..] ? group.State : null;
 
-    private List<string> Faults(int host) => [.. NodeFaults.Of(_hosts.Report(host) is { } report ? [report] : []).Select(f => f.Code)];
+    private List<string> Faults(int host) => [.. NodeFaults.Of(_hosts.TryReport(host) is { } report ? [report] : []).Select(f => f.Code)];
 
     private ClusterTopology Topology()
     {
