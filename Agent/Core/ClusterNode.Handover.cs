@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core;
@@ -32,10 +32,10 @@ public sealed partial class ClusterNode
             HighestTerm = _views.Floor,
             Standby = _node.Standby,
             Ping = new PingScoreChanged(_node.PingScore) { QuorumGroupAnswers = _node.ReachesPing },
-            Promises = promises,
+            OpenGrants = promises,
             Peers = Peers(),
             Groups = groups,
-            Wishes = wishes,
+            Moves = wishes,
         };
     }
 
@@ -49,7 +49,7 @@ public sealed partial class ClusterNode
         foreach (var other in _node.Up)
         {
             var peer = _node.Peer(other);
-            peers.Add(new PeerHandover(_node.Name(other), buffer[..HeartbeatCodec.Encode(peer.Last!, Roster, buffer)], peer.HeardAt, peer.EchoedSentAt));
+            peers.Add(new PeerHandover(_node.Name(other), buffer[..HeartbeatCodec.Encode(peer.Last!, Roster, buffer)], peer.ReceivedAt, peer.EchoedSentAt));
         }
 
         return peers;
@@ -69,18 +69,18 @@ public sealed partial class ClusterNode
         foreach (var peer in handover.Peers)
         {
             if (HeartbeatCodec.Decode(peer.Packet, Roster, out _) is { } last)
-                _node.Peer(last.Sender).Resume(last, peer.HeardAt, Instant.Max(peer.EchoedSentAt, excused));
+                _node.Peer(last.Sender).Resume(last, peer.ReceivedAt, Instant.Max(peer.EchoedSentAt, excused));
         }
 
         _node.Sent.Outlasts(handover.LongestLeaseEnd);
-        foreach (var (name, until) in handover.Promises)
+        foreach (var (name, until) in handover.OpenGrants)
         {
             if (Roster.IndexOf(name) is >= 0 and var other)
                 _support.Keep(other, until);
         }
 
         _groups.TakeOver(handover.Groups);
-        foreach (var (group, target) in handover.Wishes)
+        foreach (var (group, target) in handover.Moves)
             _coordinator.Moves.Ask(group, Roster.IndexOf(target));
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core;
@@ -6,7 +7,7 @@ namespace ClusterPortal.Agent.Core;
 public sealed partial class ClusterNode
 {
     /// <summary>With the no-quorum policies freeze and ignore what runs goes on: nobody takes over without fencing this node.</summary>
-    private bool RenewsItself => _node.Quorum.GoesOn && _groups.Running > 0;
+    private bool RenewsItself => _node.Quorum.RunsWithoutQuorum && _groups.Running > 0;
 
     /// <summary>A node that renews its own lease does so before the end, because the VIP filter cannot renew one that is over.</summary>
     private Instant LeaseDue => RenewsItself ? LeaseEnd - _node.HalfKeepalive : LeaseEnd;
@@ -15,7 +16,7 @@ public sealed partial class ClusterNode
     {
         if (_hadLease && LeaseDue <= _node.Now)
             EndLease();
-        else if (!_hadLease && _node.Now >= _mayRunLeaselessUntil && !_node.Quorum.GoesOn && _groups.StopAll("lease-lost"))
+        else if (!_hadLease && _node.Now >= _mayRunLeaselessUntil && !_node.Quorum.RunsWithoutQuorum && _groups.StopAll("lease-lost"))
             _mayRunLeaselessUntil = Instant.Never;
         else
             return;

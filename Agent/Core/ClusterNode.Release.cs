@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core;
 
@@ -29,7 +28,7 @@ public sealed partial class ClusterNode
         var excluded = _node.Quorum.Exclusive && !elsewhere.IsEmpty && !_node.Quorum.Quorate(_node.Up.With(_node.Self) - elsewhere);
         // A machine whose clock stood still may believe in a lease that is long over: a quorum in later views knows better.
         var outvoted = !elsewhere.IsEmpty && _node.Quorum.Quorate(elsewhere);
-        _evicted = !_node.Quorum.GoesOn && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
+        _evicted = !_node.Quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
         if (_evicted)
             _groups.StopAll("view-without-me");
 
@@ -83,9 +82,9 @@ public sealed partial class ClusterNode
         return true;
     }
 
-    private bool HasGrantToMe(Wire.Heartbeat packet)
+    private bool HasGrantToMe(Heartbeat packet)
     {
-        foreach (var promise in packet.Promises)
+        foreach (var promise in packet.OpenGrants)
         {
             if (promise.Node == _node.Self)
                 return true;

@@ -1,4 +1,5 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core;
@@ -83,7 +84,7 @@ public sealed partial class ClusterNode
         {
             Node = _node.Name(other),
             Up = _node.Up.Contains(other),
-            LastHeardMs = peer.Last is null ? null : (now - peer.HeardAt).TotalMilliseconds,
+            LastHeardMs = peer.Last is null ? null : (now - peer.ReceivedAt).TotalMilliseconds,
             Missed = peer.MissedInAll,
             Life = peer.Life,
             Paths = paths,
@@ -92,7 +93,7 @@ public sealed partial class ClusterNode
 
     private PathReport Path(Peer peer, int path, Instant now)
     {
-        var heardAt = peer.Paths.HeardAt(path);
+        var heardAt = peer.Paths.ReceivedAt(path);
         var fresh = heardAt is { } at && at + _node.Deadtime > now;
         return new PathReport
         {

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Quorum;
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core;
 
@@ -9,7 +7,7 @@ namespace ClusterPortal.Agent.Core;
 public sealed partial class ClusterNode
 {
     private readonly ImmutableArray<Echo>.Builder _echoes = ImmutableArray.CreateBuilder<Echo>();
-    private readonly ImmutableArray<Promise>.Builder _promises = ImmutableArray.CreateBuilder<Promise>();
+    private readonly ImmutableArray<OpenGrant>.Builder _promises = ImmutableArray.CreateBuilder<OpenGrant>();
 
     /// <summary>With every keepalive, for polls, and the moment there is news; news beyond all measure waits for the keepalive.</summary>
     private void Send()
@@ -48,7 +46,7 @@ public sealed partial class ClusterNode
         if (_released)
             _node.Sent.Release();
         var echoes = Echoes();
-        var promises = Promises();
+        var promises = OpenGrants();
         return new Heartbeat
         {
             Sender = _node.Self,
@@ -64,7 +62,7 @@ public sealed partial class ClusterNode
             Partition = _connectivity.Partition,
             Standby = _node.Standby,
             FenceMe = _groups.FenceMe,
-            Farewell = _departure.Done && _groups.Running == 0, // maintenance may leave something
+            ShutDown = _departure.Done && _groups.Running == 0, // maintenance may leave something
             // Who goes on without quorum goes on feeding it.
             Watchdog = _node.Quorum.FencingGates || WatchdogSuspended ? TimeSpan.Zero : Watchdog,
             ReachesPing = _node.ReachesPing,
@@ -72,12 +70,12 @@ public sealed partial class ClusterNode
             VotesClosed = _node.Quorum.Closed,
             PingScore = _node.PingScore,
             Echoes = echoes,
-            Promises = promises,
+            OpenGrants = promises,
             LeaseReleased = _released,
             AcceptsRelease = !promises.IsEmpty,
             Groups = _groups.Words(),
             Orders = _coordinator.Orders,
-            LongestPromise = _support.Longest > LeaseMath.Promise(lease) ? _support.Longest : TimeSpan.Zero,
+            LongestGrant = _support.Longest > LeaseMath.Grant(lease) ? _support.Longest : TimeSpan.Zero,
             Replicas = _replicas.Entries,
             Moves = _coordinator.Moves.Words,
             Fenced = _fencing.Words(),
@@ -93,24 +91,24 @@ public sealed partial class ClusterNode
         {
             var peer = _node.Peer(other);
             var paths = peer.Paths.Fresh(_node.Now, _node.Deadtime);
-            if (peer.Candidate is { } candidate && peer.CandidateHeardAt >= peer.HeardAt)
-                _echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Supported: false, _node.Now - peer.CandidateHeardAt, paths));
+            if (peer.Candidate is { } candidate && peer.CandidateHeardAt >= peer.ReceivedAt)
+                _echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Granted: false, _node.Now - peer.CandidateHeardAt, paths));
             else if (peer.Last is { } last)
-                _echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _support.Promise(other, last, peer.HeardAt), _node.Now - peer.HeardAt, paths));
+                _echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _support.TryGrant(other, last, peer.ReceivedAt), _node.Now - peer.ReceivedAt, paths));
             else if (peer.Remembered is { } life) // testimony alone: no packet has the sequence 0
-                _echoes.Add(new Echo(other, life.Incarnation, Sequence: 0, Supported: false, TimeSpan.Zero, paths));
+                _echoes.Add(new Echo(other, life.Incarnation, Sequence: 0, Granted: false, TimeSpan.Zero, paths));
         }
 
         return _echoes.ToImmutable();
     }
 
-    private ImmutableArray<Promise> Promises()
+    private ImmutableArray<OpenGrant> OpenGrants()
     {
         _promises.Clear();
         foreach (var other in _node.Known.Without(_node.Self) - _views.Accepted.Members)
         {
             if (_support.PromisedUntil(other) is var until && until > _node.Now)
-                _promises.Add(new Promise(other, until - _node.Now));
+                _promises.Add(new OpenGrant(other, until - _node.Now));
         }
 
         return _promises.ToImmutable();

@@ -1,8 +1,12 @@
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Coordination;
+using ClusterPortal.Agent.Core.Fencing;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Agent.Core.Replication;
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Shutdown;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -20,13 +24,13 @@ public sealed partial class ClusterNode
     private readonly NodeContext _node;
     private readonly Connectivity _connectivity;
     private readonly ViewAgreement _views;
-    private readonly Support _support;
+    private readonly LeaseGrants _support;
     private readonly LocalGroups _groups;
     private readonly Clones _clones;
     private readonly Notifications _notifications;
-    private readonly Fencing _fencing;
+    private readonly Fencer _fencing;
     private readonly Coordinator _coordinator;
-    private readonly LastLives _lastLives;
+    private readonly AbsentNodes _lastLives;
     private readonly Replicas _replicas;
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
@@ -62,20 +66,20 @@ public sealed partial class ClusterNode
         Watchdog = start.Watchdog;
         var rule = new QuorumRule(start.Topology, Roster, start.Revision);
         var quarantine = Quarantine(start, rule);
-        var onDisk = start.Persisted?.LongestPromise ?? TimeSpan.Zero;
+        var onDisk = start.Persisted?.LongestGrant ?? TimeSpan.Zero;
         _node.Quorum = new Electorate(_node, rule, start.Persisted?.Votes, now + quarantine);
         _connectivity = new Connectivity(_node);
         _views = new ViewAgreement(_node, start.Persisted?.TermCeiling ?? 0);
-        _support = new Support(_node, onDisk, start.Persisted?.Promised ?? [], start.Handover is null || OneVoteIsEnough(start, rule) || !Remembers(start) ? quarantine : TimeSpan.Zero)
+        _support = new LeaseGrants(_node, onDisk, start.Persisted?.Grantees ?? [], start.Handover is null || OneVoteIsEnough(start, rule) || !Remembers(start) ? quarantine : TimeSpan.Zero)
         {
-            Forgetful = !Remembers(start),
+            GrantsUnknown = !Remembers(start),
         };
         _groups = new LocalGroups(_node);
         _clones = new Clones(_node, _groups);
         _notifications = new Notifications(_node, _groups, start.Handover);
-        _fencing = new Fencing(_node, _groups);
+        _fencing = new Fencer(_node, _groups);
         _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
-        _lastLives = new LastLives(_node, _support, _fencing, start.Persisted?.LastLives ?? []);
+        _lastLives = new AbsentNodes(_node, _support, _fencing, start.Persisted?.AbsentNodes ?? []);
         _replicas = new Replicas(_node, _views, start.Persisted?.Replicas ?? []);
         _departure = new Departure(_node, _views, _groups, _coordinator);
         _withdrawal = new Withdrawal(_node, _views, _groups, _departure);
@@ -108,7 +112,7 @@ public sealed partial class ClusterNode
     public IReadOnlyList<QuorumRule> QuorumRules => _node.Quorum.Counted;
 
     /// <summary>The packet is the newest that this node believes of its sender.</summary>
-    public bool Believes(Heartbeat packet) => packet is not null && ReferenceEquals(_node.Peer(packet.Sender).Last, packet);
+    public bool IsLatest(Heartbeat packet) => packet is not null && ReferenceEquals(_node.Peer(packet.Sender).Last, packet);
 
     /// <summary>It has left the cluster because its disk fails. Only a new incarnation can return.</summary>
     public bool Withdrawn => _withdrawal.Done;
@@ -146,7 +150,7 @@ public sealed partial class ClusterNode
         EndLeaseWhenDue();
         var follows = input switch
         {
-            PacketHeard heard => Hear(heard),
+            PacketReceived heard => Hear(heard),
             Tick => _waits ? Consequence.Any : Consequence.Lease,
             _ => Consequence.Any,
         };
@@ -183,11 +187,11 @@ public sealed partial class ClusterNode
     {
         switch (input)
         {
-            case RevisionHeld revision: Follow(revision); break;
+            case RevisionStored revision: Follow(revision); break;
             case GroupResult or GroupFailure or ResourceEnded or ProbeResult or MigrationResult: TakeResult(input); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case DiskChanged disk: _withdrawal.DiskFails = disk.Fails; break;
-            case GateLost: LoseLease("gate-lost"); break;
+            case FilterExpired: LoseLease("gate-lost"); break;
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: _coordinator.Moves.Ask(move.Group, move.Target is null ? -1 : Roster.IndexOf(move.Target)); break;
             case CleanupRequested cleanup: _groups.Cleanup(cleanup.Group); break;
@@ -235,7 +239,7 @@ public sealed partial class ClusterNode
             Take(input);
     }
 
-    private void Follow(RevisionHeld revision)
+    private void Follow(RevisionStored revision)
     {
         if (revision.Number <= Revision)
         {
@@ -277,7 +281,7 @@ public sealed partial class ClusterNode
     private TimeSpan Quarantine(NodeStart start, QuorumRule rule)
     {
         var initdead = TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
-        var longest = start.Persisted?.LongestPromise ?? LeaseMath.Promise(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + PromiseMargin);
+        var longest = start.Persisted?.LongestGrant ?? LeaseMath.Grant(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + PromiseMargin);
         return initdead > longest && (!Remembers(start) || OneVoteIsEnough(start, rule)) ? initdead : longest;
     }
 
@@ -285,7 +289,7 @@ public sealed partial class ClusterNode
     private static bool OneVoteIsEnough(NodeStart start, QuorumRule declared) =>
         !declared.Exclusive || (start.Persisted?.Votes is { } votes && (votes.Agreed.Traits | (votes.Pending?.Traits ?? QuorumTraits.None)).HasFlag(QuorumTraits.AnyVote));
 
-    private static bool Remembers(NodeStart start) => start.Persisted is { Forgetful: false };
+    private static bool Remembers(NodeStart start) => start.Persisted is { GrantsUnknown: false };
 
     private void SetStandby(StandbyChanged standby)
     {
@@ -390,10 +394,10 @@ public sealed partial class ClusterNode
             return;
         _node.Effects.Add(new PersistState(new StatePersisted(_views.CeilingAsked, _support.Longest)
         {
-            Promised = _support.Names,
+            Grantees = _support.Names,
             Votes = _node.Quorum.Record,
-            Forgetful = _support.Forgetful,
-            LastLives = _lastLives.Asked,
+            GrantsUnknown = _support.GrantsUnknown,
+            AbsentNodes = _lastLives.Asked,
             Replicas = _replicas.ToStore,
             Removed = _node.Removed.Stored,
             Nodes = _node.Removed.Nodes,

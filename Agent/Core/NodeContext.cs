@@ -1,5 +1,7 @@
-using ClusterPortal.Agent.Core.Failover;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Fencing;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -18,7 +20,7 @@ internal sealed class NodeContext
         SetTopology(start.Topology, start.Revision);
         HasWatchdog = start.Watchdog > TimeSpan.Zero;
         Self = roster.Add(start.Name);
-        foreach (var name in start.Persisted?.Promised ?? [])
+        foreach (var name in start.Persisted?.Grantees ?? [])
         {
             if (roster.Add(name) is >= 0 and var promised)
                 Known = Known.With(promised);
@@ -41,7 +43,7 @@ internal sealed class NodeContext
 
     public long Revision { get; private set; }
 
-    public Composition Composition { get; } = new();
+    public RevisionHistory Composition { get; } = new();
 
     public GroupOrder Order { get; private set; } = null!;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;

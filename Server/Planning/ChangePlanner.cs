@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -128,7 +128,7 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     private string? MigratesTo(Resource resource) =>
         resource is VmResource
             && after.Groups.FirstOrDefault(g => LiveMigration.MachineOf(g.Resources)?.Name == resource.Name) is { } group
-        && before.Groups.FirstOrDefault(g => g.Name == group.Name) is { } was && Holding.Kept(was.Resources, group.Resources) > 0
+        && before.Groups.FirstOrDefault(g => g.Name == group.Name) is { } was && GroupHash.Kept(was.Resources, group.Resources) > 0
         && RunnerOf(group.Name) is { } source && predicted.FirstOrDefault(p => p.Group == group.Name)?.After is { } target
             && target != source
             ? target
@@ -140,10 +140,10 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     private int Untouched(string group, IReadOnlyList<Resource> was, IReadOnlyList<Resource> now)
     {
         if (was.Count <= now.Count)
-            return Holding.Kept(was, now);
+            return GroupHash.Kept(was, now);
         var needed = after.Groups.Any(other => RunnerOf(other.Name) is not null
             && other.Constraints.Any(c => c.Group == group && c.Kind != ConstraintKind.Apart && c.Optional != true));
-        return needed && was.Skip(now.Count).Any(resource => !resource.EndsWithLease) ? 0 : Holding.Kept(now, was);
+        return needed && was.Skip(now.Count).Any(resource => !resource.EndsWithLease) ? 0 : GroupHash.Kept(now, was);
     }
 
     private static List<PlannedStep> Bounded(IEnumerable<PlannedStep> steps)

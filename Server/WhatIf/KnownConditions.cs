@@ -1,6 +1,5 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -84,7 +84,7 @@ internal sealed class VirtualCluster
         _topology = topology;
         _revision++;
         foreach (var node in Nodes)
-            node.Take(topology.Nodes.Any(n => n.Name == node.Name) ? new RevisionHeld(topology, _revision, (ulong)_revision) : new StopRequested()); // who is left out hands over
+            node.Take(topology.Nodes.Any(n => n.Name == node.Name) ? new RevisionStored(topology, _revision, (ulong)_revision) : new StopRequested()); // who is left out hands over
     }
 
     public void Run(TimeSpan time) => IsWhole = IsWhole && Time.Run(time, MostSteps);

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 
@@ -60,7 +61,7 @@ internal sealed class VirtualNode : IdealHost
     public void Hear(byte[] packet)
     {
         if (IsOn && HeartbeatCodec.Decode(packet, _core.Roster, out _) is { } heard)
-            Take(new PacketHeard(heard, Path: 0));
+            Take(new PacketReceived(heard, Path: 0));
     }
 
     public override void Handle(SendHeartbeat effect) =>

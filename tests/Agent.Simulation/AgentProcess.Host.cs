@@ -1,6 +1,6 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -32,7 +32,7 @@ public sealed partial class AgentProcess : IEventSink
         {
             _machine.Kernel.FlushUnseen = false;
             _gate.Repair();
-            _repairAt = _cluster.Scheduler.Now + AddressGate.RepairPause.Ticks;
+            _repairAt = _cluster.Scheduler.Now + VipFilterControl.RepairPause.Ticks;
         }));
     }
 

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Contracts;
@@ -24,7 +25,7 @@ public sealed partial class AgentProcess
     private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
     private readonly KeyChoice _keys = new();
     private readonly List<int> _sealWith = [];
-    private readonly AddressGate _gate;
+    private readonly VipFilterControl _gate;
     private readonly GroupRunner _groups;
     private readonly Action _pump;
     private HeartbeatReader? _reader;
@@ -43,7 +44,7 @@ public sealed partial class AgentProcess
         Lease = new LeaseWitness(this);
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
         _needs = new HostNeeds(_addresses.Places, () => null);
-        _gate = new AddressGate(_filter, _addresses, this);
+        _gate = new VipFilterControl(_filter, _addresses, this);
         _groups = new GroupRunner(_addresses, _gate, _addresses, _programs, new RunnerPorts(OnLoop, Answer, (_, _) => { }));
         Decisions = new DecisionChecker(this);
         _pump = Pump;
@@ -233,9 +234,9 @@ public sealed partial class AgentProcess
             case NodeInput input:
                 if (input is not Tick)
                     _cluster.Trace.Write(_machine.Name, $"        {input}");
-                if (input is RevisionHeld revision)
+                if (input is RevisionStored revision)
                     _gate.Install(revision.Topology, _machine.Name);
-                if (input is RevisionHeld or GroupResult)
+                if (input is RevisionStored or GroupResult)
                     _gate.Tidy(_addresses.Set);
                 Step(input);
                 break;
@@ -248,15 +249,15 @@ public sealed partial class AgentProcess
             _reader = _cluster.Network.ReaderFor(Core.Roster);
         if (!_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
             return;
-        _keys.Heard(heartbeat.Sender, packet.Key, _machine.Now);
+        _keys.Received(heartbeat.Sender, packet.Key, _machine.Now);
         if (_machine.Outdated)
             heartbeat = FirstVersion(heartbeat);
         if (_cluster.LogPackets)
             _cluster.Trace.Write(_machine.Name, $"    <= {Core.Roster[heartbeat.Sender]} #{heartbeat.Sequence} path {path}");
-        var news = !Core.Believes(heartbeat);
+        var news = !Core.IsLatest(heartbeat);
         Lease.Hear(heartbeat);
-        Step(new PacketHeard(heartbeat, path));
-        if (news && Core.Believes(heartbeat))
+        Step(new PacketReceived(heartbeat, path));
+        if (news && Core.IsLatest(heartbeat))
             Lease.Believe(heartbeat);
     }
 
@@ -370,7 +371,7 @@ public sealed partial class AgentProcess
 
     private static Heartbeat FirstVersion(Heartbeat packet) => packet with
     {
-        LongestPromise = TimeSpan.Zero,
+        LongestGrant = TimeSpan.Zero,
         Moves = [],
         Fenced = [],
         Polls = default,

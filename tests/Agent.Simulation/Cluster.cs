@@ -1,6 +1,5 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,6 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -62,7 +60,7 @@ internal sealed class DecisionChecker(AgentProcess process)
             throw Broken("makes a view of its own without reaching the gateway", 6);
         if (members != packet.Partition)
             throw Broken("accepts a view that is not the partition that it sees", 6);
-        if (!packet.Promises.IsEmpty && packet.Echoes.Any(echo => echo.Supported && !_accepted.Members.Contains(echo.Peer)))
+        if (!packet.OpenGrants.IsEmpty && packet.Echoes.Any(echo => echo.Granted && !_accepted.Members.Contains(echo.Peer)))
             throw Broken("supports a new member while a promise to a node outside is open", 2);
     }
 
@@ -81,7 +79,7 @@ internal sealed class DecisionChecker(AgentProcess process)
     {
         foreach (var order in packet.Orders)
         {
-            if (order.Holds != 0 && _sent.Orders.Any(was => was.Group == order.Group && was.Holds != 0 && was.Target != order.Target && Math.Min(was.Target, order.Target) >= 0))
+            if (order.Hash != 0 && _sent.Orders.Any(was => was.Group == order.Group && was.Hash != 0 && was.Target != order.Target && Math.Min(was.Target, order.Target) >= 0))
                 throw Broken($"orders {order.Group} to a second node without taking the first order back", 1);
         }
     }
@@ -114,7 +112,7 @@ internal sealed class DecisionChecker(AgentProcess process)
     /// <summary>With safety fast nobody waits for the lifetime of an address.</summary>
     private TimeSpan Outlasts(Machine other) => other.Topology.Safety == Safety.Fast ? process.Cluster.KernelLateness : other.Kernel.Lateness;
 
-    private static bool Idle(GroupWord word) => word.State is GroupState.Stopped or GroupState.Failed;
+    private static bool Idle(GroupEntry word) => word.State is GroupState.Stopped or GroupState.Failed;
 
     private static bool RestsOnPromises(AgentProcess agent) => agent.Core.QuorumRules.All(rule => rule.Traits == QuorumTraits.None);
 }

@@ -1,6 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -30,15 +28,15 @@ public sealed class LeaseWitness(AgentProcess process)
         get
         {
             Reckon();
-            return GoesOn ? Instant.Never : _until;
+            return RunsWithoutQuorum ? Instant.Never : _until;
         }
     }
 
     /// <summary>Promises only grow, so it is enough to count them when somebody asks, and before other votes count.</summary>
     /// <remarks>What a node gave itself while it could go on without quorum lasts: a change of that waits for longer.</remarks>
-    public void Reckon() => _until = Instant.Max(Instant.Max(_until, WithQuorum(_promisedUntil)), GoesOn ? _process.Core.LeaseEnd : Instant.Past);
+    public void Reckon() => _until = Instant.Max(Instant.Max(_until, WithQuorum(_promisedUntil)), RunsWithoutQuorum ? _process.Core.LeaseEnd : Instant.Past);
 
-    private bool GoesOn => _process.Core.QuorumRules.All(rule => rule.Traits.HasFlag(QuorumTraits.GoesOn));
+    private bool RunsWithoutQuorum => _process.Core.QuorumRules.All(rule => rule.Traits.HasFlag(QuorumTraits.RunsWithoutQuorum));
 
     /// <summary>
     /// The least that was due to the node, as it was known some time ago: a host needs a moment to act. A packet may ask for more than the
@@ -135,7 +133,7 @@ public sealed class LeaseWitness(AgentProcess process)
     }
 
     private (Instant Asked, Instant Due)? Promise(Heartbeat packet) =>
-        packet.EchoOf(_self, _process.Incarnation) is { Supported: true, Sequence: var sequence } && _sent[sequence % SentKept] is var mine && mine.Sequence == sequence
+        packet.EchoOf(_self, _process.Incarnation) is { Granted: true, Sequence: var sequence } && _sent[sequence % SentKept] is var mine && mine.Sequence == sequence
             && sequence > _releasedUpTo
             ? (mine.Asked, mine.Due)
             : null;

@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation;
 

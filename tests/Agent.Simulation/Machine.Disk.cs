@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -15,10 +14,10 @@ public sealed partial class Machine
     public bool IsClone { get; private init; }
 
     /// <value>Votes, nodes and timing are as they were then. Else docs/operations.md has the core's state deleted after a restore.</value>
-    public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestPromise == _disk.LongestPromise
-        && _backup.LastLives.SequenceEqual(_disk.LastLives) && _backup.Replicas.SequenceEqual(_disk.Replicas)
+    public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestGrant == _disk.LongestGrant
+        && _backup.AbsentNodes.SequenceEqual(_disk.AbsentNodes) && _backup.Replicas.SequenceEqual(_disk.Replicas)
         && _backup.Nodes.SequenceEqual(_disk.Nodes, StringComparer.Ordinal)
-        && _backup.Promised.SequenceEqual(_disk.Promised) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.Forgetful;
+        && _backup.Grantees.SequenceEqual(_disk.Grantees) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.GrantsUnknown;
 
     /// <value>It refuses every write.</value>
     public bool DiskFails { get; private set; }

@@ -1,5 +1,6 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Groups;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
@@ -192,6 +193,6 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         cluster.Trace.Write(name, $"takes revision {revision + 1}");
         if (Promotables.Any())
             TellConditions();
-        Agent?.Enqueue(new RevisionHeld(Topology, revision + 1, (ulong)revision + 1));
+        Agent?.Enqueue(new RevisionStored(Topology, revision + 1, (ulong)revision + 1));
     }
 }

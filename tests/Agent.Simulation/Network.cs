@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Simulation;

@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation;
 

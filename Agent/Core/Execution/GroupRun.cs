@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 

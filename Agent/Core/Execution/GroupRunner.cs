@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -13,7 +14,7 @@ public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer
 /// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; gates on
 /// the loop's own thread, addresses on the keeper's, programs on a thread for each group. Used by the loop's thread alone.
 /// </summary>
-public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
+public sealed class GroupRunner(ILease lease, VipFilterControl gate, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
@@ -94,7 +95,7 @@ public sealed class GroupRunner(ILease lease, AddressGate gate, IAddressKeeper k
     {
         ArgumentNullException.ThrowIfNull(renewal);
         if (!gate.Renew(renewal.End))
-            ports.Answer(new GateLost());
+            ports.Answer(new FilterExpired());
     }
 
     private void Adopt(IReadOnlyList<(Group Group, uint Attempt)> groups)

@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Model;
+
 namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>The node's clock, and the end of its lease on that clock.</summary>

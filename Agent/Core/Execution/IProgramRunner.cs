@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Execution;
 

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Model;
+
 namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>
@@ -11,7 +13,7 @@ public abstract class IdealHost : IEffectHandler
     protected IdealHost()
     {
         var system = new IdealSystem(() => Now);
-        var gate = new AddressGate(system, system, system);
+        var gate = new VipFilterControl(system, system, system);
         _groups = new GroupRunner(system, gate, system, system, new RunnerPorts(Later, Answer, (_, _) => { }));
     }
 
@@ -49,7 +51,7 @@ public abstract class IdealHost : IEffectHandler
         // A hook has no effect on placement, and must not run for something that is only played.
     }
 
-    public void Handle(Replication.ReplicaStatus effect)
+    public void Handle(ReplicaStatus effect)
     {
         // A prediction takes the promotion scores from the reported conditions, which already exclude a stale copy.
     }

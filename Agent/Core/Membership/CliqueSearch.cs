@@ -1,4 +1,5 @@
 using System.Numerics;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Membership;
 

@@ -1,4 +1,5 @@
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core.Membership;
 

@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Model;
+
 namespace ClusterPortal.Agent.Core.Membership;
 
 /// <summary>

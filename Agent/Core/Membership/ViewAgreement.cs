@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Membership;
@@ -64,13 +65,13 @@ internal sealed class ViewAgreement
         member == _node.Self || (_node.Up.Contains(member) && _node.Peer(member).Last is { } last && last.Accepted == Accepted);
 
     /// <summary>Terms that others are at: mine will have to go above.</summary>
-    public void Heard(Wire.Heartbeat packet) => _highestHeard = Math.Max(_highestHeard, packet.HighestTerm);
+    public void Heard(Heartbeat packet) => _highestHeard = Math.Max(_highestHeard, packet.HighestTerm);
 
     /// <summary>
     /// The first packet believed of a peer. Views are proposed only to nodes that hear the proposer, so whatever it has proposed by now was meant for an
     /// earlier life of this node, and its orders may rest on what that life said. Those terms are refused, whatever the disk remembers.
     /// </summary>
-    public void Met(Wire.Heartbeat packet)
+    public void Met(Heartbeat packet)
     {
         if (packet.HighestTerm > Floor)
             (Floor, _node.Changed) = (packet.HighestTerm, true);

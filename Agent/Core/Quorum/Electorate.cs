@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Quorum;
 
@@ -49,10 +50,10 @@ internal sealed class Electorate
     public NodeSet Voters { get; private set; }
 
     /// <summary>Who loses quorum may go on: nobody takes over from a silent node that is not fenced.</summary>
-    public bool FencingGates => Counted.Exists(rule => Has(rule, QuorumTraits.GoesOn));
+    public bool FencingGates => Counted.Exists(rule => Has(rule, QuorumTraits.RunsWithoutQuorum));
 
     /// <summary>This node may go on without quorum: every rule that anybody may count says so.</summary>
-    public bool GoesOn => Counted.TrueForAll(rule => Has(rule, QuorumTraits.GoesOn));
+    public bool RunsWithoutQuorum => Counted.TrueForAll(rule => Has(rule, QuorumTraits.RunsWithoutQuorum));
 
     /// <summary>
     /// What the newest revision gives it: only a preference between partitions that are each enough. Everybody comes to hold the same revision, while
@@ -223,7 +224,7 @@ internal sealed class Electorate
     /// </summary>
     private bool AllWhoLoseRightsHear(QuorumRule rule, NodeSet members)
     {
-        if ((State.Agreed.Traits & ~rule.Traits & (QuorumTraits.GoesOn | QuorumTraits.AnyVote)) == QuorumTraits.None)
+        if ((State.Agreed.Traits & ~rule.Traits & (QuorumTraits.RunsWithoutQuorum | QuorumTraits.AnyVote)) == QuorumTraits.None)
             return true;
         foreach (var other in _node.Nodes - members)
         {

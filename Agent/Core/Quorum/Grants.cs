@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Quorum;
 

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Replication;
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Replication;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Wire;
@@ -54,7 +54,7 @@ public static class HeartbeatCodec
         ArgumentNullException.ThrowIfNull(roster);
         if (destination.Length < MaxLength)
             throw new ArgumentException($"A heartbeat may need {MaxLength} bytes, not {destination.Length}.", nameof(destination));
-        if (packet.Groups.Length > MaxGroups || packet.Orders.Length > MaxGroups || packet.Echoes.Length > MaxNodes || packet.Promises.Length > MaxNodes)
+        if (packet.Groups.Length > MaxGroups || packet.Orders.Length > MaxGroups || packet.Echoes.Length > MaxNodes || packet.OpenGrants.Length > MaxNodes)
             throw new ArgumentException($"A heartbeat speaks of at most {MaxNodes} nodes and {MaxGroups} groups.", nameof(packet));
         return new HeartbeatEncoder(packet, roster, destination).Encode();
     }

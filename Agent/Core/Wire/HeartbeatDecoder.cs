@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using ClusterPortal.Agent.Core.Failover;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Quorum;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Coordination;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Wire;
@@ -19,8 +17,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private ulong _used = 1;
 
     private TimeSpan _longestPromise;
-    private List<MoveWord>? _moves;
-    private List<FenceWord>? _fenced;
+    private List<MoveEntry>? _moves;
+    private List<FenceEntry>? _fenced;
     private NodeSet _polls;
     private uint _boot;
     private ImmutableArray<ReplicaEntry> _replicas = [];
@@ -45,7 +43,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var (echoes, promises) = Fresh();
         _reader.Expect(earlierBytes[layout.Fresh.End..]);
         return _reader.Refusal is null && _reader.AtEnd && _freshPlaces == layout.FreshPlaces
-            ? earlier with { Sequence = sequence, Echoes = echoes, Promises = promises }
+            ? earlier with { Sequence = sequence, Echoes = echoes, OpenGrants = promises }
             : null;
     }
 
@@ -64,7 +62,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     }
 
     /// <summary>What was added since the first version stands behind the rest, by tag in rising order, each with its length: unknown ones are passed over.</summary>
-    private void Additions(List<GroupWord> groups)
+    private void Additions(List<GroupEntry> groups)
     {
         var last = 0;
         while (_reader.Refusal is null && !_reader.AtEnd)
@@ -79,7 +77,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             var end = _reader.Position + length;
             switch (tag)
             {
-                case HeartbeatAdditions.LongestPromise: _longestPromise = _reader.Duration(); break;
+                case HeartbeatAdditions.LongestGrant: _longestPromise = _reader.Duration(); break;
                 case HeartbeatAdditions.Moves: Moves(groups, end); break;
                 case HeartbeatAdditions.Fenced: Fenced(end); break;
                 case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
@@ -97,7 +95,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         }
     }
 
-    private void Moves(List<GroupWord> groups, int end)
+    private void Moves(List<GroupEntry> groups, int end)
     {
         _moves = [];
         var seen = default(GroupSet);
@@ -108,11 +106,11 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             var number = _reader.Number();
             if (Target(out var target) && _reader.Refusal is null)
-                _moves.Add(new MoveWord(groups[group].Group, number, target));
+                _moves.Add(new MoveEntry(groups[group].Group, number, target));
         }
     }
 
-    private void Conditions(List<GroupWord> groups, int end)
+    private void Conditions(List<GroupEntry> groups, int end)
     {
         for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
         {
@@ -128,13 +126,13 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         }
     }
 
-    private void Probes(List<GroupWord> groups, int end)
+    private void Probes(List<GroupEntry> groups, int end)
     {
         for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
         {
             var group = _reader.Below(groups.Count);
             var state = (ProbeState)_reader.Below((int)ProbeState.Pending + 1);
-            var probe = new ProbeWord(state, (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(ProbeWord.AllCopies));
+            var probe = new ProbeEntry(state, (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(ProbeEntry.AllCopies));
             if (group <= last || probe == default)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             if (_reader.Refusal is null)
@@ -143,13 +141,13 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         }
     }
 
-    private void Migrations(List<GroupWord> groups, int end)
+    private void Migrations(List<GroupEntry> groups, int end)
     {
         for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
         {
             var group = _reader.Below(groups.Count);
             var migration =
-                new MigrationWord((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
+                new MigrationEntry((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
             if (group <= last || migration.State == MigrationState.None)
                 _reader.Refuse(HeartbeatCodec.Malformed);
             if (_reader.Refusal is null)
@@ -164,7 +162,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         ulong seen = 0;
         while (_reader.Refusal is null && _reader.Position < end)
         {
-            var word = new FenceWord(NewPlace(ref seen), _reader.Fixed(), _reader.Below(2) == 1, _reader.Duration());
+            var word = new FenceEntry(NewPlace(ref seen), _reader.Fixed(), _reader.Below(2) == 1, _reader.Duration());
             if (word.Node >= 0)
                 _fenced.Add(word);
         }
@@ -236,25 +234,25 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Partition = partition,
             Standby = (flags & HeartbeatFlags.Standby) != 0,
             FenceMe = (flags & HeartbeatFlags.FenceMe) != 0,
-            Farewell = (flags & HeartbeatFlags.Farewell) != 0,
+            ShutDown = (flags & HeartbeatFlags.ShutDown) != 0,
             Watchdog = watchdog,
             ReachesPing = (flags & HeartbeatFlags.ReachesPing) != 0,
             VotesClosed = (flags & HeartbeatFlags.VotesClosed) != 0,
             Votes = votes,
             PingScore = pingScore,
             Echoes = echoes,
-            Promises = promises,
+            OpenGrants = promises,
             LeaseReleased = (_release & ReleaseFlags.Released) != 0,
             AcceptsRelease = (_release & ReleaseFlags.Accepts) != 0,
             Groups = [.. groups],
             Orders = [.. orders],
-            LongestPromise = _longestPromise,
+            LongestGrant = _longestPromise,
             Moves = _moves?.ToImmutableArray() ?? [],
             Fenced = _fenced?.ToImmutableArray() ?? [],
             Polls = _polls,
             Boot = _boot,
             Replicas = _replicas,
-            Strangers = _strangers?.ToImmutableArray() ?? [],
+            UnknownNodes = _strangers?.ToImmutableArray() ?? [],
         };
     }
 
@@ -265,9 +263,9 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         return sequence;
     }
 
-    private (ImmutableArray<Echo> Echoes, ImmutableArray<Promise> Promises) Fresh()
+    private (ImmutableArray<Echo> Echoes, ImmutableArray<OpenGrant> OpenGrants) Fresh()
     {
-        var (start, echoes, promises) = (_reader.Position, Echoes(), Promises());
+        var (start, echoes, promises) = (_reader.Position, Echoes(), OpenGrants());
         _fresh = start.._reader.Position;
         return (echoes, promises);
     }
@@ -369,15 +367,15 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         return ImmutableArray.Create(echoes[..known]);
     }
 
-    private ImmutableArray<Promise> Promises()
+    private ImmutableArray<OpenGrant> OpenGrants()
     {
         var count = _reader.Below(HeartbeatCodec.MaxNodes + 1);
-        Span<Promise> promises = stackalloc Promise[count];
+        Span<OpenGrant> promises = stackalloc OpenGrant[count];
         var known = 0;
         ulong seen = 0;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
-            var promise = new Promise(NewPlace(ref seen), _reader.Duration());
+            var promise = new OpenGrant(NewPlace(ref seen), _reader.Duration());
             if (promise.Node >= 0)
                 promises[known++] = promise;
         }
@@ -386,10 +384,10 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         return ImmutableArray.Create(promises[..known]);
     }
 
-    private List<GroupWord> Groups()
+    private List<GroupEntry> Groups()
     {
         var count = _reader.Below(HeartbeatCodec.MaxGroups + 1);
-        var groups = new List<GroupWord>(count);
+        var groups = new List<GroupEntry>(count);
         var ascending = true;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
@@ -398,16 +396,16 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             if (!ascending && Names(groups, name))
                 _reader.Refuse(HeartbeatCodec.Malformed);
             var state = (GroupState)_reader.Below((int)GroupState.Blocked + 1);
-            groups.Add(new GroupWord(name, state, _reader.Number(), (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(int.MaxValue))
+            groups.Add(new GroupEntry(name, state, _reader.Number(), (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(int.MaxValue))
             {
-                Holds = (uint)_reader.Number(uint.MaxValue),
+                Hash = (uint)_reader.Number(uint.MaxValue),
             });
         }
 
         return groups;
     }
 
-    private List<Order> Orders(List<GroupWord> groups)
+    private List<Order> Orders(List<GroupEntry> groups)
     {
         var count = _reader.Below(HeartbeatCodec.MaxGroups + 1);
         var orders = new List<Order>(count);
@@ -426,13 +424,13 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             var known = Target(out var target);
             var holds = (uint)_reader.Number(uint.MaxValue);
             if (known)
-                orders.Add(new Order(group, number, target) { Holds = holds });
+                orders.Add(new Order(group, number, target) { Hash = holds });
         }
 
         return orders;
     }
 
-    private static bool Names(List<GroupWord> groups, string name)
+    private static bool Names(List<GroupEntry> groups, string name)
     {
         foreach (var word in groups)
         {

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Coordination;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core.Wire;
 
@@ -18,10 +20,10 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         Votes();
         Views();
         Echoes();
-        Promises();
+        OpenGrants();
         Groups();
         Orders();
-        LongestPromise();
+        LongestGrant();
         Moves();
         Fenced();
         Polls();
@@ -46,8 +48,8 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
             used = used.With(packet.Proposed.Id.Proposer);
         for (var i = 0; i < packet.Echoes.Length; i++)
             used = used.With(packet.Echoes[i].Peer);
-        for (var i = 0; i < packet.Promises.Length; i++)
-            used = used.With(packet.Promises[i].Node);
+        for (var i = 0; i < packet.OpenGrants.Length; i++)
+            used = used.With(packet.OpenGrants[i].Node);
         for (var i = 0; i < packet.Orders.Length; i++)
             used = packet.Orders[i].Target < 0 ? used : used.With(packet.Orders[i].Target);
 
@@ -70,7 +72,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
         _writer.Byte((byte)((packet.Standby ? HeartbeatFlags.Standby : 0)
             | (packet.Proposed == packet.Accepted ? HeartbeatFlags.SameView : 0)
             | (packet.FenceMe ? HeartbeatFlags.FenceMe : 0)
-            | (packet.Farewell ? HeartbeatFlags.Farewell : 0)
+            | (packet.ShutDown ? HeartbeatFlags.ShutDown : 0)
             | (packet.Watchdog > TimeSpan.Zero ? HeartbeatFlags.Watchdog : 0)
             | (packet.ReachesPing ? HeartbeatFlags.ReachesPing : 0)
             | (packet.VotesClosed ? HeartbeatFlags.VotesClosed : 0)));
@@ -100,7 +102,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     {
         _writer.Number((ulong)rule.Revision);
         _writer.Byte((byte)rule.Traits);
-        _writer.Number((ulong)rule.Elsewhere);
+        _writer.Number((ulong)rule.UnknownVotes);
         Set(rule.Nodes);
         // In the order of the packet's table, as the set.
         if (rule.Nodes.Contains(packet.Sender))
@@ -135,19 +137,19 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
             _writer.Byte(_places[echo.Peer]);
             _writer.Fixed(echo.Incarnation);
             _writer.Number(echo.Sequence);
-            _writer.Byte(echo.Supported ? (byte)1 : (byte)0);
+            _writer.Byte(echo.Granted ? (byte)1 : (byte)0);
             _writer.Duration(echo.Held);
             _writer.Byte(echo.Paths);
         }
     }
 
-    private void Promises()
+    private void OpenGrants()
     {
-        _writer.Byte((byte)packet.Promises.Length);
-        for (var i = 0; i < packet.Promises.Length; i++)
+        _writer.Byte((byte)packet.OpenGrants.Length);
+        for (var i = 0; i < packet.OpenGrants.Length; i++)
         {
-            _writer.Byte(_places[packet.Promises[i].Node]);
-            _writer.Duration(packet.Promises[i].Remaining);
+            _writer.Byte(_places[packet.OpenGrants[i].Node]);
+            _writer.Duration(packet.OpenGrants[i].Remaining);
         }
     }
 
@@ -162,7 +164,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
             _writer.Number(word.ObeyedTerm);
             _writer.Number(word.ObeyedNumber);
             _writer.Number((ulong)Math.Max(0, word.FailCount));
-            _writer.Number(word.Holds);
+            _writer.Number(word.Hash);
         }
     }
 
@@ -179,16 +181,16 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
                 _writer.Name(order.Group);
             _writer.Number(order.Number);
             _writer.Byte(order.Target < 0 ? HeartbeatFlags.Nowhere : _places[order.Target]);
-            _writer.Number(order.Holds);
+            _writer.Number(order.Hash);
         }
     }
 
-    private void LongestPromise()
+    private void LongestGrant()
     {
         var start = _writer.Written;
-        if (packet.LongestPromise > TimeSpan.Zero)
-            _writer.Duration(packet.LongestPromise);
-        _writer.Wrap(HeartbeatAdditions.LongestPromise, start);
+        if (packet.LongestGrant > TimeSpan.Zero)
+            _writer.Duration(packet.LongestGrant);
+        _writer.Wrap(HeartbeatAdditions.LongestGrant, start);
     }
 
     /// <summary>Additions name only what the rest speaks of: an agent that does not know them takes nothing amiss.</summary>
@@ -218,7 +220,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
             if (!_named.Contains(word.Node))
                 continue;
             _writer.Byte(_places[word.Node]);
-            _writer.Fixed(word.Life);
+            _writer.Fixed(word.Incarnation);
             _writer.Byte(word.Off ? (byte)1 : (byte)0);
             _writer.Duration(word.Since);
         }
@@ -300,7 +302,7 @@ internal ref struct HeartbeatEncoder(Heartbeat packet, Roster roster, Span<byte>
     }
 
     private readonly int PlaceOfGroup(string group) =>
-        GroupWord.PositionIn(packet.Groups.AsSpan(), group) is >= 0 and var place ? place : packet.Groups.Length;
+        GroupEntry.PositionIn(packet.Groups.AsSpan(), group) is >= 0 and var place ? place : packet.Groups.Length;
 
     private void Set(NodeSet nodes)
     {
@@ -329,13 +331,13 @@ internal static class HeartbeatFlags
     /// <summary>The time of a watchdog follows the ping score.</summary>
     public const int Watchdog = 8;
 
-    public const int Farewell = 16;
+    public const int ShutDown = 16;
 
     public const int ReachesPing = 32;
 
     public const int VotesClosed = 64;
 
-    public const int Known = Standby | SameView | FenceMe | Watchdog | Farewell | ReachesPing | VotesClosed;
+    public const int Known = Standby | SameView | FenceMe | Watchdog | ShutDown | ReachesPing | VotesClosed;
 
     /// <summary>An order's target: stopped everywhere.</summary>
     public const byte Nowhere = 0xFF;
@@ -353,7 +355,7 @@ internal static class ReleaseFlags
 /// <summary>Tags of what was added since the first version; a number is never used again.</summary>
 internal static class HeartbeatAdditions
 {
-    public const byte LongestPromise = 1;
+    public const byte LongestGrant = 1;
 
     public const byte Moves = 2;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Wire;
 
@@ -20,7 +20,7 @@ public sealed class HeartbeatReader(Roster roster)
             return HeartbeatCodec.Decode(bytes, roster, out refusal);
         refusal = null;
         var last = _last[sender] ??= new Reading();
-        if (last.Packet is { Strangers.IsEmpty: true } earlier) // a stranger may be known by now
+        if (last.Packet is { UnknownNodes.IsEmpty: true } earlier) // a stranger may be known by now
         {
             if (bytes.SequenceEqual(last.Bytes))
                 return earlier;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Wire;
 
@@ -13,7 +13,7 @@ public sealed class KeyChoice
 
     private readonly (uint Key, Instant Until)[] _spoken = new (uint, Instant)[Roster.Capacity];
 
-    public void Heard(int sender, uint key, Instant now) => _spoken[sender] = (key, now + Remembered);
+    public void Received(int sender, uint key, Instant now) => _spoken[sender] = (key, now + Remembered);
 
     /// <summary>Fills <paramref name="chosen"/> with places in the ring. The one to send with is last: who has both keys answers with it alone from then on.</summary>
     public void Choose(ReadOnlySpan<SealKey> ring, int sendWith, Instant now, List<int> chosen)

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Wire;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Wire;
 

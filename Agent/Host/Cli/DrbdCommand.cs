@@ -1,5 +1,5 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Replication;

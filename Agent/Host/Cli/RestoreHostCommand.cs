@@ -76,7 +76,7 @@ internal static class RestoreHostCommand
             return null;
         }
 
-        var vips = AddressGate.VipsOf(topology, identity.Node)
+        var vips = VipFilterControl.VipsOf(topology, identity.Node)
             .Select(vip => IPAddress.TryParse(vip.Address, out var address) ? address : IPAddress.None).ToHashSet();
         var silent = new DirectorMemory(state.DirectorFile).Notes.Addresses;
         return kernel.Addresses.List()

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

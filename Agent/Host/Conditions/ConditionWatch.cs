@@ -1,7 +1,7 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;

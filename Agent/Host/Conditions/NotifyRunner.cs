@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;

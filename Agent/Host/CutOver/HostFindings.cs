@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
@@ -38,7 +38,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly RelayClient _relayClient;
     private readonly RelayServer _relayServer;
     private readonly AddressKeeper _keeper;
-    private readonly AddressGate _gate;
+    private readonly VipFilterControl _gate;
     private readonly DuplicateWatch _duplicates;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
@@ -64,7 +64,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _diskWatch = new DiskWatch(state, Memory, _coreState, _disk);
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
-        _gate = new AddressGate(_inheritance, _lease, Events);
+        _gate = new VipFilterControl(_inheritance, _lease, Events);
         _duplicates = ComposeDuplicateWatch(parts);
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
@@ -170,7 +170,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
             Foreign = new ForeignAddresses(parts.Kernel, _keeper,
-                () => Memory.Topology is { } topology && !_inheritance.IsPending ? AddressGate.VipsOf(topology, parts.Identity.Node) : [],
+                () => Memory.Topology is { } topology && !_inheritance.IsPending ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : [],
                 parts.Loggers.CreateLogger<ForeignAddresses>()),
         };
 

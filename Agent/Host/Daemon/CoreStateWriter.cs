@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using Microsoft.Extensions.Logging;
@@ -39,10 +39,10 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
             return;
         try
         {
-            var stored = new CoreState(state.TermCeiling, state.LongestPromise.TotalMilliseconds,
-                state.Promised, state.Votes, state.Forgetful)
+            var stored = new CoreState(state.TermCeiling, state.LongestGrant.TotalMilliseconds,
+                state.Grantees, state.Votes, state.GrantsUnknown)
             {
-                LastLives = state.LastLives is [] ? null : state.LastLives,
+                LastLives = state.AbsentNodes is [] ? null : state.AbsentNodes,
                 Replicas = state.Replicas is [] ? null : state.Replicas,
                 Removed = state.Removed is [] ? null : state.Removed,
                 Nodes = state.Nodes,

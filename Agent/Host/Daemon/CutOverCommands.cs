@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Scheduling;

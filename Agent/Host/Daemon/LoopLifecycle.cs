@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Fencing;
@@ -79,7 +79,7 @@ internal sealed class LoopLifecycle(
         if (_loop is not { } loop)
             return false;
         conditions.Follow(topology, []);
-        loop.Post(new RevisionHeld(topology, revision.Number, AgentMemory.ShortHash(revision.Hash)));
+        loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash)));
         _watch?.Follow(topology);
         return true;
     }

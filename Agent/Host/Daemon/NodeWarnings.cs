@@ -13,7 +13,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The warnings of this node's status report.</summary>
 internal sealed class NodeWarnings(
     StateDirectory state, AgentMemory memory, EventLog events, LoopLifecycle loop, NodeCommands commands,
-    Director director, AddressGate gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, Func<IReadOnlyList<string>> settingsProblems)
+    Director director, VipFilterControl gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, Func<IReadOnlyList<string>> settingsProblems)
 {
     public required DiskWatch Disk { get; init; }
 

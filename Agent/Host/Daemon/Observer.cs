@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Groups;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Leaves the cluster with everything running, and has this process start again as an observer.</summary>
 internal sealed class Release(
-    IKernel kernel, Observer observer, LoopLifecycle loop, AddressKeeper keeper, AddressGate gate, ProgramRunner programs,
+    IKernel kernel, Observer observer, LoopLifecycle loop, AddressKeeper keeper, VipFilterControl gate, ProgramRunner programs,
     Replacement replacement)
 {
     /// <exception cref="CutOverException">The agent is stopping or restarting.</exception>

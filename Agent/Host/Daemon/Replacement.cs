@@ -1,6 +1,6 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Loop;
@@ -16,7 +16,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
 internal sealed partial class Replacement(
     string stateDirectory, string incarnation, LoopLifecycle loop, StateWriters writers, ReportBoard board,
-    AddressKeeper keeper, AddressGate gate, EventLog events, DiskWatch disk, ILogger log)
+    AddressKeeper keeper, VipFilterControl gate, EventLog events, DiskWatch disk, ILogger log)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);

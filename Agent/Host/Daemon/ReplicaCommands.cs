@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Scheduling;

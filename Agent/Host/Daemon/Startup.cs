@@ -47,7 +47,7 @@ internal static partial class Startup
         if (topology is null)
             return;
         // The first reading of links and routes is slow too.
-        ServiceAddresses.ResolveAll([.. AddressGate.VipsOf(topology, node).Take(1).Select(r => r with { Interface = null })], kernel);
+        ServiceAddresses.ResolveAll([.. VipFilterControl.VipsOf(topology, node).Take(1).Select(r => r with { Interface = null })], kernel);
     }
 
     [LoggerMessage(LogLevel.Warning, "ignoring damaged files in the state directory: {Damage}")]

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using System.Net;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;

@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Directing;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Directing;

@@ -1,10 +1,9 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Heartbeat;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Host.Heartbeat;
 

@@ -1,11 +1,11 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Heartbeat;
 
@@ -139,7 +139,7 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
             return Refuse(refusal);
         _readsPieces[roster[packet.Sender]] = opened.ReadsPieces;
         clock.Heard(opened.Order);
-        _choice.Heard(packet.Sender, opened.KeyId, LeaseClock.Now);
+        _choice.Received(packet.Sender, opened.KeyId, LeaseClock.Now);
         return packet;
     }
 

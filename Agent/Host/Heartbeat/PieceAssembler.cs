@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Numerics;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Host.Heartbeat;
 

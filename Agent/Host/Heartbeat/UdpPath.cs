@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux.Route;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,6 @@
 using System.Net;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -44,7 +44,7 @@ internal sealed class AddressReports(string node, LoopParts parts)
         if (!ReferenceEquals(topology, _topology))
         {
             _topology = topology;
-            _vips = [.. AddressGate.VipsOf(topology, node)
+            _vips = [.. VipFilterControl.VipsOf(topology, node)
                 .Select(r => (r, IPAddress.TryParse(r.Address, out var a) ? a : IPAddress.None))];
             _resolveAt = now;
         }

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 
@@ -35,7 +35,7 @@ public sealed partial class AgentLoop : IEffectHandler
             _parts.Notify?.Invoke(effect);
     }
 
-    void IEffectHandler.Handle(Core.Replication.ReplicaStatus effect) => _parts.ReplicaChanged?.Invoke(effect);
+    void IEffectHandler.Handle(Core.Model.ReplicaStatus effect) => _parts.ReplicaChanged?.Invoke(effect);
 
     void IEffectHandler.Handle(PersistState effect) => _parts.Persist(effect.State, () => Post(effect.State));
 

@@ -1,6 +1,7 @@
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Revisions;
@@ -89,7 +90,7 @@ public sealed partial class AgentLoop : IDisposable
     public void Post(NodeInput input) => _inbox.Post(() => _inputs.Enqueue(input));
 
     /// <summary>From any thread: a newer revision, verified and on disk.</summary>
-    public void Post(RevisionHeld revision) => _inbox.Post(() =>
+    public void Post(RevisionStored revision) => _inbox.Post(() =>
     {
         _topology = revision.Topology;
         Follow();
@@ -190,7 +191,7 @@ public sealed partial class AgentLoop : IDisposable
         _parts.Gate.Rehearse();
         var others = _parts.Inheritance.Others(_topology);
         LeftOvers.Clear(others, _start.Name, _parts.Kernel, _parts.Events, _log);
-        _parts.Keeper.Rehearse(AddressGate.VipsOf(others, _start.Name));
+        _parts.Keeper.Rehearse(VipFilterControl.VipsOf(others, _start.Name));
         foreach (var group in _topology.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
             _groups.Find(group);
         foreach (var group in _topology.Groups.Where(g => _start.Unstopped.Any(left => left.Group == g.Name)))
@@ -232,7 +233,7 @@ public sealed partial class AgentLoop : IDisposable
     {
         _traffic.Begin();
         while (_traffic.TryReceive(_node.Roster, out var packet, out var path))
-            Step(new PacketHeard(packet, path), LeaseClock.Now); // read after the packet: a promise counts from no earlier than its receipt
+            Step(new PacketReceived(packet, path), LeaseClock.Now); // read after the packet: a promise counts from no earlier than its receipt
     }
 
     // Answers that are there at once (a group without slow resources) are inputs of the same turn.

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Heartbeat;
@@ -25,7 +25,7 @@ public sealed record LoopParts
 
     public required ReportBoard Board { get; init; }
 
-    public required AddressGate Gate { get; init; }
+    public required VipFilterControl Gate { get; init; }
 
     public required AddressKeeper Keeper { get; init; }
 
@@ -65,7 +65,7 @@ public sealed record LoopParts
     public Action<NotifyGroup>? Notify { get; init; }
 
     /// <value>Must return at once.</value>
-    public Action<Core.Replication.ReplicaStatus>? ReplicaChanged { get; init; }
+    public Action<Core.Model.ReplicaStatus>? ReplicaChanged { get; init; }
 
     public required ILoggerFactory Loggers { get; init; }
 }

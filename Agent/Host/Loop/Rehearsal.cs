@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Succession;
@@ -83,7 +84,7 @@ internal sealed class Rehearsal
         foreach (var to in _nodes)
         {
             if (to != from && to.Packets.Open(_datagram.AsSpan(0, length), to.Core.Roster, out _) is { } heard)
-                _work.Enqueue(() => to.Take(new PacketHeard(heard, 0)));
+                _work.Enqueue(() => to.Take(new PacketReceived(heard, 0)));
         }
     }
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

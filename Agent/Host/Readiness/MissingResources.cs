@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Contracts;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Host.Replication;
 

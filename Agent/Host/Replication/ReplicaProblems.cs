@@ -1,4 +1,5 @@
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Replication;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
 
 namespace ClusterPortal.Agent.Host.Replication;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Groups;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

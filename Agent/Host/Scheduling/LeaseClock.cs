@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux.Time;
 
 namespace ClusterPortal.Agent.Host.Scheduling;

@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -47,10 +46,10 @@ public sealed record CoreState(
     ulong TermCeiling, double LongestPromiseMs, IReadOnlyList<string>? Promised = null, VoteRecord? Votes = null, bool Forgetful = false)
 {
     /// <value>Of nodes that are away; null: none.</value>
-    public IReadOnlyList<LastLife>? LastLives { get; init; }
+    public IReadOnlyList<AbsentNode>? LastLives { get; init; }
 
     /// <value>Null: none.</value>
-    public IReadOnlyList<Core.Replication.ReplicaRecord>? Replicas { get; init; }
+    public IReadOnlyList<Core.Model.ReplicaRecord>? Replicas { get; init; }
 
     /// <value>Removed nodes that may still run something; null: none.</value>
     public IReadOnlyList<RemovedNode>? Removed { get; init; }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -164,10 +164,10 @@ public sealed class AgentMemory
 
     private static StatePersisted Read(CoreState core) => new(core.TermCeiling, TimeSpan.FromMilliseconds(core.LongestPromiseMs))
     {
-        Promised = core.Promised ?? [],
+        Grantees = core.Promised ?? [],
         Votes = core.Votes,
-        Forgetful = core.Forgetful,
-        LastLives = core.LastLives ?? [],
+        GrantsUnknown = core.Forgetful,
+        AbsentNodes = core.LastLives ?? [],
         Replicas = core.Replicas ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],

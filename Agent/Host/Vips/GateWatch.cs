@@ -11,14 +11,14 @@ internal sealed partial class GateWatch : IDisposable
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromMilliseconds(250);
 
     private readonly IGate _filter;
-    private readonly AddressGate _gate;
+    private readonly VipFilterControl _gate;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _end = new();
     private readonly Thread _thread;
     private string? _limitation;
     private string? _refusal;
 
-    public GateWatch(IGate filter, AddressGate gate, ILogger<GateWatch> log)
+    public GateWatch(IGate filter, VipFilterControl gate, ILogger<GateWatch> log)
     {
         (_filter, _gate, _log) = (filter, gate, log);
         _thread = new Thread(Run) { Name = "filter", IsBackground = true };
@@ -46,7 +46,7 @@ internal sealed partial class GateWatch : IDisposable
                 if (_filter.Limitation is var limitation && limitation != _limitation && (_limitation = limitation) is not null)
                     LogLimited(_limitation);
                 _refusal = null;
-                _end.Token.WaitHandle.WaitOne(AddressGate.RepairPause);
+                _end.Token.WaitHandle.WaitOne(VipFilterControl.RepairPause);
                 _filter.WaitForChange(_end.Token);
             }
             catch (KernelException e)

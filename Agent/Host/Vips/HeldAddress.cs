@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
 

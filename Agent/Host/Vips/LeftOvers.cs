@@ -19,7 +19,7 @@ public static partial class LeftOvers
     {
         ArgumentNullException.ThrowIfNull(topology);
         ArgumentNullException.ThrowIfNull(kernel);
-        var managed = AddressGate.VipsOf(topology, node)
+        var managed = VipFilterControl.VipsOf(topology, node)
             .Select(r => IPAddress.TryParse(r.Address, out var address) ? address : IPAddress.None).ToHashSet();
         if (managed.Count > 0)
             ClearAddresses(managed, kernel, events, log);

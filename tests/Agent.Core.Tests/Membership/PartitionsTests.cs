@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using FsCheck;
 using FsCheck.Fluent;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 using FsCheck;
 using FsCheck.Fluent;

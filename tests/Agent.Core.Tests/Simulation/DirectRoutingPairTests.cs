@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Shared.Topology;
 

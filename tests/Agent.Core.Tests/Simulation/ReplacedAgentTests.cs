@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Model;
+
 namespace ClusterPortal.Agent.Core.Tests.Simulation;
 
 /// <summary>Planned restarts: another process takes the agent's place.</summary>

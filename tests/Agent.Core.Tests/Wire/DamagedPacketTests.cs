@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Tests.Simulation;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Simulation;
@@ -114,7 +115,7 @@ public sealed class DamagedPacketTests(ITestOutputHelper output)
             if (++_heard % 5_000 == 0)
                 _node = Start(_now);
             _now += TimeSpan.FromMilliseconds(10);
-            _node.Step(new PacketHeard(packet, 0), _now, _effects);
+            _node.Step(new PacketReceived(packet, 0), _now, _effects);
             if (_node.NextDeadline <= _now)
                 _node.Step(Tick.Instance, _now, _effects);
             _effects.Clear();

@@ -1,5 +1,4 @@
-using ClusterPortal.Agent.Core.Failover;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using FsCheck;
@@ -144,19 +143,19 @@ public sealed class HeartbeatCodecTests
             Proposed = view with { Members = NodeSet.Of(1) },
             Up = all,
             Partition = all,
-            Echoes = [.. Enumerable.Range(0, 64).Select(i => new Echo(i, 1, ulong.MaxValue, Supported: true, HeartbeatCodec.MaxDuration, 255))],
-            Promises = [.. Enumerable.Range(0, 64).Select(i => new Promise(i, HeartbeatCodec.MaxDuration))],
+            Echoes = [.. Enumerable.Range(0, 64).Select(i => new Echo(i, 1, ulong.MaxValue, Granted: true, HeartbeatCodec.MaxDuration, 255))],
+            OpenGrants = [.. Enumerable.Range(0, 64).Select(i => new OpenGrant(i, HeartbeatCodec.MaxDuration))],
             Groups = [.. Enumerable.Range(0, 255)
-                .Select(i => new GroupWord($"{i:D64}", GroupState.Blocked, ulong.MaxValue, uint.MaxValue, int.MaxValue)
+                .Select(i => new GroupEntry($"{i:D64}", GroupState.Blocked, ulong.MaxValue, uint.MaxValue, int.MaxValue)
             {
-                Holds = uint.MaxValue,
+                Hash = uint.MaxValue,
                 Eligibility = new(EligibilityState.Faulted, -Eligibility.MostWeight, Eligibility.MostCause),
                 Migration = new(MigrationState.Failed, uint.MaxValue),
             })],
             Orders = [.. Enumerable.Range(1_000, 255).Select(i => new Order($"{i:D64}", uint.MaxValue, 63))],
-            LongestPromise = HeartbeatCodec.MaxDuration,
-            Moves = [.. Enumerable.Range(0, 255).Select(i => new MoveWord($"{i:D64}", ulong.MaxValue, 63))],
-            Fenced = [.. Enumerable.Range(0, 64).Select(i => new FenceWord(i, 1, Off: true, HeartbeatCodec.MaxDuration))],
+            LongestGrant = HeartbeatCodec.MaxDuration,
+            Moves = [.. Enumerable.Range(0, 255).Select(i => new MoveEntry($"{i:D64}", ulong.MaxValue, 63))],
+            Fenced = [.. Enumerable.Range(0, 64).Select(i => new FenceEntry(i, 1, Off: true, HeartbeatCodec.MaxDuration))],
         };
 
         var bytes = Encoded(packet, roster);
@@ -181,7 +180,7 @@ public sealed class HeartbeatCodecTests
     public void Beyond_the_limits_is_the_callers_error()
     {
         var (roster, buffer) = (Packets.Roster(1), new byte[HeartbeatCodec.MaxLength]);
-        Assert.Throws<ArgumentException>(() => HeartbeatCodec.Encode(new Heartbeat { Groups = [new GroupWord(new string('a', 65), default, 0, 0, 0)] }, roster, buffer));
+        Assert.Throws<ArgumentException>(() => HeartbeatCodec.Encode(new Heartbeat { Groups = [new GroupEntry(new string('a', 65), default, 0, 0, 0)] }, roster, buffer));
         Assert.Throws<ArgumentException>(() => HeartbeatCodec.Encode(new Heartbeat(), roster, new byte[100]));
         Assert.Throws<ArgumentException>(() =>
             HeartbeatCodec.Encode(new Heartbeat { Orders = [.. Enumerable.Range(0, 256).Select(i => new Order($"{i}", 1, -1))] },

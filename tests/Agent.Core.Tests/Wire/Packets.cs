@@ -1,6 +1,4 @@
-using ClusterPortal.Agent.Core.Failover;
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using FsCheck;
@@ -56,10 +54,10 @@ internal static class Packets
                 ReachesPing = true,
                 Votes = new VoteState(262_144, Rule(41, (0, 1), (1, 1), (2, 1)), PendingTerm: 7, Rule(42, (1, 1), (2, 2))),
                 VotesClosed = true,
-                Echoes = [new Echo(0, 0x2222222222222222, 290, Supported: false, TimeSpan.FromMilliseconds(310), 0), new Echo(2, 0x3333333333333333, 301, Supported: true, TimeSpan.FromMilliseconds(12), 0b11)],
-                Promises = [new Promise(0, TimeSpan.FromMilliseconds(16))],
-                Groups = [new GroupWord("vip", GroupState.Stopped, 6, 3, 1)],
-                Orders = [new Order("vip", 4, 2) { Holds = 0xDEADBEEF }, new Order("虚拟", 1, -1)],
+                Echoes = [new Echo(0, 0x2222222222222222, 290, Granted: false, TimeSpan.FromMilliseconds(310), 0), new Echo(2, 0x3333333333333333, 301, Granted: true, TimeSpan.FromMilliseconds(12), 0b11)],
+                OpenGrants = [new OpenGrant(0, TimeSpan.FromMilliseconds(16))],
+                Groups = [new GroupEntry("vip", GroupState.Stopped, 6, 3, 1)],
+                Orders = [new Order("vip", 4, 2) { Hash = 0xDEADBEEF }, new Order("虚拟", 1, -1)],
             };
         }
     }
@@ -75,10 +73,10 @@ internal static class Packets
         Lease = TimeSpan.FromSeconds(2),
         Up = NodeSet.Of(0).With(1),
         Partition = NodeSet.Of(0),
-        Groups = [new GroupWord("vip", GroupState.Stopped, 0, 0, 0), new GroupWord("db", GroupState.Stopped, 0, 0, 0)],
-        LongestPromise = TimeSpan.FromSeconds(10),
-        Moves = [new MoveWord("db", 300, 1), new MoveWord("vip", 1, -1)],
-        Fenced = [new FenceWord(1, 0x2222222222222222, Off: true, TimeSpan.FromMilliseconds(1_500))],
+        Groups = [new GroupEntry("vip", GroupState.Stopped, 0, 0, 0), new GroupEntry("db", GroupState.Stopped, 0, 0, 0)],
+        LongestGrant = TimeSpan.FromSeconds(10),
+        Moves = [new MoveEntry("db", 300, 1), new MoveEntry("vip", 1, -1)],
+        Fenced = [new FenceEntry(1, 0x2222222222222222, Off: true, TimeSpan.FromMilliseconds(1_500))],
     };
 
     /// <summary>The same, polling host2.</summary>
@@ -117,22 +115,22 @@ internal static class Packets
             from held in Durations
             from paths in ArbMap.Default.GeneratorFor<byte>()
             select new Echo(peer, incarnation, sequence, supported, held, paths))
-        from promises in Some(nodes, peer => from left in Durations select new Promise(peer, left))
+        from promises in Some(nodes, peer => from left in Durations select new OpenGrant(peer, left))
         from groups in Some(5, i =>
             from state in Gen.Elements(Enum.GetValues<GroupState>())
             from term in ArbMap.Default.GeneratorFor<ulong>()
             from number in ArbMap.Default.GeneratorFor<uint>()
             from fails in Gen.Choose(0, int.MaxValue)
             from eligibility in Eligibilities
-            let migration = (MigrationState)(fails % 5) is not MigrationState.None and var part ? new MigrationWord(part, number) : default
-            select new GroupWord($"group{i}", state, term, number, fails)
+            let migration = (MigrationState)(fails % 5) is not MigrationState.None and var part ? new MigrationEntry(part, number) : default
+            select new GroupEntry($"group{i}", state, term, number, fails)
             {
-                Holds = number,
+                Hash = number,
                 Eligibility = eligibility,
                 Migration = migration,
-                Probe = fails % 4 == 3 ? default : new ProbeWord((ProbeState)(fails % 4), number, fails & ProbeWord.AllCopies),
+                Probe = fails % 4 == 3 ? default : new ProbeEntry((ProbeState)(fails % 4), number, fails & ProbeEntry.AllCopies),
             })
-        from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Holds = number })
+        from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Hash = number })
         select new Heartbeat
         {
             Sender = parts.sender,
@@ -148,19 +146,19 @@ internal static class Packets
             Proposed = parts.proposed,
             Standby = small % 2 == 0,
             FenceMe = small % 3 == 0,
-            Farewell = small % 7 == 0,
+            ShutDown = small % 7 == 0,
             Watchdog = small % 5 == 0 ? lease : TimeSpan.Zero,
             PingScore = small,
             ReachesPing = small % 7 == 0,
             Votes = new VoteState(numbers[4], agreed, pending is null ? 0 : numbers[3] | 1, pending),
             VotesClosed = small % 11 == 0,
             Echoes = [.. echoes],
-            Promises = [.. promises],
+            OpenGrants = [.. promises],
             Groups = [.. groups],
             Orders = [.. orders],
-            LongestPromise = small % 13 == 0 ? lease : TimeSpan.Zero,
-            Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveWord(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
-            Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceWord(echo.Peer, echo.Incarnation, echo.Supported, echo.Held))] : [],
+            LongestGrant = small % 13 == 0 ? lease : TimeSpan.Zero,
+            Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveEntry(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
+            Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceEntry(echo.Peer, echo.Incarnation, echo.Granted, echo.Held))] : [],
             Polls = parts.up & parts.partition,
             Boot = (uint)numbers[1],
             LeaseReleased = (numbers[1] & 1) != 0,
@@ -196,17 +194,17 @@ internal static class Packets
         select items;
 
     private static string Text(QuorumRule? rule) =>
-        rule is null ? "none" : $"{rule.Revision} {rule.Traits} {rule.Elsewhere} {string.Join(',', Enumerable.Range(0, 64).Select(rule.VotesOf))}";
+        rule is null ? "none" : $"{rule.Revision} {rule.Traits} {rule.UnknownVotes} {string.Join(',', Enumerable.Range(0, 64).Select(rule.VotesOf))}";
 
     /// <summary>Every value as text, so that a difference can be read.</summary>
     public static string Text(Heartbeat packet) => string.Join('\n',
         $"{packet.Sender} {packet.Incarnation:x} {packet.Sequence} {packet.Revision} {packet.RevisionHash:x} {packet.Lease.Ticks} {packet.HighestTerm}",
-        $"{packet.Accepted} {packet.Proposed} {packet.Up} {packet.Partition} {packet.Standby} {packet.FenceMe} {packet.Farewell} {packet.Watchdog.Ticks} {packet.PingScore}",
+        $"{packet.Accepted} {packet.Proposed} {packet.Up} {packet.Partition} {packet.Standby} {packet.FenceMe} {packet.ShutDown} {packet.Watchdog.Ticks} {packet.PingScore}",
         $"{packet.ReachesPing} {packet.Votes.Since} {Text(packet.Votes.Agreed)} {packet.Votes.PendingTerm} {Text(packet.Votes.Pending)} {packet.VotesClosed}",
         string.Join(' ', packet.Echoes),
-        string.Join(' ', packet.Promises),
+        string.Join(' ', packet.OpenGrants),
         $"{packet.LeaseReleased} {packet.AcceptsRelease}",
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
-        $"{packet.LongestPromise.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
+        $"{packet.LongestGrant.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core.Tests.Wire;

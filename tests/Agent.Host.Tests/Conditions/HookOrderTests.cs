@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Tests.Programs;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;

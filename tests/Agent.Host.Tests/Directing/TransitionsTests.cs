@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;

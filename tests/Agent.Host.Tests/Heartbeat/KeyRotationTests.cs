@@ -1,9 +1,9 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Shared.Contracts;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
 

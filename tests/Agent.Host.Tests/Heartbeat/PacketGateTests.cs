@@ -1,11 +1,11 @@
 using System.Net.Sockets;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
 

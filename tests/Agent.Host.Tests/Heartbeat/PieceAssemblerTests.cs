@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
 public sealed class PieceAssemblerTests
 {
     private readonly byte[] _whole = new byte[HeartbeatCodec.MaxLength];
-    private readonly Agent.Core.Instant _now = LeaseClock.Now;
+    private readonly Agent.Core.Model.Instant _now = LeaseClock.Now;
 
     /// <summary>The heartbeats differ in one byte of each piece and many have the same length: a mixture would look plausible.</summary>
     [Fact]

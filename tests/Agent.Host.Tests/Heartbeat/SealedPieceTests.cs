@@ -1,10 +1,10 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Shared.Contracts;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Tests.Heartbeat;
 
@@ -82,7 +82,7 @@ public sealed class SealedPieceTests
         Incarnation = 7,
         Sequence = 1,
         Lease = TimeSpan.FromSeconds(2),
-        Groups = [.. Enumerable.Range(0, groups).Select(i => new GroupWord($"g{i}".PadRight(60, 'x'), GroupState.Stopped, 1, 1, 0))],
+        Groups = [.. Enumerable.Range(0, groups).Select(i => new GroupEntry($"g{i}".PadRight(60, 'x'), GroupState.Stopped, 1, 1, 0))],
     };
 
     private byte[][] SealedPieces()

@@ -39,10 +39,10 @@ public sealed class SerialPathTests : IDisposable
     public void While_the_line_is_busy_only_the_newest_waits()
     {
         _ends[0].Send(new byte[1000]); // half a second at 19,200 bit/s
-        Assert.Equal(Agent.Core.Instant.Never, _ends[0].FlushAt);
+        Assert.Equal(Agent.Core.Model.Instant.Never, _ends[0].FlushAt);
         _ends[0].Send([1]);
         _ends[0].Send([2]);
-        Assert.NotEqual(Agent.Core.Instant.Never, _ends[0].FlushAt);
+        Assert.NotEqual(Agent.Core.Model.Instant.Never, _ends[0].FlushAt);
         _ends[0].Flush();
         Assert.Equal(1000, Next(_ends[1]).Length);
         Assert.Equal([2], Next(_ends[1]));
@@ -59,7 +59,7 @@ public sealed class SerialPathTests : IDisposable
         Assert.True(SpinWait.SpinUntil(() =>
         {
             var length = _ends[1].Receive(_buffer);
-            if (length == Reception.Nothing && _ends[0].FlushAt != Agent.Core.Instant.Never)
+            if (length == Reception.Nothing && _ends[0].FlushAt != Agent.Core.Model.Instant.Never)
                 _ends[0].Flush();
             else if (length != Reception.Nothing)
                 arrived.Add(_buffer[..Math.Max(0, length)]);

@@ -21,12 +21,12 @@ public sealed class AddressGateTests : IDisposable
     private readonly MemoryKernel _kernel = new(TimeProvider.System, new Link(2, "eth0", new PhysicalAddress([2, 0, 0, 0, 0, 1]), Up: true, Carrier: true, Loopback: false));
     private readonly LeaseClock _lease = new();
     private readonly EventLog _events;
-    private readonly AddressGate _gate;
+    private readonly VipFilterControl _gate;
 
     public AddressGateTests()
     {
         _events = new EventLog(() => EventSpool.Open(_folder.Path), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
-        _gate = new AddressGate(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
+        _gate = new VipFilterControl(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
         _gate.Install(
             new ClusterTopology
             {
@@ -103,7 +103,7 @@ public sealed class AddressGateTests : IDisposable
     {
         GatePlan? plan = null;
         var filter = new KernelFilter(GateSpy.On(_kernel, given => plan = given).Gate, NullLogger<KernelFilter>.Instance);
-        var gate = new AddressGate(filter, _lease, _events);
+        var gate = new VipFilterControl(filter, _lease, _events);
         var topology = new ClusterTopology { Name = "lab", Nodes = [new Node { Name = "a" }], Groups = [GroupOn("g", $"{Here}", null)] };
         gate.Install(topology, "a");
         Assert.Null(gate.Prepare([Set(Here)]));

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Vips;

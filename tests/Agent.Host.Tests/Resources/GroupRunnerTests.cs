@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -32,7 +32,7 @@ public sealed class GroupRunnerTests : IDisposable
         _events = new EventLog(() => EventSpool.Open(_folder["events"]), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
         _keeper = new AddressKeeper(_kernel, _lease, _events, NullLogger<AddressKeeper>.Instance);
         _programs = new ProgramRunner(_kernel, "a", () => 1, () => { }, TimeProvider.System);
-        var gate = new AddressGate(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
+        var gate = new VipFilterControl(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
         _groups = new GroupRunner(_lease, gate, _keeper, _programs, new RunnerPorts(_loop.Add, _answers.Add, (_, _) => { }));
         var script = _folder.Script("service", "echo $1 $2 >> $0.log; test ! -e $0.$1-$2");
         _resources = [.. "abc".Select(n => new CommandResource { Name = n.ToString(), Start = [script, "start", n.ToString()], Stop = [script, "stop", n.ToString()], StopTimeoutMs = 100, StartTimeoutMs = 60_000 })];

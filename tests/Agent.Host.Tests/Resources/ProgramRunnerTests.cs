@@ -24,7 +24,7 @@ public sealed class ProgramRunnerTests : IDisposable
         var service = Service("case $1 in monitor) test -e $0.well;; esac");
         var well = service.Start[0] + ".well";
         File.WriteAllText(well, "");
-        var failures = new ConcurrentQueue<Core.GroupFailure>();
+        var failures = new ConcurrentQueue<Core.Model.GroupFailure>();
         _runner.Monitor("g", service, failures.Enqueue);
         Wait.Until(() => State("s") is GroupState.Started);
         File.Delete(well);
@@ -53,7 +53,7 @@ public sealed class ProgramRunnerTests : IDisposable
             StartTimeoutMs = timeoutMs,
             StopTimeoutMs = timeoutMs,
         };
-        var failures = new ConcurrentQueue<Core.GroupFailure>();
+        var failures = new ConcurrentQueue<Core.Model.GroupFailure>();
         _runner.Monitor("g", unit, failures.Enqueue);
         Wait.Until(() => State("s") is GroupState.Started);
         Assert.Equal(expected, failures.Count);
@@ -108,7 +108,7 @@ public sealed class ProgramRunnerTests : IDisposable
 
         Wait.Until(() => leftOvers.Settled(topology, () => { }));
 
-        Assert.Equal([new Core.UnstoppedGroup("g", Foreign: !wasStarted)], leftOvers.Unstopped);
+        Assert.Equal([new Core.Model.UnstoppedGroup("g", Foreign: !wasStarted)], leftOvers.Unstopped);
         Wait.Until(() => leftOvers.Left.Count == 0);
     }
 

@@ -1,6 +1,5 @@
-using ClusterPortal.Agent.Core.Membership;
-using ClusterPortal.Agent.Core.Quorum;
-using Packet = ClusterPortal.Agent.Core.Wire.Heartbeat;
+using ClusterPortal.Agent.Core.Model;
+using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
@@ -25,7 +24,7 @@ public static class PacketText
             Word("sender", p.Sender, p.Incarnation, p.Sequence, p.Boot),
             Word("revision", p.Revision, p.RevisionHash),
             Word("lease", p.Lease.Ticks),
-            Word("longest-promise", p.LongestPromise.Ticks),
+            Word("longest-promise", p.LongestGrant.Ticks),
             Word("watchdog", p.Watchdog.Ticks),
             Word("term", p.HighestTerm),
             Word("accepted", Text(p.Accepted)),
@@ -34,18 +33,18 @@ public static class PacketText
             Word("polls", Text(p.Polls)),
             Word("standby", p.Standby),
             Word("fence-me", p.FenceMe),
-            Word("farewell", p.Farewell),
+            Word("farewell", p.ShutDown),
             Word("ping", p.ReachesPing, p.PingScore),
             Word("votes", p.Votes.Since, Text(p.Votes.Agreed)),
             Word("pending-votes", p.Votes.PendingTerm, Text(p.Votes.Pending), p.VotesClosed),
-            .. p.Echoes.Select(e => Word("echo", e.Peer, e.Incarnation, e.Sequence, e.Supported, e.Held.Ticks, e.Paths)),
-            .. p.Promises.Select(e => Word("promise", e.Node, e.Remaining.Ticks)),
-            .. p.Groups.Select(g => Word("group", g.Group, g.State, g.ObeyedTerm, g.ObeyedNumber, g.FailCount, g.Holds)),
+            .. p.Echoes.Select(e => Word("echo", e.Peer, e.Incarnation, e.Sequence, e.Granted, e.Held.Ticks, e.Paths)),
+            .. p.OpenGrants.Select(e => Word("promise", e.Node, e.Remaining.Ticks)),
+            .. p.Groups.Select(g => Word("group", g.Group, g.State, g.ObeyedTerm, g.ObeyedNumber, g.FailCount, g.Hash)),
             .. p.Groups.Where(g => g.Eligibility != default)
                 .Select(g => Word("conditions", g.Group, (int)g.Eligibility.State, g.Eligibility.Weight, g.Eligibility.Cause)),
-            .. p.Orders.Select(o => Word("order", o.Group, o.Number, o.Target, o.Holds)),
+            .. p.Orders.Select(o => Word("order", o.Group, o.Number, o.Target, o.Hash)),
             .. p.Moves.Select(m => Word("move", m.Group, m.Number, m.Target)),
-            .. p.Fenced.Select(f => Word("fenced", f.Node, f.Life, f.Off, f.Since.Ticks)),
+            .. p.Fenced.Select(f => Word("fenced", f.Node, f.Incarnation, f.Off, f.Since.Ticks)),
         ];
         return string.Join(' ', words);
     }
@@ -61,5 +60,5 @@ public static class PacketText
 
     private static string Text(QuorumRule? rule) => rule is null
         ? "none"
-        : Join(rule.Revision, (int)rule.Traits, rule.Elsewhere, rule.VotesOf(0), rule.VotesOf(1), rule.VotesOf(2));
+        : Join(rule.Revision, (int)rule.Traits, rule.UnknownVotes, rule.VotesOf(0), rule.VotesOf(1), rule.VotesOf(2));
 }

@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 

@@ -1,6 +1,6 @@
 using System.Net;
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 

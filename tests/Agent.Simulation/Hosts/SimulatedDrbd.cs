@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Core.Replication;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 

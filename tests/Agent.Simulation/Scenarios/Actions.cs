@@ -1,7 +1,5 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Failover;
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
 

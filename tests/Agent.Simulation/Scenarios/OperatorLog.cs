@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;

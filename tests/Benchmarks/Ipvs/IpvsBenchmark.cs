@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using ClusterPortal.Agent.Core;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Ipvs;

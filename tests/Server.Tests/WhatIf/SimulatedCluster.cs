@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Agent.Simulation.Scenarios;
 using ClusterPortal.Shared.Contracts;

@@ -15,7 +15,7 @@ internal sealed class Domain
     private static readonly TimeSpan ShortestCall = TimeSpan.FromMilliseconds(500);
 
     private readonly string _hypervisor;
-    private readonly Core.Instant _until;
+    private readonly Core.Model.Instant _until;
     private readonly CancellationToken _cancellation;
     private readonly BootNote _name;
 

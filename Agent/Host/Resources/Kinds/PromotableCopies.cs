@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Failover;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Shared.Topology;
 

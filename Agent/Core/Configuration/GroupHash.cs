@@ -1,0 +1,55 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Configuration;
+
+/// <summary>
+/// What a group holds exclusively, as one number that travels with each order: two revisions may mean different addresses by one name, and
+/// neither side need hold the other's.
+/// </summary>
+public static class GroupHash
+{
+    private const uint Basis = 2_166_136_261;
+
+    /// <summary>FNV-1a over the identities of the resources; never 0, which means nothing.</summary>
+    public static uint Of(IReadOnlyList<Resource> resources)
+    {
+        ArgumentNullException.ThrowIfNull(resources);
+        var hash = Basis;
+        foreach (var resource in resources)
+            hash = With(hash, resource);
+        return Math.Max(hash, 1);
+    }
+
+    /// <summary>How many resources of a running group stay untouched by a revision: all if it only appends, else none.</summary>
+    public static int Kept(IReadOnlyList<Resource> running, IReadOnlyList<Resource> declared)
+    {
+        ArgumentNullException.ThrowIfNull(running);
+        ArgumentNullException.ThrowIfNull(declared);
+        return RevisionHistory.SameRun(running, [.. declared.Take(running.Count)]) ? running.Count : 0;
+    }
+
+    /// <summary>The number is that of the first resources, at least one and not all.</summary>
+    internal static bool IsOfPrefix(uint holds, IReadOnlyList<Resource> resources)
+    {
+        var hash = Basis;
+        for (var i = 0; i < resources.Count - 1; i++)
+        {
+            hash = With(hash, resources[i]);
+            if (Math.Max(hash, 1) == holds)
+                return true;
+        }
+
+        return false;
+    }
+
+    internal static uint Hash(string identity) => With(Basis, identity);
+
+    private static uint With(uint hash, Resource resource) => With(hash, resource.Exclusive ? resource.Identity : "");
+
+    private static uint With(uint hash, string identity)
+    {
+        foreach (var letter in identity)
+            hash = (hash ^ letter) * 16_777_619;
+        return (hash ^ '\n') * 16_777_619;
+    }
+}

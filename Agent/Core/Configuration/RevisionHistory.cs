@@ -1,0 +1,75 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Configuration;
+
+/// <summary>
+/// What groups are made of, by every revision that this node has held lately. Exclusive is the resource's identity, not the group's name: a
+/// member that holds an older revision may run an address under another name.
+/// </summary>
+internal sealed class RevisionHistory
+{
+    private const int Kept = 16;
+
+    private readonly SortedDictionary<long, Dictionary<string, (Group Group, uint Hash)>> _revisions = [];
+
+    public void Hold(long revision, IReadOnlyList<Group> groups)
+    {
+        var byName = _revisions[revision] = new(StringComparer.Ordinal);
+        foreach (var group in groups)
+            byName.TryAdd(group.Name, (group, GroupHash.Of(group.Resources)));
+        if (_revisions.Count > Kept)
+            _revisions.Remove(_revisions.Keys.First());
+    }
+
+    public bool Knows(long revision) => _revisions.ContainsKey(revision);
+
+    /// <summary>The group is the same thing in both revisions; false where one of them is not known.</summary>
+    public bool Same(long a, long b, string group) =>
+        a == b || (Find(a, group) is { } one && Find(b, group) is { } other && SameRun(one.Resources, other.Resources));
+
+    /// <summary>What a member runs under this name; null where no revision known here says.</summary>
+    public IReadOnlyList<Resource>? ResourcesOf(GroupEntry running)
+    {
+        foreach (var groups in _revisions.Values)
+        {
+            if (groups.TryGetValue(running.Group, out var known) && known.Hash == running.Hash)
+                return known.Group.Resources;
+        }
+
+        // It may wait for appended resources for as long as a maintenance lasts. The whole group covers what it runs of it.
+        foreach (var groups in _revisions.Values)
+        {
+            if (groups.TryGetValue(running.Group, out var known) && GroupHash.IsOfPrefix(running.Hash, known.Group.Resources))
+                return known.Group.Resources;
+        }
+
+        return null;
+    }
+
+    /// <summary>What runs need not be started again: tables and checks follow by themselves, timeouts count from the next start.</summary>
+    public static bool SameRun(IReadOnlyList<Resource> a, IReadOnlyList<Resource> b) =>
+        ReferenceEquals(a, b) || a.Select(AsRun).SequenceEqual(b.Select(AsRun), StringComparer.Ordinal);
+
+    public static bool SameDeclarations(IEnumerable<Resource> a, IEnumerable<Resource> b) =>
+        a.Select(Json).SequenceEqual(b.Select(Json), StringComparer.Ordinal);
+
+    private static string Json(Resource resource) => JsonSerializer.Serialize(resource, ContractJson.Default.Resource);
+
+    public Group? Find(long revision, string group) =>
+        _revisions.TryGetValue(revision, out var groups) && groups.TryGetValue(group, out var known) ? known.Group : null;
+
+    private static string AsRun(Resource resource) => resource switch
+    {
+        DirectorResource => resource.Identity,
+        IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Interface} {ip.Label} {ip.Broadcast}",
+        OcfResource { SecretParameters: not null } ocf => AsRun(ocf with { SecretParameters = null }),
+        VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
+            AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
+        _ => JsonSerializer.Serialize(
+            resource with { StartTimeoutMs = 0, StopTimeoutMs = 0, MonitorIntervalMs = 0, MonitorTimeoutMs = 0, OnFail = FailureAction.Restart },
+            ContractJson.Default.Resource),
+    };
+}

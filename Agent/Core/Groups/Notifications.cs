@@ -1,0 +1,42 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>Follows this node's role in each group that has notify hooks, and asks for the hooks when it changes.</summary>
+internal sealed class Notifications(NodeContext node, LocalGroups groups, NodeHandover? handover)
+{
+    /// <summary>Groups that were idle in the process that this one replaces, which has run their hooks already.</summary>
+    private readonly HashSet<string> _inherited = new(
+        handover?.Groups.Where(group => group.State != GroupState.Started).Select(group => group.Group) ?? [], StringComparer.Ordinal);
+
+    public void Work()
+    {
+        var declared = node.Topology.Groups;
+        for (var i = 0; i < declared.Count; i++)
+        {
+            if (declared[i] is not { Notify.Count: > 0 } group)
+                continue;
+            var local = groups.Get(group.Name);
+            if (Role(group, local) is not { } role || role == local.Notified)
+                continue;
+            local.Notified = role;
+            if (!_inherited.Remove(group.Name) || role == NotifyEvent.Start)
+                node.Effects.Add(new NotifyGroup(group.Name, role));
+        }
+    }
+
+    /// <summary>Null while that is open: a start or stop is under way, or the conditions have no result yet.</summary>
+    private NotifyEvent? Role(Group group, LocalGroup local)
+    {
+        if (local.State == GroupState.Started)
+            return NotifyEvent.Start;
+        if (local.State == GroupState.Blocked)
+            return NotifyEvent.Fault;
+        if (!local.Idle || !node.HasConditions || local.Eligibility.State == EligibilityState.Pending)
+            return null;
+        return local.Eligibility.RulesOut || local.FailCount >= Backoff.Threshold(group) ? NotifyEvent.Fault : NotifyEvent.Stop;
+    }
+}

@@ -1,4 +1,0 @@
-namespace ClusterPortal.Agent.Core;
-
-/// <param name="Error">Null: the step succeeded.</param>
-public sealed record MigrationResult(MigrateGroup Order, string? Error) : NodeInput;

@@ -1,0 +1,69 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Model;
+
+/// <summary>The numbers are those of the wire format.</summary>
+public enum EligibilityState
+{
+    Eligible,
+
+    /// <summary>A declared condition rules the node out. The group leaves it.</summary>
+    Faulted,
+
+    /// <summary>
+    /// The host lacks something that a resource needs. The group does not start there; if it runs, its own failure moves it.
+    /// </summary>
+    Unready,
+
+    /// <summary>A condition has no result yet. A start on this node waits for it.</summary>
+    Pending,
+
+    /// <summary>A link has just come back, or a director is catching up. The node may take over, but failback waits.</summary>
+    Settling,
+}
+
+/// <summary>What all conditions of one group add up to on one node.</summary>
+/// <param name="Weight">Added to the node's score.</param>
+/// <param name="Cause">Position of the condition that faults the node, or of the resource for which it is unready.</param>
+public readonly record struct Eligibility(EligibilityState State, int Weight = 0, int Cause = 0)
+{
+    public const int MostWeight = 100_000_000;
+
+    public const int MostCause = ushort.MaxValue;
+
+    public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
+
+    /// <summary>By group. A group that is eligible and has no weight is left out.</summary>
+    public static IReadOnlyDictionary<string, Eligibility> Of(ClusterTopology topology, IEnumerable<ConditionReport> conditions)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        var byGroup = conditions.ToLookup(condition => condition.Group, StringComparer.Ordinal);
+        return topology.Groups.Select(group => (group.Name, Sum: Of(group, [.. byGroup[group.Name]])))
+            .Where(group => group.Sum != default)
+            .ToDictionary(group => group.Name, group => group.Sum, StringComparer.Ordinal);
+    }
+
+    /// <summary>Null when the node is not ruled out, or when its revision differs so much that the position means nothing here.</summary>
+    internal string? CauseIn(Group group) => State switch
+    {
+        EligibilityState.Faulted => GroupConditions.Of(group).ElementAtOrDefault(Cause)?.Name,
+        EligibilityState.Unready => group.Resources.ElementAtOrDefault(Cause)?.Name,
+        _ => null,
+    };
+
+    private static Eligibility Of(Group group, List<ConditionReport> conditions)
+    {
+        var weight = (int)Math.Clamp(conditions.Sum(condition => (long)condition.Weight), -MostWeight, MostWeight);
+        if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)
+            return new(EligibilityState.Faulted, weight, Position(GroupConditions.Of(group).Select(c => c.Name), fault.Name));
+        if (conditions.Find(condition => condition.RulesOut) is { } lack)
+            return new(EligibilityState.Unready, weight, Position(group.Resources.Select(r => r.Name), lack.Name));
+        if (conditions.Exists(condition => condition.State == ConditionState.Pending))
+            return new(EligibilityState.Pending, weight);
+        var settling = conditions.Exists(condition => condition.State == ConditionState.Settling);
+        return new(settling ? EligibilityState.Settling : EligibilityState.Eligible, weight);
+    }
+
+    private static int Position(IEnumerable<string> names, string name) => Math.Min(MostCause, names.TakeWhile(n => n != name).Count());
+}

@@ -1,0 +1,100 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Placement;
+
+/// <summary>All that a plan rests on. Nodes are positions in <see cref="Nodes"/>.</summary>
+public sealed record PlacementInput(IReadOnlyList<NodeFacts> Nodes, IReadOnlyList<GroupFacts> Groups, Instant Now)
+{
+    /// <value>Some node is a director: then only directors hold addresses and tables.</value>
+    public bool AnyDirector { get; } = Nodes.Any(node => node.Director);
+
+    /// <summary>By name of a group, the enabled groups that must run with it.</summary>
+    internal ILookup<string, GroupFacts> Followers() => Groups
+        .Where(group => !group.Declared.Disabled)
+        .SelectMany(group => group.Declared.Constraints.Where(c => c.Kind == ConstraintKind.With).Select(c => (c.Group, Follower: group)))
+        .Distinct()
+        .ToLookup(pair => pair.Group, pair => pair.Follower, StringComparer.Ordinal);
+
+    /// <summary>The same plan follows, as long as time alone does not change it.</summary>
+    internal bool SameFacts(PlacementInput other)
+    {
+        if (Nodes.Count != other.Nodes.Count || Groups.Count != other.Groups.Count)
+            return false;
+        for (var i = 0; i < Nodes.Count; i++)
+        {
+            if (Nodes[i] != other.Nodes[i])
+                return false;
+        }
+
+        for (var i = 0; i < Groups.Count; i++)
+        {
+            if (!Groups[i].SameFacts(other.Groups[i]))
+                return false;
+        }
+
+        return true;
+    }
+}
+
+/// <summary>What the planner knows of a node.</summary>
+public sealed record NodeFacts(string Name, int Priority)
+{
+    /// <value>In the coordinator's view.</value>
+    public bool Member { get; init; }
+
+    public Instant MemberSince { get; init; } = Instant.Never;
+
+    public bool Director { get; init; }
+
+    /// <value>It votes and runs nothing.</value>
+    public bool Witness { get; init; }
+
+    public bool Standby { get; init; }
+
+    public bool Maintenance { get; init; }
+
+    /// <value>Ping groups that answer it, less those that do not.</value>
+    public int PingScore { get; init; }
+}
+
+/// <summary>How a group stands.</summary>
+public sealed record GroupFacts(Group Declared, Failback Failback)
+{
+    /// <value>Who runs it; of several the one that keeps it; -1: nobody.</value>
+    public int Owner { get; init; } = -1;
+
+    /// <value>The runner was ordered to start in spite of its failures. An agent of the first release goes on reporting them.</value>
+    public bool OwnerIsRetry { get; init; }
+
+    /// <value>Besides the runner, another node is stopping it or is blocked.</value>
+    public bool StopsElsewhere { get; init; }
+
+    /// <value>The best node of the last plan, and since when it has been that. It follows from the other facts.</value>
+    public (int Node, Instant Since) Best { get; init; } = (-1, Instant.Past);
+
+    /// <value>For a clone: the nodes that run it.</value>
+    public NodeSet Running { get; init; }
+
+    /// <value>The nodes on which a start would double a copy that runs elsewhere without an order.</value>
+    public NodeSet BarredByCopies { get; init; }
+
+    /// <value>Where an operator wants it; -1: nowhere in particular.</value>
+    public int MoveTarget { get; init; } = -1;
+
+    /// <value>Failures by node; missing ones are none.</value>
+    public IReadOnlyList<int> FailCounts { get; init; } = [];
+
+    public int FailCount(int node) => node < FailCounts.Count ? FailCounts[node] : 0;
+
+    /// <value>By node; missing ones are eligible.</value>
+    public IReadOnlyList<CandidateFacts> Candidates { get; init; } = [];
+
+    public CandidateFacts At(int node) => node < Candidates.Count ? Candidates[node] : CandidateFacts.Plain;
+
+    internal bool SameFacts(GroupFacts other) =>
+        ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running && MoveTarget == other.MoveTarget
+        && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
+        && BarredByCopies == other.BarredByCopies
+        && Candidates.SequenceEqual(other.Candidates);
+}
