@@ -1,67 +1,70 @@
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core;
 
-/// <summary>The right to run: renewed by what others echo, given up by this node alone when it is over.</summary>
+/// <summary>The lease. Grants renew it, and this node gives it up by itself when it ends.</summary>
 public sealed partial class ClusterNode
 {
-    /// <summary>With the no-quorum policies freeze and ignore what runs goes on: nobody takes over without fencing this node.</summary>
-    private bool RenewsItself => _node.Quorum.RunsWithoutQuorum && _groups.Running > 0;
+    /// <summary>With the no-quorum policies freeze and ignore, groups keep running: nobody takes over without fencing this node.</summary>
+    private bool RenewsItself => _quorum.RunsWithoutQuorum && _groups.Table.Running > 0;
 
     /// <summary>A node that renews its own lease does so before the end, because the VIP filter cannot renew one that is over.</summary>
-    private Instant LeaseDue => RenewsItself ? LeaseEnd - _node.HalfKeepalive : LeaseEnd;
+    private Instant LeaseDue => RenewsItself ? LeaseEnd - _cluster.HalfKeepalive : LeaseEnd;
 
     private void EndLeaseWhenDue()
     {
-        if (_hadLease && LeaseDue <= _node.Now)
+        if (_hadLease && LeaseDue <= _step.Now)
             EndLease();
-        else if (!_hadLease && _node.Now >= _mayRunLeaselessUntil && !_node.Quorum.RunsWithoutQuorum && _groups.StopAll("lease-lost"))
+        else if (!_hadLease && _step.Now >= _mayRunLeaselessUntil && !_quorum.RunsWithoutQuorum
+            && _groups.Control.StopAll(StopReason.LeaseLost))
             _mayRunLeaselessUntil = Instant.Never;
         else
             return;
-        SettleNow();
+        EvaluateNow();
     }
 
     private void EndLease()
     {
         if (!RenewsItself)
         {
-            LoseLease("lease-lost");
+            LoseLease(StopReason.LeaseLost);
             return;
         }
 
-        LeaseEnd = _node.Now + _node.Deadtime;
-        _node.Effects.Add(new RenewLease(LeaseEnd));
+        LeaseEnd = _step.Now + _cluster.Deadtime;
+        _step.Effects.Add(new RenewLease(LeaseEnd));
     }
 
-    private void LoseLease(string reason)
+    private void LoseLease(StopReason reason)
     {
         if (_hadLease)
         {
-            _node.Emit(EventKind.LeaseLost, EventSeverity.Error, ("groups", string.Join(", ", _groups.All.Where(g => !g.Idle).Select(g => g.Name))), ("reason", reason));
-            _node.Changed = true;
+            var running = string.Join(", ", _groups.Table.All.Where(g => !g.Idle).Select(g => g.Name));
+            _step.Emit(EventKind.LeaseLost, EventSeverity.Error, ("groups", running), ("reason", reason.Code()));
+            _step.Changed = true;
         }
 
         _hadLease = false;
-        _groups.StopAll(reason);
+        _groups.Control.StopAll(reason);
     }
 
     private void RenewLease()
     {
-        var end = _support.LeaseEnd(!_views.Accepted.Id.IsNone);
+        var end = _grants.LeaseEnd(!_views.Accepted.Id.IsNone);
         var advanced = end > LeaseEnd;
         LeaseEnd = Instant.Max(LeaseEnd, end);
-        if (LeaseEnd <= _node.Now)
+        if (LeaseEnd <= _step.Now)
             return;
         if (!_hadLease)
         {
             _hadLease = true;
-            SettleNow();
-            _node.Emit(EventKind.LeaseGained, EventSeverity.Info);
+            EvaluateNow();
+            _step.Emit(EventKind.LeaseGained, EventSeverity.Info);
         }
 
-        if (advanced && _groups.Running > 0)
-            _node.Effects.Add(new RenewLease(LeaseEnd));
+        if (advanced && _groups.Table.Running > 0)
+            _step.Effects.Add(new RenewLease(LeaseEnd));
     }
 }

@@ -3,90 +3,90 @@ using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core;
 
-/// <summary>What a packet means before anything is decided by it.</summary>
+/// <summary>Checks and records a received packet, before anything is decided.</summary>
 public sealed partial class ClusterNode
 {
     private enum Consequence
     {
         None,
 
-        /// <summary>The right to run may last longer.</summary>
+        /// <summary>The lease may have been extended.</summary>
         Lease,
 
         Any,
     }
 
-    /// <summary>
-    /// Most packets say again what the one before said: they renew the lease, and the rest is not looked at. That is most of a node's work.
-    /// </summary>
-    private Consequence Hear(PacketReceived heard)
+    /// <summary>Most packets repeat the previous one. They only renew the lease, which saves most of a node's work.</summary>
+    private Consequence Receive(PacketReceived received)
     {
-        var packet = heard.Packet;
-        if (packet.Sender == _node.Self)
+        var packet = received.Packet;
+        if (packet.Sender == _cluster.Self)
         {
-            _counters.Count(packet.Incarnation == _node.Incarnation ? "own-packets" : "cloned-identity");
+            _counters.Count(packet.Incarnation == _self.Incarnation ? "own-packets" : "cloned-identity");
             return Consequence.None;
         }
 
-        if (_node.Removed.Hear(packet))
-            SettleNow();
-        if (!_node.Nodes.Contains(packet.Sender))
+        if (_removed.Receive(packet))
+            EvaluateNow();
+        if (!_cluster.Nodes.Contains(packet.Sender))
         {
             _counters.Count("unknown-node");
             return Consequence.None;
         }
 
-        var peer = _node.Peer(packet.Sender);
-        // Where one vote is enough, who is not listened to would begin by itself.
-        if (peer.MayRunOnAnotherKernel(packet, _node.Now) && _node.Quorum.Exclusive)
+        var peer = _peers[packet.Sender];
+        // Where one vote is enough, an ignored node would start groups on its own.
+        if (peer.MayRunOnAnotherKernel(packet, _step.Now) && _quorum.Exclusive)
         {
             _counters.Count("other-boot");
             return Consequence.None;
         }
 
         var before = peer.Last;
-        var hearing = peer.Hear(packet, heard.Path, _node.Now, _node.Self, _node.Incarnation, _node.Sent, _node.Deadtime);
-        _counters.Count(hearing switch
+        var receipt = peer.Receive(packet, received.Path, _step.Now, _cluster.Self, _self.Incarnation, _peers.Sent, _cluster.Deadtime);
+        _counters.Count(receipt switch
         {
-            Hearing.Replayed => "replayed",
-            Hearing.Unproven => "unproven",
-            Hearing.Copy => "copies",
+            Receipt.Replayed => "replayed",
+            Receipt.Unproven => "unproven",
+            Receipt.Copy => "copies",
             _ => "heard",
         });
-        if (hearing == Hearing.Unproven)
-            _node.Changed = true; // it is waiting for an echo of a live packet
-        if (hearing is not (Hearing.New or Hearing.NewIncarnation))
-            return hearing == Hearing.Unproven ? Consequence.Any : Consequence.None;
+        if (receipt == Receipt.Unproven)
+            _step.Changed = true; // the sender needs an echo to prove that it is live
+        if (receipt is not (Receipt.New or Receipt.NewIncarnation))
+            return receipt == Receipt.Unproven ? Consequence.Any : Consequence.None;
         for (var i = 0; i < packet.UnknownNodes.Length; i++)
-            _node.Learn(packet.UnknownNodes[i]);
-        _watch.Heard(packet.Sender);
-        _support.Heard(packet.Sender, packet);
-        _views.Heard(packet);
-        if (before is null || (hearing == Hearing.NewIncarnation && _support.GrantsUnknown))
-            _views.Met(packet);
-        if (packet.Polls.Contains(_node.Self))
+            _cluster.Learn(packet.UnknownNodes[i]);
+        _watch.Received(packet.Sender);
+        _grants.Received(packet.Sender, packet);
+        _views.Received(packet);
+        if (before is null || (receipt == Receipt.NewIncarnation && _grants.GrantsUnknown))
+            _views.RefuseTermsOf(packet);
+        if (packet.Polls.Contains(_cluster.Self))
             _polls.Polled();
-        // A coordinator asks anew who runs what whenever it holds another revision.
+        // With each revision, the coordinator needs new reports.
         if (packet.Sender == _views.Accepted.Id.Proposer && packet.Revision != before?.Revision)
-            _node.Changed = true;
-        return _waits || before is null || !_node.Up.Contains(packet.Sender) || !packet.Repeats(before) ? Consequence.Any : Consequence.Lease;
+            _step.Changed = true;
+        return _waits || before is null || !_peers.Up.Contains(packet.Sender) || !packet.Repeats(before)
+            ? Consequence.Any
+            : Consequence.Lease;
     }
 
     /// <summary>
-    /// The loop came late: it is counted, and the silence that this node itself caused accuses nobody. A loop that is late again and again excuses no
-    /// more than a deadtime of it: else it would never take anybody for dead, and nobody could take over.
+    /// A late loop does not count its delay against the peers. The allowance is one deadtime in total: otherwise a node that is always
+    /// late would never declare a peer dead, and would block every takeover.
     /// </summary>
     private void NoticeLateness()
     {
-        var late = _node.Now - NextDeadline;
-        if (late < _node.HalfKeepalive)
+        var late = _step.Now - NextDeadline;
+        if (late < _cluster.HalfKeepalive)
             return;
         _counters.Count("late-steps");
-        if (_node.Now - _node.AwakeSince > _node.Deadtime + late)
-            _excused = TimeSpan.Zero;
-        var patience = late < _node.Deadtime - _excused ? late : _node.Deadtime - _excused;
-        _excused += patience;
-        _node.AwakeSince = _node.Now;
-        _node.PatientUntil = _node.Now + patience;
+        if (_step.Now - _peers.AwakeSince > _cluster.Deadtime + late)
+            _graceUsed = TimeSpan.Zero;
+        var grace = late < _cluster.Deadtime - _graceUsed ? late : _cluster.Deadtime - _graceUsed;
+        _graceUsed += grace;
+        _peers.AwakeSince = _step.Now;
+        _peers.GraceUntil = _step.Now + grace;
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core;
@@ -8,10 +9,10 @@ namespace ClusterPortal.Agent.Core;
 /// </summary>
 public sealed partial class ClusterNode
 {
-    /// <summary>The heartbeats say that no grant given so far will be used.</summary>
+    /// <summary>The heartbeats declare that no grant given so far will be used.</summary>
     private bool _released;
 
-    /// <summary>The others have gone on without this node, which stops its groups and starts none.</summary>
+    /// <summary>The peers are in a view without this node, which stops its groups and starts none.</summary>
     private bool _evicted;
 
     /// <summary>The latest end of a lease that was released early. The kernel may still have it as its deadline.</summary>
@@ -20,36 +21,37 @@ public sealed partial class ClusterNode
     /// <summary>When the kernel has ended everything that rests on the lease, even if no stop has returned.</summary>
     private Instant LeaseEnforcedAt => Instant.Max(LeaseEnd, _releasedLeaseEnd) + _addressesLinger + LeaseMath.Margin;
 
-    private Instant ReleaseDeadline => !_hadLease && _groups.Running > 0 && LeaseEnforcedAt > _node.Now ? LeaseEnforcedAt : Instant.Never;
+    private Instant ReleaseDeadline =>
+        !_hadLease && _groups.Table.Running > 0 && LeaseEnforcedAt > _step.Now ? LeaseEnforcedAt : Instant.Never;
 
     private void LeaveWhenExcluded()
     {
         var elsewhere = InLaterViews();
-        var excluded = _node.Quorum.Exclusive && !elsewhere.IsEmpty && !_node.Quorum.Quorate(_node.Up.With(_node.Self) - elsewhere);
-        // A machine whose clock stood still may believe in a lease that is long over: a quorum in later views knows better.
-        var outvoted = !elsewhere.IsEmpty && _node.Quorum.Quorate(elsewhere);
-        _evicted = !_node.Quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
+        var excluded = _quorum.Exclusive && !elsewhere.IsEmpty && !_quorum.Quorate(_peers.Up.With(_cluster.Self) - elsewhere);
+        // A machine whose clock stood still may hold a lease that is long over. A quorum in later views proves that.
+        var outvoted = !elsewhere.IsEmpty && _quorum.Quorate(elsewhere);
+        _evicted = !_quorum.RunsWithoutQuorum && (outvoted || (_hadLease && excluded && AcceptReleases(elsewhere)));
         if (_evicted)
-            _groups.StopAll("view-without-me");
+            _groups.Control.StopAll(StopReason.Excluded);
 
-        var stranded = _node.Quorum.Exclusive && LeaseEnd <= _node.Now && !_views.Installed && !_node.Quorum.Quorate(_connectivity.Agreed);
-        var releases = (excluded || stranded) && (_groups.Running == 0 || LeaseEnforcedAt <= _node.Now);
+        var stranded = _quorum.Exclusive && LeaseEnd <= _step.Now && !_views.Installed && !_quorum.Quorate(_connectivity.Agreed);
+        var releases = (excluded || stranded) && (_groups.Table.Running == 0 || LeaseEnforcedAt <= _step.Now);
         if (releases == _released)
             return;
-        (_released, _node.Changed) = (releases, true);
+        (_released, _step.Changed) = (releases, true);
         if (releases)
             ReleaseLease();
     }
 
     private void ReleaseLease()
     {
-        _node.Sent.Release();
-        foreach (var other in _node.Known.Without(_node.Self))
-            _node.Peer(other).ForgetGrants();
+        _peers.Sent.Release();
+        foreach (var other in _cluster.Known.Without(_cluster.Self))
+            _peers[other].ForgetGrants();
         _releasedLeaseEnd = Instant.Max(_releasedLeaseEnd, LeaseEnd);
-        LeaseEnd = Instant.Min(LeaseEnd, _node.Now);
+        LeaseEnd = Instant.Min(LeaseEnd, _step.Now);
         if (_hadLease)
-            LoseLease("view-without-me");
+            LoseLease(StopReason.Excluded);
     }
 
     /// <summary>The peers that have accepted a later view without this node.</summary>
@@ -57,13 +59,13 @@ public sealed partial class ClusterNode
     {
         var elsewhere = NodeSet.None;
         if (_views.Accepted.Id.IsNone)
-            return elsewhere; // taken over from another process a moment ago: the others agree on a view with this incarnation first
-        foreach (var other in _node.Up)
+            return elsewhere; // just after a planned restart: the peers first agree on a view with this incarnation
+        foreach (var other in _peers.Up)
         {
-            var last = _node.Peer(other).Last!;
+            var last = _peers[other].Last!;
             // Where one vote is enough, a node that merely came up alone is no reason to stop.
-            if (last.Accepted.Id.Term > _views.Accepted.Id.Term && !last.Accepted.Members.Contains(_node.Self)
-                && (_node.Quorum.Exclusive || _groups.AnyRuns(last.Groups)))
+            if (last.Accepted.Id.Term > _views.Accepted.Id.Term && !last.Accepted.Members.Contains(_cluster.Self)
+                && (_quorum.Exclusive || _groups.Table.AnyRunsIn(last.Groups)))
                 elsewhere = elsewhere.With(other);
         }
 
@@ -75,18 +77,18 @@ public sealed partial class ClusterNode
     {
         foreach (var other in peers)
         {
-            if (_node.Peer(other).Last is { AcceptsRelease: false } last && HasGrantToMe(last))
+            if (_peers[other].Last is { AcceptsRelease: false } last && HasGrantToSelf(last))
                 return false;
         }
 
         return true;
     }
 
-    private bool HasGrantToMe(Heartbeat packet)
+    private bool HasGrantToSelf(Heartbeat packet)
     {
-        foreach (var promise in packet.OpenGrants)
+        foreach (var grant in packet.OpenGrants)
         {
-            if (promise.Node == _node.Self)
+            if (grant.Node == _cluster.Self)
                 return true;
         }
 

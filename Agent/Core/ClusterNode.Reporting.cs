@@ -4,45 +4,68 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core;
 
-/// <summary>The node's picture for people.</summary>
+/// <summary>The node's status for operators.</summary>
 public sealed partial class ClusterNode
 {
     /// <summary>Membership, peers, groups, placement and counters of a <see cref="NodeReport"/>; the driver fills in the rest.</summary>
     public NodeReport Report(Instant now) => new()
     {
-        Node = _node.Name(_node.Self),
-        Incarnation = _node.Incarnation.ToString("x16", System.Globalization.CultureInfo.InvariantCulture),
+        Node = _cluster.Name(_cluster.Self),
+        Incarnation = _self.Incarnation.ToString("x16", System.Globalization.CultureInfo.InvariantCulture),
         Sequence = 0,
         At = default,
         AgentVersion = "",
-        UptimeMs = (long)(now - _node.Started).TotalMilliseconds,
+        UptimeMs = (long)(now - _self.Started).TotalMilliseconds,
         WatchdogMs = Watchdog > TimeSpan.Zero ? (long)Watchdog.TotalMilliseconds : null,
         RevisionNumber = Revision,
         Membership = Membership(now),
         Peers = [.. OtherNodes().Select(other => Peer(other, now))],
-        Groups = [.. _groups.All.Select(g => new GroupReport
+        Groups = [.. _groups.Table.All.Select(g => new GroupReport
         {
             Group = g.Name,
             State = g.State,
-            FailCount = g.FailCount,
-            FailedResource = g.FailCount > 0 ? g.FailedResource : null,
+            FailCount = g.Failures.Count,
+            FailedResource = g.Failures.Count > 0 ? g.Failures.Resource : null,
             CopyAdopted = g.Probe.Adopted?.Until > now ? true : null,
-            Error = g.Error,
+            Error = g.Failures.Error,
         })],
         Placement = _coordinator.Report(_connectivity.Agreed),
-        Warnings = _groups.CopyWarnings(now),
+        Warnings = _groups.Probes.Warnings(now),
         Counters = _counters.Copy(),
     };
+
+    /// <summary>
+    /// Logs at once for an installed view, and otherwise after two keepalives: nodes notice a failure one after the other, so partitions
+    /// differ briefly.
+    /// </summary>
+    private void LogPartition()
+    {
+        if (_connectivity.Agree())
+            _logPartitionAt = _step.Now + (_cluster.Keepalive * 2);
+        var partition = _connectivity.Agreed;
+        if (partition == _loggedPartition || (_step.Now < _logPartitionAt && !(_views.Installed && _views.Accepted.Members == partition)))
+            return;
+        _loggedPartition = partition;
+        var (quorate, rule) = (_quorum.Quorate(partition), _quorum.Deciding(partition));
+        _step.Emit(EventKind.PartitionChanged, quorate ? EventSeverity.Info : EventSeverity.Warning,
+            ("members", _cluster.Names(partition)),
+            ("votes", EventField.Number(rule.Votes(partition))),
+            ("needed", EventField.Number(rule.Needed)),
+            ("quorate", quorate ? "true" : "false"));
+        if (quorate != _quorate)
+            _step.Emit(quorate ? EventKind.QuorumGained : EventKind.QuorumLost, quorate ? EventSeverity.Info : EventSeverity.Error);
+        _quorate = quorate;
+    }
 
     private MembershipReport Membership(Instant now)
     {
         var partition = _connectivity.Agreed;
-        var (accepted, rule) = (_views.Accepted, _node.Quorum.Deciding(partition));
-        var promises = new SortedDictionary<string, double>(StringComparer.Ordinal);
-        foreach (var other in _node.Known.Without(_node.Self) - accepted.Members)
+        var (accepted, rule) = (_views.Accepted, _quorum.Deciding(partition));
+        var grants = new SortedDictionary<string, double>(StringComparer.Ordinal);
+        foreach (var other in _cluster.Known.Without(_cluster.Self) - accepted.Members)
         {
-            if (_support.PromisedUntil(other) > now)
-                promises[_node.Name(other)] = (_support.PromisedUntil(other) - now).TotalMilliseconds;
+            if (_grants.GrantedUntil(other) > now)
+                grants[_cluster.Name(other)] = (_grants.GrantedUntil(other) - now).TotalMilliseconds;
         }
 
         var installed = _views.Installed;
@@ -52,56 +75,58 @@ public sealed partial class ClusterNode
             Votes = rule.Votes(partition),
             VotesNeeded = rule.Needed,
             VotesTotal = rule.Total,
-            Quorate = _node.Quorum.Quorate(partition) && !Withdrawn,
-            Coordinator = installed ? _node.Name(accepted.Id.Proposer) : _node.Quorum.Quorate(partition) ? null : _node.Name(_node.First(partition)),
+            Quorate = _quorum.Quorate(partition) && !Withdrawn,
+            Coordinator = installed ? _cluster.Name(accepted.Id.Proposer)
+                : _quorum.Quorate(partition) ? null
+                : _cluster.Name(_cluster.Best(partition)),
             ViewTerm = (long)accepted.Id.Term,
             ViewMembers = Roster.Names(accepted.Members),
             ViewInstalled = installed,
             MayRun = _hadLease && LeaseEnd > now,
             LeaseRemainingMs = _hadLease && LeaseEnd > now ? (LeaseEnd - now).TotalMilliseconds : 0,
-            PromisesMs = promises,
-            Removed = _node.Removed.Stored is [_, ..] removed ? [.. removed.Select(record => record.Node)] : null,
-            Standby = _node.Standby,
-            Maintenance = _node.Declared(_node.Self)?.Maintenance ?? false,
+            PromisesMs = grants,
+            Removed = _removed.Stored is [_, ..] removed ? [.. removed.Select(record => record.Node)] : null,
+            Standby = _self.Standby,
+            Maintenance = _cluster.Declared(_cluster.Self)?.Maintenance ?? false,
         };
     }
 
     private List<int> OtherNodes()
     {
         var others = new List<int>();
-        foreach (var other in _node.Nodes.Without(_node.Self))
+        foreach (var other in _cluster.Nodes.Without(_cluster.Self))
             others.Add(other);
         return others;
     }
 
     private PeerReport Peer(int other, Instant now)
     {
-        var peer = _node.Peer(other);
+        var peer = _peers[other];
         var paths = new List<PathReport>();
-        for (var i = 0; i < _node.PathCount; i++)
+        for (var i = 0; i < _cluster.PathCount; i++)
             paths.Add(Path(peer, i, now));
         return new PeerReport
         {
-            Node = _node.Name(other),
-            Up = _node.Up.Contains(other),
+            Node = _cluster.Name(other),
+            Up = _peers.Up.Contains(other),
             LastHeardMs = peer.Last is null ? null : (now - peer.ReceivedAt).TotalMilliseconds,
             Missed = peer.MissedInAll,
-            Life = peer.Life,
+            Life = peer.Incarnation,
             Paths = paths,
         };
     }
 
     private PathReport Path(Peer peer, int path, Instant now)
     {
-        var heardAt = peer.Paths.ReceivedAt(path);
-        var fresh = heardAt is { } at && at + _node.Deadtime > now;
+        var receivedAt = peer.Paths.ReceivedAt(path);
+        var fresh = receivedAt is { } at && at + _cluster.Deadtime > now;
         return new PathReport
         {
-            Path = _node.Topology.Paths[path].Name,
-            State = heardAt is null ? PathState.Unknown
+            Path = _cluster.Topology.Paths[path].Name,
+            State = receivedAt is null ? PathState.Unknown
                 : !fresh ? PathState.Down
-                : (peer.Paths.HeardByPeer & (1 << path)) != 0 ? PathState.Up : PathState.ReceiveOnly,
-            LastHeardMs = heardAt is { } heard ? (now - heard).TotalMilliseconds : null,
+                : (peer.Paths.ReceivedByPeer & (1 << path)) != 0 ? PathState.Up : PathState.ReceiveOnly,
+            LastHeardMs = receivedAt is { } received ? (now - received).TotalMilliseconds : null,
             RoundTripMs = fresh ? peer.Paths.RoundTrip(path)?.TotalMilliseconds : null,
             JitterMs = fresh ? peer.Paths.Jitter(path)?.TotalMilliseconds : null,
             LossPercent = fresh ? peer.Paths.LossPercent(path) : null,

@@ -3,54 +3,54 @@ using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core;
 
-/// <summary>What a node says, and when.</summary>
+/// <summary>Composes heartbeats, and decides when to send them.</summary>
 public sealed partial class ClusterNode
 {
     private readonly ImmutableArray<Echo>.Builder _echoes = ImmutableArray.CreateBuilder<Echo>();
-    private readonly ImmutableArray<OpenGrant>.Builder _promises = ImmutableArray.CreateBuilder<OpenGrant>();
+    private readonly ImmutableArray<OpenGrant>.Builder _openGrants = ImmutableArray.CreateBuilder<OpenGrant>();
 
-    /// <summary>With every keepalive, for polls, and the moment there is news; news beyond all measure waits for the keepalive.</summary>
+    /// <summary>At every keepalive, for polls, and at each change. Changes beyond the limit wait for the keepalive.</summary>
     private void Send()
     {
         if (_polls.NextDeadline < _nextKeepalive)
-            _polls.Plan(); // mostly the echo has come meanwhile
-        if (_node.Now >= _nextKeepalive)
+            _polls.Plan(); // usually the echo has arrived meanwhile
+        if (_step.Now >= _nextKeepalive)
         {
-            _news = 0;
+            _updates = 0;
             // From the schedule, not from now, so that lateness does not add up; after a pause from now.
-            _nextKeepalive = Instant.Max(_nextKeepalive + _node.Keepalive, _node.Now + _node.HalfKeepalive);
+            _nextKeepalive = Instant.Max(_nextKeepalive + _cluster.Keepalive, _step.Now + _cluster.HalfKeepalive);
         }
-        else if (_node.Now < _polls.NextDeadline && (!_node.Changed || ++_news > MostNewsPerKeepalive))
+        else if (_step.Now < _polls.NextDeadline && (!_step.Changed || ++_updates > MostUpdatesPerKeepalive))
         {
             return;
         }
 
-        _node.Changed = false;
+        _step.Changed = false;
         var heartbeat = Compose();
         if (!_withdrawal.Silent)
-            _node.Effects.Add(new SendHeartbeat(heartbeat));
-        if (_departure.Done && !_toldHandover)
+            _step.Effects.Add(new SendHeartbeat(heartbeat));
+        if (_departure.Done && !_reportedHandover)
         {
-            _toldHandover = true;
-            _node.Effects.Add(new HandoverDone { NotStopped = [.. _groups.NotStopped] });
+            _reportedHandover = true;
+            _step.Effects.Add(new HandoverDone { NotStopped = [.. _groups.Table.NotStopped] });
         }
     }
 
     private Heartbeat Compose()
     {
-        // Never shorter than what may be left of an older, longer lease: whoever forgot a promise to me learns its length from this.
-        var left = Instant.Max(_node.Sent.LongestLeaseEnd, LeaseEnd) - _node.Now;
+        // Never shorter than the rest of an older lease: a peer that has forgotten its grant learns the length from this.
+        var left = Instant.Max(_peers.Sent.LongestLeaseEnd, LeaseEnd) - _step.Now;
         var wanted = WantedLease();
-        var lease = (left > wanted ? left : wanted) + PromiseMargin;
-        var sequence = _node.Sent.Add(_node.Now, wanted);
+        var lease = (left > wanted ? left : wanted) + GrantMargin;
+        var sequence = _peers.Sent.Add(_step.Now, wanted);
         if (_released)
-            _node.Sent.Release();
+            _peers.Sent.Release();
         var echoes = Echoes();
-        var promises = OpenGrants();
+        var grants = OpenGrants();
         return new Heartbeat
         {
-            Sender = _node.Self,
-            Incarnation = _node.Incarnation,
+            Sender = _cluster.Self,
+            Incarnation = _self.Incarnation,
             Sequence = sequence,
             Revision = Revision,
             RevisionHash = RevisionHash,
@@ -58,27 +58,27 @@ public sealed partial class ClusterNode
             HighestTerm = _views.Floor,
             Accepted = _views.Accepted,
             Proposed = _views.Proposed,
-            Up = Withdrawn ? NodeSet.None : _node.Up,
+            Up = Withdrawn ? NodeSet.None : _peers.Up,
             Partition = _connectivity.Partition,
-            Standby = _node.Standby,
-            FenceMe = _groups.FenceMe,
-            ShutDown = _departure.Done && _groups.Running == 0, // maintenance may leave something
-            // Who goes on without quorum goes on feeding it.
-            Watchdog = _node.Quorum.FencingGates || WatchdogSuspended ? TimeSpan.Zero : Watchdog,
-            ReachesPing = _node.ReachesPing,
-            Votes = _node.Quorum.State,
-            VotesClosed = _node.Quorum.Closed,
-            PingScore = _node.PingScore,
+            Standby = _self.Standby,
+            FenceMe = _groups.Table.FenceMe,
+            ShutDown = _departure.Done && _groups.Table.Running == 0, // maintenance may leave something
+            // A node that runs without quorum keeps feeding its watchdog.
+            Watchdog = _quorum.AlwaysNeedsFencing || WatchdogSuspended ? TimeSpan.Zero : Watchdog,
+            ReachesPing = _self.ReachesPing,
+            Votes = _quorum.State,
+            VotesClosed = _quorum.Closed,
+            PingScore = _self.PingScore,
             Echoes = echoes,
-            OpenGrants = promises,
+            OpenGrants = grants,
             LeaseReleased = _released,
-            AcceptsRelease = !promises.IsEmpty,
-            Groups = _groups.Words(),
+            AcceptsRelease = !grants.IsEmpty,
+            Groups = _groups.Table.Reports(),
             Orders = _coordinator.Orders,
-            LongestGrant = _support.Longest > LeaseMath.Grant(lease) ? _support.Longest : TimeSpan.Zero,
+            LongestGrant = _grants.Longest > LeaseMath.Grant(lease) ? _grants.Longest : TimeSpan.Zero,
             Replicas = _replicas.Entries,
-            Moves = _coordinator.Moves.Words,
-            Fenced = _fencing.Words(),
+            Moves = _coordinator.Moves.Entries,
+            Fenced = _fencer.Reports(),
             Polls = _polls.Send(),
             Boot = _boot,
         };
@@ -87,16 +87,18 @@ public sealed partial class ClusterNode
     private ImmutableArray<Echo> Echoes()
     {
         _echoes.Clear();
-        foreach (var other in _node.Nodes.Without(_node.Self))
+        foreach (var other in _cluster.Nodes.Without(_cluster.Self))
         {
-            var peer = _node.Peer(other);
-            var paths = peer.Paths.Fresh(_node.Now, _node.Deadtime);
-            if (peer.Candidate is { } candidate && peer.CandidateHeardAt >= peer.ReceivedAt)
-                _echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Granted: false, _node.Now - peer.CandidateHeardAt, paths));
+            var peer = _peers[other];
+            var paths = peer.Paths.Fresh(_step.Now, _cluster.Deadtime);
+            if (peer.Candidate is { } candidate && peer.CandidateReceivedAt >= peer.ReceivedAt)
+                _echoes.Add(new Echo(other, candidate.Incarnation, candidate.Sequence, Granted: false,
+                    _step.Now - peer.CandidateReceivedAt, paths));
             else if (peer.Last is { } last)
-                _echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _support.TryGrant(other, last, peer.ReceivedAt), _node.Now - peer.ReceivedAt, paths));
-            else if (peer.Remembered is { } life) // testimony alone: no packet has the sequence 0
-                _echoes.Add(new Echo(other, life.Incarnation, Sequence: 0, Granted: false, TimeSpan.Zero, paths));
+                _echoes.Add(new Echo(other, last.Incarnation, last.Sequence, _grants.TryGrant(other, last, peer.ReceivedAt),
+                    _step.Now - peer.ReceivedAt, paths));
+            else if (peer.Stored is { } stored) // only evidence of its last incarnation: no packet has the sequence 0
+                _echoes.Add(new Echo(other, stored.Incarnation, Sequence: 0, Granted: false, TimeSpan.Zero, paths));
         }
 
         return _echoes.ToImmutable();
@@ -104,13 +106,13 @@ public sealed partial class ClusterNode
 
     private ImmutableArray<OpenGrant> OpenGrants()
     {
-        _promises.Clear();
-        foreach (var other in _node.Known.Without(_node.Self) - _views.Accepted.Members)
+        _openGrants.Clear();
+        foreach (var other in _cluster.Known.Without(_cluster.Self) - _views.Accepted.Members)
         {
-            if (_support.PromisedUntil(other) is var until && until > _node.Now)
-                _promises.Add(new OpenGrant(other, until - _node.Now));
+            if (_grants.GrantedUntil(other) is var until && until > _step.Now)
+                _openGrants.Add(new OpenGrant(other, until - _step.Now));
         }
 
-        return _promises.ToImmutable();
+        return _openGrants.ToImmutable();
     }
 }

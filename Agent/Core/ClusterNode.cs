@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Core.Fencing;
 using ClusterPortal.Agent.Core.Groups;
@@ -13,24 +14,27 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core;
 
 /// <summary>
-/// The decisions of one node: membership, quorum, lease, coordinator, orders. No I/O, no clock, no randomness: the same inputs at the
-/// same moments give the same effects, in the agent, in the simulator and in the portal's previews. Not thread-safe.
+/// One node's state machine: it composes the parts of the core and steps them in order. It has no I/O, clock or randomness, so the same
+/// inputs at the same times give the same effects in the agent, the simulator and the portal's predictions. Not thread-safe.
 /// </summary>
 public sealed partial class ClusterNode
 {
-    /// <summary>Packets beyond the regular ones that news may cause within one keepalive.</summary>
-    private const int MostNewsPerKeepalive = 64;
+    /// <summary>Limits the extra heartbeats that changes may cause within one keepalive.</summary>
+    private const int MostUpdatesPerKeepalive = 64;
 
-    private readonly NodeContext _node;
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly LocalNode _self;
+    private readonly PeerTable _peers = new();
+    private readonly Electorate _quorum;
+    private readonly LeaseGrants _grants;
     private readonly Connectivity _connectivity;
     private readonly ViewAgreement _views;
-    private readonly LeaseGrants _support;
-    private readonly LocalGroups _groups;
-    private readonly Clones _clones;
-    private readonly Notifications _notifications;
-    private readonly Fencer _fencing;
+    private readonly NodeGroups _groups;
+    private readonly Fencer _fencer;
+    private readonly AbsentNodes _absent;
+    private readonly RemovedNodes _removed;
     private readonly Coordinator _coordinator;
-    private readonly AbsentNodes _lastLives;
     private readonly Replicas _replicas;
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
@@ -42,54 +46,56 @@ public sealed partial class ClusterNode
     private readonly uint _boot;
     private readonly TimeSpan _addressesLinger;
     private Instant _nextKeepalive;
-    private int _news;
+    private int _updates;
     private bool _hadLease;
 
-    /// <summary>What an earlier life left running goes on for as long as a start may take to find the others.</summary>
+    /// <summary>What an earlier incarnation left running may continue without a lease for as long as it can take to form a view.</summary>
     private Instant _mayRunLeaselessUntil;
-    private bool _toldHandover;
+    private bool _reportedHandover;
     private bool _quorate;
-    private NodeSet _toldPartition;
-    private Instant _tellPartitionAt = Instant.Never;
-    private Instant _settleAt = Instant.Past;
-    private Instant _settleSurelyAt = Instant.Past;
+    private NodeSet _loggedPartition;
+    private Instant _logPartitionAt = Instant.Never;
+    private Instant _evaluateAt = Instant.Past;
+    private Instant _fixedTimerAt = Instant.Past;
     private bool _waits;
-    private TimeSpan _excused;
+    private TimeSpan _graceUsed;
 
     public ClusterNode(NodeStart start, Instant now)
     {
         ArgumentNullException.ThrowIfNull(start);
-        _node = new NodeContext(start, Roster) { Now = now, Started = now, Standby = start.Standby };
-        Revision = start.Revision;
-        RevisionHash = start.RevisionHash;
-        (_boot, _addressesLinger) = (start.Boot, start.AddressesLinger);
-        Watchdog = start.Watchdog;
+        var stored = start.Persisted;
+        (_step, _cluster, _self) = (new StepContext { Now = now }, new ClusterConfig(start, Roster), new LocalNode(start, now));
+        // The roster's order is that of a packet's table of names, so nodes enter it in a fixed order.
+        foreach (var removed in stored?.Removed ?? [])
+            _cluster.Learn(removed.Node);
+        (RevisionHash, Watchdog, _boot, _addressesLinger) = (start.RevisionHash, start.Watchdog, start.Boot, start.AddressesLinger);
         var rule = new QuorumRule(start.Topology, Roster, start.Revision);
         var quarantine = Quarantine(start, rule);
-        var onDisk = start.Persisted?.LongestGrant ?? TimeSpan.Zero;
-        _node.Quorum = new Electorate(_node, rule, start.Persisted?.Votes, now + quarantine);
-        _connectivity = new Connectivity(_node);
-        _views = new ViewAgreement(_node, start.Persisted?.TermCeiling ?? 0);
-        _support = new LeaseGrants(_node, onDisk, start.Persisted?.Grantees ?? [], start.Handover is null || OneVoteIsEnough(start, rule) || !Remembers(start) ? quarantine : TimeSpan.Zero)
+        var inheritsGrants = start.Handover is not null && !OneVoteIsEnough(start, rule) && KnowsGrants(start);
+        _quorum = new Electorate(_step, _cluster, _self, _peers, rule, stored?.Votes, now + quarantine);
+        _grants = new LeaseGrants(
+            _step, _cluster, _self, _peers, _quorum, stored?.LongestGrant ?? TimeSpan.Zero, stored?.Grantees ?? [],
+            inheritsGrants ? TimeSpan.Zero : quarantine)
         {
-            GrantsUnknown = !Remembers(start),
+            GrantsUnknown = !KnowsGrants(start),
         };
-        _groups = new LocalGroups(_node);
-        _clones = new Clones(_node, _groups);
-        _notifications = new Notifications(_node, _groups, start.Handover);
-        _fencing = new Fencer(_node, _groups);
-        _coordinator = new Coordinator(_node, _views, _support, _groups, _fencing);
-        _lastLives = new AbsentNodes(_node, _support, _fencing, start.Persisted?.AbsentNodes ?? []);
-        _replicas = new Replicas(_node, _views, start.Persisted?.Replicas ?? []);
-        _departure = new Departure(_node, _views, _groups, _coordinator);
-        _withdrawal = new Withdrawal(_node, _views, _groups, _departure);
-        _watch = new HeartbeatWatch(_node);
-        _polls = new Polls(_node);
+        _connectivity = new Connectivity(_step, _cluster, _peers, _quorum);
+        _views = new ViewAgreement(_step, _cluster, _self, _peers, _quorum, stored?.TermCeiling ?? 0);
+        _groups = new NodeGroups(_step, _cluster, _self, _peers, start.Handover);
+        _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
+        _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
+        _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
+        _coordinator = new Coordinator(_step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed);
+        _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, stored?.Replicas ?? []);
+        _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
+        _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
+        _watch = new HeartbeatWatch(_step, _cluster, _peers);
+        _polls = new Polls(_step, _cluster, _peers);
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
-        _groups.Follow();
-        _groups.Find(start.LeftRunning);
-        _groups.Find(start.Unstopped);
-        _mayRunLeaselessUntil = now + quarantine + TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
+        _groups.Revisions.Apply();
+        _groups.Inherited.AdoptRunning(start.LeftRunning);
+        _groups.Inherited.AdoptUnknown(start.Unstopped);
+        _mayRunLeaselessUntil = now + quarantine + _cluster.Initdead;
         _nextKeepalive = now;
         NextDeadline = now;
         if (start.Handover is { } handover)
@@ -102,62 +108,62 @@ public sealed partial class ClusterNode
     /// <summary>When to call <see cref="Step"/> with a <see cref="Tick"/>, at the latest.</summary>
     public Instant NextDeadline { get; private set; }
 
-    /// <summary>Until when this node may run groups, by its own clock; long ago when it may not.</summary>
+    /// <summary>Until when this node may run groups, by its own clock; in the past when it may not.</summary>
     public Instant LeaseEnd { get; private set; } = Instant.Past;
 
     /// <summary>The view this node accepted last.</summary>
     public View AcceptedView => _views.Accepted;
 
     /// <summary>A quorum of each of these is a quorum for this node: more than one while votes change.</summary>
-    public IReadOnlyList<QuorumRule> QuorumRules => _node.Quorum.Counted;
+    public IReadOnlyList<QuorumRule> QuorumRules => _quorum.Counted;
 
-    /// <summary>The packet is the newest that this node believes of its sender.</summary>
-    public bool IsLatest(Heartbeat packet) => packet is not null && ReferenceEquals(_node.Peer(packet.Sender).Last, packet);
+    /// <summary>The packet is the latest that this node has accepted from its sender.</summary>
+    public bool IsLatest(Heartbeat packet) => packet is not null && ReferenceEquals(_peers[packet.Sender].Last, packet);
 
     /// <summary>It has left the cluster because its disk fails. Only a new incarnation can return.</summary>
     public bool Withdrawn => _withdrawal.Done;
 
-    public long Revision { get; private set; }
+    public long Revision => _cluster.Revision;
 
     private ulong RevisionHash { get; set; }
 
-    /// <summary>What others promise beyond deadtime.</summary>
-    private TimeSpan PromiseMargin => _node.Topology.Safety == Safety.Fast ? TimeSpan.Zero : _addressesLinger;
+    /// <summary>How much longer than deadtime the requested grants are.</summary>
+    private TimeSpan GrantMargin => _cluster.Topology.Safety == Safety.Fast ? TimeSpan.Zero : _addressesLinger;
 
     private TimeSpan Watchdog { get; }
 
     /// <summary>
-    /// Whether the machine's watchdog may be fed at this moment: while the right to run lasts, and while nothing runs here that would
-    /// outlive it. Others count on the reset that follows.
+    /// Whether the watchdog may be fed: while the lease lasts, or nothing runs here that would outlive it. Peers rely on the reset that
+    /// follows otherwise.
     /// </summary>
-    public bool MayFeedWatchdog(Instant now) => (_hadLease && LeaseEnd > now) || !_groups.AnyOutlivesLease || WatchdogSuspended;
+    public bool MayFeedWatchdog(Instant now) => (_hadLease && LeaseEnd > now) || !_groups.Table.AnyOutlivesLease || WatchdogSuspended;
 
     /// <summary>
     /// A resource whose state is unknown after every boot would reset the machine each time, before it gets its first lease. Heartbeats
     /// name no watchdog meanwhile, so nobody counts on a reset.
     /// </summary>
-    private bool WatchdogSuspended => LeaseEnd == Instant.Past && _groups.OnlyForeignRuns;
+    private bool WatchdogSuspended => LeaseEnd == Instant.Past && _groups.Table.OnlyForeignRuns;
 
-    /// <summary>One input, its consequences added to <paramref name="effects"/> in the order they are to be carried out.</summary>
+    /// <summary>Processes one input, and appends its effects in the order in which they must be carried out.</summary>
     public void Step(NodeInput input, Instant now, List<Effect> effects)
     {
         ArgumentNullException.ThrowIfNull(input);
         ArgumentNullException.ThrowIfNull(effects);
-        _node.Now = Instant.Max(now, _node.Now);
-        _node.Effects = effects;
+        _step.Now = Instant.Max(now, _step.Now);
+        _step.Effects = effects;
         NoticeLateness();
-        // First of all: what is over is over, whatever the input says.
+        // First, so that no input can extend a lease that has already ended.
         EndLeaseWhenDue();
         var follows = input switch
         {
-            PacketReceived heard => Hear(heard),
+            PacketReceived received => Receive(received),
             Tick => _waits ? Consequence.Any : Consequence.Lease,
             _ => Consequence.Any,
         };
-        if (follows == Consequence.Any || SettlingIsDue())
+        if (follows == Consequence.Any || TimerHasExpired())
         {
             Take(input);
-            Settle(mayAccuse: input is Tick);
+            Evaluate(mayDeclareDead: input is Tick);
         }
         else if (follows == Consequence.Lease)
         {
@@ -166,72 +172,49 @@ public sealed partial class ClusterNode
 
         Send();
         var leaseDue = _hadLease ? LeaseDue : Instant.Never;
-        NextDeadline = Instant.Min(Instant.Min(_nextKeepalive, _polls.NextDeadline), Instant.Min(_settleAt, leaseDue));
+        NextDeadline = Instant.Min(Instant.Min(_nextKeepalive, _polls.NextDeadline), Instant.Min(_evaluateAt, leaseDue));
     }
 
-    /// <summary>Whether time alone has changed what was settled. Of most that is waited for, silence, packets have put the end off.</summary>
-    private bool SettlingIsDue()
+    /// <summary>
+    /// Whether a timer has expired since the last evaluation. Most are silence timers that later packets have extended, so they are
+    /// recomputed first.
+    /// </summary>
+    private bool TimerHasExpired()
     {
-        if (_node.Now < _settleAt)
+        if (_step.Now < _evaluateAt)
             return false;
-        _settleAt = Instant.Min(_settleSurelyAt, Silence());
-        return _node.Now >= _settleAt;
+        _evaluateAt = Instant.Min(_fixedTimerAt, NextSilenceTimer());
+        return _step.Now >= _evaluateAt;
     }
 
-    /// <summary>When somebody's silence will mean something.</summary>
-    private Instant Silence() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
+    /// <summary>When a peer's silence next counts as a missed heartbeat, a failed path or its death.</summary>
+    private Instant NextSilenceTimer() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
 
-    private void SettleNow() => _settleAt = _settleSurelyAt = _node.Now;
+    private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;
 
     private void Take(NodeInput input)
     {
         switch (input)
         {
-            case RevisionStored revision: Follow(revision); break;
-            case GroupResult or GroupFailure or ResourceEnded or ProbeResult or MigrationResult: TakeResult(input); break;
+            case RevisionStored revision: ApplyRevision(revision); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case DiskChanged disk: _withdrawal.DiskFails = disk.Fails; break;
-            case FilterExpired: LoseLease("gate-lost"); break;
+            case FilterExpired: LoseLease(StopReason.FilterExpired); break;
             case StandbyChanged standby: SetStandby(standby); break;
-            case MoveRequested move: _coordinator.Moves.Ask(move.Group, move.Target is null ? -1 : Roster.IndexOf(move.Target)); break;
-            case CleanupRequested cleanup: _groups.Cleanup(cleanup.Group); break;
-            case FailuresKnown known: _groups.Assume(known); break;
-            case RestartRequested restart: _groups.Restart(restart.Group); break;
-            case FenceRequested or NodeFenced or FenceFailed: TakeFencing(input); break;
+            case MoveRequested move: RequestMove(move.Group, move.Target); break;
+            case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
-            case ConditionsChanged conditions: _groups.Follow(conditions); break;
             case ReplicaObserved observed: _replicas.Observe(observed); break;
             case ReplicaAccepted accepted: _replicas.Accept(accepted); break;
             case InputBatch batch: TakeAll(batch); break;
-            case RestartPlanned: (_longLeaseUntil, _node.Changed) = (_node.Now + LeaseMath.ForRestart, true); break;
+            case RestartPlanned: (_longLeaseUntil, _step.Changed) = (_step.Now + LeaseMath.ForRestart, true); break;
             case StopRequested: _departure.Begin(); break;
-            default: break;
+            default: _groups.Take(input); break;
         }
     }
 
-    private void TakeResult(NodeInput input)
-    {
-        switch (input)
-        {
-            case GroupResult result: _groups.Ended(result); break;
-            case GroupFailure failure: _groups.Failed(failure); break;
-            case ResourceEnded ended: _groups.Unblock(ended); break;
-            case ProbeResult probe: _groups.Probed(probe); break;
-            case MigrationResult migration: _groups.Migrated(migration); break;
-            default: break;
-        }
-    }
-
-    private void TakeFencing(NodeInput input)
-    {
-        switch (input)
-        {
-            case FenceRequested wanted when Roster.IndexOf(wanted.Node) is >= 0 and var other: _fencing.Ask(other); break;
-            case NodeFenced fenced when Roster.IndexOf(fenced.Node) is >= 0 and var other: _fencing.Fenced(other); break;
-            case FenceFailed failed when Roster.IndexOf(failed.Node) is >= 0 and var other: _fencing.Failed(other, failed.Error); break;
-            default: break;
-        }
-    }
+    private void RequestMove(string group, string? target) =>
+        _coordinator.Moves.Request(group, target is null ? -1 : Roster.IndexOf(target));
 
     private void TakeAll(InputBatch batch)
     {
@@ -239,7 +222,7 @@ public sealed partial class ClusterNode
             Take(input);
     }
 
-    private void Follow(RevisionStored revision)
+    private void ApplyRevision(RevisionStored revision)
     {
         if (revision.Number <= Revision)
         {
@@ -247,167 +230,141 @@ public sealed partial class ClusterNode
             return;
         }
 
-        Revision = revision.Number;
         RevisionHash = revision.Hash;
-        _node.Removed.Follow(revision.Topology);
-        _node.SetTopology(revision.Topology, revision.Number);
-        _node.Quorum.Follow(new QuorumRule(revision.Topology, Roster, revision.Number));
+        _removed.ApplyRevision(revision.Topology);
+        _cluster.SetTopology(revision.Topology, revision.Number);
+        _quorum.ApplyRevision(new QuorumRule(revision.Topology, Roster, revision.Number));
         _connectivity.Invalidate();
-        _groups.Follow();
-        _coordinator.Moves.Follow();
-        _coordinator.Causes.ForgetUndeclared();
-        _replicas.Follow();
-        if (_node.Declared(_node.Self) is null)
-            _groups.StopAll("revision");
-        _node.Changed = true;
-        _node.Emit(EventKind.RevisionApplied, EventSeverity.Info, ("revision", NodeContext.Text(revision.Number)));
+        _groups.Revisions.Apply();
+        _coordinator.ApplyRevision();
+        _replicas.ApplyRevision();
+        if (_cluster.Declared(_cluster.Self) is null)
+            _groups.Control.StopAll(StopReason.Revision);
+        _step.Changed = true;
+        _step.Emit(EventKind.RevisionApplied, EventSeverity.Info, ("revision", EventField.Number(revision.Number)));
     }
 
     private void Persisted(StatePersisted persisted)
     {
         _views.Persisted(persisted.TermCeiling);
-        _support.Persisted(persisted);
-        _lastLives.Persisted(persisted);
+        _grants.Persisted(persisted);
+        _absent.Persisted(persisted);
         _replicas.Persisted(persisted);
-        if (_node.Quorum.Persisted(persisted.Votes))
+        if (_quorum.Persisted(persisted.Votes))
             _connectivity.Invalidate();
     }
 
     /// <summary>
-    /// How long a start takes everyone to hold a promise of this node. Without a word from disk as long as heartbeat waits, initdead.
-    /// So it is where nobody's quorum keeps a booting machine, whose network may come up
-    /// late, from taking over from the other.
+    /// How long after its start this node assumes that every peer holds a grant from it. That is at least initdead without stored state,
+    /// and where one vote is enough: no quorum then keeps a booting node, whose network may come up late, from taking over.
     /// </summary>
     private TimeSpan Quarantine(NodeStart start, QuorumRule rule)
     {
         var initdead = TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
-        var longest = start.Persisted?.LongestGrant ?? LeaseMath.Grant(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + PromiseMargin);
-        return initdead > longest && (!Remembers(start) || OneVoteIsEnough(start, rule)) ? initdead : longest;
+        var longest = start.Persisted?.LongestGrant
+            ?? LeaseMath.Grant(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + GrantMargin);
+        return initdead > longest && (!KnowsGrants(start) || OneVoteIsEnough(start, rule)) ? initdead : longest;
     }
 
-    /// <summary>By what the revision declares, or by what counts until all have agreed on that.</summary>
+    /// <summary>By the revision's rule, or by a stored rule that still counts.</summary>
     private static bool OneVoteIsEnough(NodeStart start, QuorumRule declared) =>
-        !declared.Exclusive || (start.Persisted?.Votes is { } votes && (votes.Agreed.Traits | (votes.Pending?.Traits ?? QuorumTraits.None)).HasFlag(QuorumTraits.AnyVote));
+        !declared.Exclusive || (start.Persisted?.Votes is { } votes
+            && (votes.Agreed.Traits | (votes.Pending?.Traits ?? QuorumTraits.None)).HasFlag(QuorumTraits.AnyVote));
 
-    private static bool Remembers(NodeStart start) => start.Persisted is { GrantsUnknown: false };
+    private static bool KnowsGrants(NodeStart start) => start.Persisted is { GrantsUnknown: false };
 
     private void SetStandby(StandbyChanged standby)
     {
-        if (_node.Standby == standby.Standby || _departure.Begun)
+        if (_self.Standby == standby.Standby || _departure.Begun)
             return;
-        _node.Standby = standby.Standby;
-        _node.Changed = true;
-        _node.Emit(standby.Standby ? EventKind.StandbySet : EventKind.StandbyCleared, EventSeverity.Info, ("by", standby.By));
+        _self.Standby = standby.Standby;
+        _step.Changed = true;
+        _step.Emit(standby.Standby ? EventKind.StandbySet : EventKind.StandbyCleared, EventSeverity.Info, ("by", standby.By));
     }
 
     private void SetPingScore(PingScoreChanged ping)
     {
-        if (_node.PingScore == ping.Score && _node.ReachesPing == ping.QuorumGroupAnswers)
+        if (_self.PingScore == ping.Score && _self.ReachesPing == ping.QuorumGroupAnswers)
             return;
-        (_node.PingScore, _node.ReachesPing) = (ping.Score, ping.QuorumGroupAnswers);
-        _node.Changed = true;
+        (_self.PingScore, _self.ReachesPing) = (ping.Score, ping.QuorumGroupAnswers);
+        _step.Changed = true;
     }
 
-    /// <summary>Draws every consequence: each part reads what those before it have settled.</summary>
-    /// <param name="mayAccuse">
-    /// Whether a peer may be taken for dead. Only when time alone is the reason: after a pause, what peers have said meanwhile is heard first.
+    /// <summary>Advances every part once. Each reads the results of those before it.</summary>
+    /// <param name="mayDeclareDead">
+    /// Only on a tick, when the waiting packets have been read. Otherwise this node's own pause would look like a peer's.
     /// </param>
-    private void Settle(bool mayAccuse)
+    private void Evaluate(bool mayDeclareDead)
     {
-        var (came, went) = _connectivity.Refresh(mayAccuse);
-        _watch.Tell(came, went);
+        var (came, went) = _connectivity.Refresh(mayDeclareDead);
+        _watch.Update(came, went);
         _connectivity.ComputePartition(_runningAt);
         _views.Advance(_connectivity.Partition);
-        TellPartition();
-        _node.Quorum.Advance(_views, _support.Longest);
-        _support.Follow(_views.Accepted, _acceptedBy);
+        LogPartition();
+        _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest);
+        _grants.ApplyView(_views.Accepted, _acceptedBy);
         LeaveWhenExcluded();
-        Persist(wanted: _lastLives.Update(_views.Accepted.Members));
+        Persist(wanted: _absent.Update(_views.Accepted.Members));
         RenewLease();
-        if (_replicas.Work())
+        if (_replicas.Advance())
             Persist(wanted: true);
-        _groups.StopUnstopped();
-        _groups.ForgetOldFailures();
-        _groups.Probe();
-        if (_node.Removed.Update(_fencing, _groups))
+        _groups.Advance();
+        if (_removed.Update(_fencer, _groups.Table))
             Persist(wanted: true);
-        _clones.Work(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
-        _coordinator.Work();
+        _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
+        _coordinator.Advance();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
-        _groups.Migrate(StartsUntil);
-        _notifications.Work();
-        _withdrawal.Consider(_connectivity.Partition, _node.Standby || _node.Declared(_node.Self) is { Standby: true });
-        _departure.Work();
+        _groups.Migrations.Advance(StartsUntil);
+        _groups.Notifications.Advance();
+        _withdrawal.Consider(_connectivity.Partition, _self.Standby || _cluster.Declared(_cluster.Self) is { Standby: true });
+        _departure.Advance();
         if (_withdrawal.Finish())
         {
             // Without a view, the shutdown notice carries neither grants nor orders.
-            _support.Follow(_views.Accepted, _acceptedBy);
-            _coordinator.Work();
+            _grants.ApplyView(_views.Accepted, _acceptedBy);
+            _coordinator.Advance();
         }
 
-        if (_lastLives.Update(_views.Accepted.Members))
-            Persist(wanted: true); // fencing has learnt something
-        _settleSurelyAt = Deadline();
-        _settleAt = Instant.Min(_settleSurelyAt, Silence());
+        if (_absent.Update(_views.Accepted.Members))
+            Persist(wanted: true); // a node was found to be fenced
+        _fixedTimerAt = Deadline();
+        _evaluateAt = Instant.Min(_fixedTimerAt, NextSilenceTimer());
     }
 
     private int RunningAt(int member)
     {
-        if (member == _node.Self)
-            return _groups.Running;
-        var (running, words) = (0, _node.Peer(member).Last!.Groups);
-        for (var i = 0; i < words.Length; i++)
-            running += words[i].State is GroupState.Stopped or GroupState.Failed ? 0 : 1;
+        if (member == _cluster.Self)
+            return _groups.Table.Running;
+        var (running, reports) = (0, _peers[member].Last!.Groups);
+        for (var i = 0; i < reports.Length; i++)
+            running += reports[i].Idle ? 0 : 1;
         return running;
-    }
-
-    /// <summary>
-    /// At once when it is an installed view, else when it has lasted: while nodes find out one after the other that a peer is silent,
-    /// they differ for a moment that people need not see.
-    /// </summary>
-    private void TellPartition()
-    {
-        if (_connectivity.Agree())
-            _tellPartitionAt = _node.Now + (_node.Keepalive * 2);
-        var partition = _connectivity.Agreed;
-        if (partition == _toldPartition || (_node.Now < _tellPartitionAt && !(_views.Installed && _views.Accepted.Members == partition)))
-            return;
-        _toldPartition = partition;
-        var (quorate, rule) = (_node.Quorum.Quorate(partition), _node.Quorum.Deciding(partition));
-        _node.Emit(EventKind.PartitionChanged, quorate ? EventSeverity.Info : EventSeverity.Warning,
-            ("members", _node.Names(partition)),
-            ("votes", NodeContext.Text(rule.Votes(partition))),
-            ("needed", NodeContext.Text(rule.Needed)),
-            ("quorate", quorate ? "true" : "false"));
-        if (quorate != _quorate)
-            _node.Emit(quorate ? EventKind.QuorumGained : EventKind.QuorumLost, quorate ? EventSeverity.Info : EventSeverity.Error);
-        _quorate = quorate;
     }
 
     private void Persist(bool wanted)
     {
         var ceiling = _views.CeilingWanted();
-        var longest = _support.LongestWanted();
-        var names = _support.NamesWanted();
-        var waited = _support.HasWaited(_views.Accepted);
-        if (_node.Quorum.ToWrite() is null && ceiling == 0 && longest == TimeSpan.Zero && !names && !waited && !wanted)
+        var longest = _grants.LongestWanted();
+        var names = _grants.NamesWanted();
+        var waited = _grants.HasWaited(_views.Accepted);
+        if (_quorum.ToWrite() is null && ceiling == 0 && longest == TimeSpan.Zero && !names && !waited && !wanted)
             return;
-        _node.Effects.Add(new PersistState(new StatePersisted(_views.CeilingAsked, _support.Longest)
+        _step.Effects.Add(new PersistState(new StatePersisted(_views.CeilingRequested, _grants.Longest)
         {
-            Grantees = _support.Names,
-            Votes = _node.Quorum.Record,
-            GrantsUnknown = _support.GrantsUnknown,
-            AbsentNodes = _lastLives.Asked,
+            Grantees = _grants.Names,
+            Votes = _quorum.Record,
+            GrantsUnknown = _grants.GrantsUnknown,
+            AbsentNodes = _absent.Records,
             Replicas = _replicas.ToStore,
-            Removed = _node.Removed.Stored,
-            Nodes = _node.Removed.Nodes,
+            Removed = _removed.Stored,
+            Nodes = _removed.Nodes,
         }));
     }
 
-    /// <summary>The end of the lease, unless the others may count this node as fenced.</summary>
-    private Instant StartsUntil => _hadLease && !_evicted && !_fencing.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
+    /// <summary>The end of the lease, unless peers may count this node as fenced.</summary>
+    private Instant StartsUntil => _hadLease && !_evicted && !_fencer.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
 
-    /// <summary>True: nothing is left that was ordered and could not be done yet.</summary>
+    /// <summary>False while an order cannot be obeyed yet.</summary>
     private bool Obey()
     {
         if (_views.Accepted.Id.IsNone)
@@ -416,27 +373,28 @@ public sealed partial class ClusterNode
         var orders = _coordinator.Orders;
         if (!_views.Coordinates)
         {
-            if (!_node.Up.Contains(proposer) || _node.Peer(proposer).Last is not { } last
+            if (!_peers.Up.Contains(proposer) || _peers[proposer].Last is not { } last
                 || last.Accepted != _views.Accepted || last.Incarnation != _views.Accepted.Id.ProposerIncarnation)
                 return true;
             orders = last.Orders;
             if (last.Revision == Revision)
-                _groups.RestartUnextended(orders);
+                _groups.Orders.RestartUnextended(orders);
         }
 
-        return orders.Length == 0 || _groups.Obey(orders, _views.Accepted, StartsUntil, _support.LeaseEndIn(_views.Accepted.Id));
+        return orders.Length == 0
+            || _groups.Orders.Obey(orders, _views.Accepted.Id.Term, StartsUntil, _grants.LeaseEndIn(_views.Accepted.Id));
     }
 
-    /// <summary>When time alone may change what was settled, whatever is heard until then.</summary>
+    /// <summary>The next timer that no packet can extend.</summary>
     private Instant Deadline()
     {
         var next = Instant.Min(_views.NextDeadline, _coordinator.NextDeadline);
-        next = Instant.Min(next, Instant.Min(_groups.NextDeadline, _clones.NextDeadline));
-        next = Instant.Min(next, Instant.Min(_support.NextRelease(), ReleaseDeadline));
-        next = Instant.Min(next, Instant.Min(_node.Quorum.NextDeadline, _departure.NextDeadline));
+        next = Instant.Min(next, _groups.NextDeadline);
+        next = Instant.Min(next, Instant.Min(_grants.NextExpiry(), ReleaseDeadline));
+        next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, _withdrawal.NextDeadline);
-        if (_connectivity.Agreed != _toldPartition)
-            next = Instant.Min(next, _tellPartitionAt);
+        if (_connectivity.Agreed != _loggedPartition)
+            next = Instant.Min(next, _logPartitionAt);
         return next;
     }
 }

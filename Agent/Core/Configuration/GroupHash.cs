@@ -3,14 +3,14 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Configuration;
 
 /// <summary>
-/// What a group holds exclusively, as one number that travels with each order: two revisions may mean different addresses by one name, and
-/// neither side need hold the other's.
+/// The hash of a group's exclusive resources. Orders and reports carry it, because one name can stand for different addresses in two
+/// revisions, and neither node need have the other's.
 /// </summary>
 public static class GroupHash
 {
     private const uint Basis = 2_166_136_261;
 
-    /// <summary>FNV-1a over the identities of the resources; never 0, which means nothing.</summary>
+    /// <summary>FNV-1a over the identities of the resources; never 0, which stands for no resources.</summary>
     public static uint Of(IReadOnlyList<Resource> resources)
     {
         ArgumentNullException.ThrowIfNull(resources);
@@ -28,7 +28,7 @@ public static class GroupHash
         return RevisionHistory.SameRun(running, [.. declared.Take(running.Count)]) ? running.Count : 0;
     }
 
-    /// <summary>The number is that of the first resources, at least one and not all.</summary>
+    /// <summary>The hash is that of a proper, non-empty prefix of the resources.</summary>
     internal static bool IsOfPrefix(uint holds, IReadOnlyList<Resource> resources)
     {
         var hash = Basis;

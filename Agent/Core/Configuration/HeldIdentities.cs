@@ -2,10 +2,8 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Configuration;
 
-/// <summary>
-/// What one node holds exclusively and under which group's name, indexed so that hundreds of groups can be asked about in one step.
-/// </summary>
-internal sealed class HeldIdentities(NodeContext node)
+/// <summary>One node's exclusive resources and their groups, indexed so that one step can check hundreds of groups.</summary>
+internal sealed class HeldIdentities(ClusterConfig cluster)
 {
     private readonly Dictionary<string, List<string>> _holders = new(StringComparer.Ordinal);
 
@@ -13,7 +11,7 @@ internal sealed class HeldIdentities(NodeContext node)
     private readonly List<(string Group, string Nameless)> _dropped = [];
     private readonly List<string> _unknown = [];
 
-    /// <param name="resources">Null: no revision known here says what the group consists of, so it may hold anything.</param>
+    /// <param name="resources">Null: no known revision describes the group, so it may hold anything.</param>
     public void Add(string group, IReadOnlyList<Resource>? resources)
     {
         if (resources is null)
@@ -25,7 +23,7 @@ internal sealed class HeldIdentities(NodeContext node)
             if (!_holders.TryGetValue(identity, out var groups))
                 _holders.Add(identity, groups = []);
             groups.Add(group);
-            if (!resource.EndsWithLease && !node.Declares(resource) && resource.NamelessIdentity() is { } nameless)
+            if (!resource.EndsWithLease && !cluster.Declares(resource) && resource.NamelessIdentity() is { } nameless)
                 _dropped.Add((group, nameless));
         }
     }

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Configuration;
@@ -12,7 +12,7 @@ public sealed record ReplicatedDisk(
     string Name, OcfResource Resource, string Group, IReadOnlyList<string> Nodes, IReadOnlyList<string> RoleGroups)
 {
     /// <summary>Disks with a record. It bounds the length of a heartbeat, as does that of a name.</summary>
-    public const int Most = 64;
+    public const int Most = ReplicaEntry.Most;
 
     private const int LongestName = 64;
 
@@ -32,7 +32,7 @@ public sealed record ReplicatedDisk(
         if (clone.Promotable != true || clone.Parameters.GetValueOrDefault("drbd_resource") is not { Length: > 0 and <= LongestName } name
             || !System.Text.Ascii.IsValid(name))
             return null;
-        var nodes = topology.Nodes.Select(node => node.Name).Where(node => Obstacles.IsCandidate(topology, group, node));
+        var nodes = topology.Nodes.Select(node => node.Name).Where(node => Candidacy.IsCandidate(topology, group, node));
         return new ReplicatedDisk(name, clone, group.Name, [.. nodes.Order(StringComparer.Ordinal)], [.. RoleGroupsOf(topology, [clone])]);
     }
 }

@@ -6,8 +6,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Configuration;
 
 /// <summary>
-/// What groups are made of, by every revision that this node has held lately. Exclusive is the resource's identity, not the group's name: a
-/// member that holds an older revision may run an address under another name.
+/// The groups of this node's recent revisions. Exclusivity applies to a resource's identity, not to a group's name: a member with an older
+/// revision may run an address under another name.
 /// </summary>
 internal sealed class RevisionHistory
 {
@@ -15,7 +15,7 @@ internal sealed class RevisionHistory
 
     private readonly SortedDictionary<long, Dictionary<string, (Group Group, uint Hash)>> _revisions = [];
 
-    public void Hold(long revision, IReadOnlyList<Group> groups)
+    public void Add(long revision, IReadOnlyList<Group> groups)
     {
         var byName = _revisions[revision] = new(StringComparer.Ordinal);
         foreach (var group in groups)
@@ -26,11 +26,11 @@ internal sealed class RevisionHistory
 
     public bool Knows(long revision) => _revisions.ContainsKey(revision);
 
-    /// <summary>The group is the same thing in both revisions; false where one of them is not known.</summary>
+    /// <summary>The group has the same resources in both revisions; false if one of them is unknown.</summary>
     public bool Same(long a, long b, string group) =>
         a == b || (Find(a, group) is { } one && Find(b, group) is { } other && SameRun(one.Resources, other.Resources));
 
-    /// <summary>What a member runs under this name; null where no revision known here says.</summary>
+    /// <summary>The resources that a member runs under this name; null if no known revision matches its hash.</summary>
     public IReadOnlyList<Resource>? ResourcesOf(GroupEntry running)
     {
         foreach (var groups in _revisions.Values)
@@ -49,7 +49,10 @@ internal sealed class RevisionHistory
         return null;
     }
 
-    /// <summary>What runs need not be started again: tables and checks follow by themselves, timeouts count from the next start.</summary>
+    /// <summary>
+    /// A running group needs no restart for the difference: tables and checks follow by themselves, and timeouts count from the next
+    /// start.
+    /// </summary>
     public static bool SameRun(IReadOnlyList<Resource> a, IReadOnlyList<Resource> b) =>
         ReferenceEquals(a, b) || a.Select(AsRun).SequenceEqual(b.Select(AsRun), StringComparer.Ordinal);
 
@@ -69,7 +72,8 @@ internal sealed class RevisionHistory
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
         _ => JsonSerializer.Serialize(
-            resource with { StartTimeoutMs = 0, StopTimeoutMs = 0, MonitorIntervalMs = 0, MonitorTimeoutMs = 0, OnFail = FailureAction.Restart },
+            resource with { StartTimeoutMs = 0, StopTimeoutMs = 0, MonitorIntervalMs = 0, MonitorTimeoutMs = 0,
+                OnFail = FailureAction.Restart },
             ContractJson.Default.Resource),
     };
 }

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Configuration;
-using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -13,7 +13,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// Explains orders; no decision depends on it. Every member remembers each group's last owner from the orders that it receives, because
 /// the coordinator of a failover is often a new one.
 /// </summary>
-internal sealed class MoveCauses(NodeContext node, ViewAgreement views, LocalGroups local)
+internal sealed class MoveCauses(StepContext step, ClusterConfig cluster, PeerTable peers, ViewAgreement views, MemberReports members)
 {
     private readonly Dictionary<string, LastOwner> _owners = new(StringComparer.Ordinal);
     private ImmutableArray<Order> _followed = [];
@@ -21,112 +21,122 @@ internal sealed class MoveCauses(NodeContext node, ViewAgreement views, LocalGro
     /// <summary>On a member that does not coordinate.</summary>
     public void FollowOrders()
     {
-        if (!views.Installed || node.Peer(views.Accepted.Id.Proposer).Last is not { } last || last.Orders == _followed)
+        if (!views.Installed || peers[views.Accepted.Id.Proposer].Last is not { } last || last.Orders == _followed)
             return;
         _followed = last.Orders;
         foreach (var order in last.Orders)
         {
-            if (order.Target >= 0 && node.Group(order.Group) is { } group)
-                Assigned(group, order.Target, cause: null);
+            if (order.Target >= 0 && cluster.Group(order.Group) is { } group)
+                _owners[group.Name] = OwnerAt(order.Target, group);
         }
     }
 
-    public void ForgetUndeclared()
+    public void DropUndeclared()
     {
-        foreach (var group in _owners.Keys.Where(group => node.Group(group) is null).ToList())
+        foreach (var group in _owners.Keys.Where(group => cluster.Group(group) is null).ToList())
             _owners.Remove(group);
     }
 
-    /// <summary>An order names the target, or the group runs there as planned.</summary>
-    public void Assigned(Group group, int target, MoveCause? cause) =>
-        _owners[group.Name] = new LastOwner(target, IncarnationOf(target), group) { CameBecause = cause };
-
-    /// <summary>The start that follows a stop has the same cause, although the facts may have changed by then.</summary>
-    /// <param name="running">The member that runs it; -1: none.</param>
-    public void Revoked(Group group, int running, MoveCause cause)
+    /// <summary>The cause of the order that has just been given; null if it changes nothing.</summary>
+    public MoveCause? Record(GroupInView group)
     {
-        if (running >= 0 && !(_owners.TryGetValue(group.Name, out var known) && known.Node == running))
-            Assigned(group, running, cause: null);
-        if (cause != MoveCause.Stopped && _owners.TryGetValue(group.Name, out var owner))
-            _owners[group.Name] = owner with { LeavesBecause = cause };
+        var target = group.Order.Target;
+        if (target < 0)
+            return RecordStop(group);
+        MoveCause? cause = !group.Running.Contains(target) ? OfDeparture(group)
+            : group.Order.Kind == OrderKind.Start && group.StartedOn.Contains(target) ? MoveCause.Topology
+            : group.StartedOn.Count > 1 ? MoveCause.Duplicate
+            : null;
+        _owners[group.Name] = OwnerAt(target, group.Declared) with { CameBecause = cause };
+        return cause;
     }
 
-    /// <summary>The cause of the last order that named a target.</summary>
-    public MoveCause? OfArrival(Group group) => _owners.TryGetValue(group.Name, out var owner) ? owner.CameBecause : null;
+    /// <summary>Null unless the group is moving, or waits.</summary>
+    public MoveCause? Current(GroupInView group, Wait wait)
+    {
+        if (wait.IsNone && group.Started && group.Plan.Best == group.Plan.Target)
+            _owners[group.Name] = OwnerAt(group.Owner, group.Declared); // earlier revisions explain no later move
+        if (wait.IsNone || !group.Unreported.IsEmpty)
+            return null;
+        if (group.Order.Names(group.Target) && (wait.Reason is WaitReason.Start or WaitReason.Migration || group.Started))
+            return _owners.GetValueOrDefault(group.Name).CameBecause;
+        return group.Started ? null : OfDeparture(group);
+    }
+
+    private static MoveCause OfBetterNode(GroupPlan plan, LastOwner owner, int position)
+    {
+        var (facts, target) = (plan.Group, plan.Target);
+        var byWeight = facts.At(target).Eligibility.Weight - facts.At(position).Eligibility.Weight;
+        return byWeight > 0 && plan.Candidates[target].Score - plan.Candidates[position].Score <= byWeight ? MoveCause.Condition
+            : owner.Declared.Preferences.SequenceEqual(facts.Declared.Preferences) ? MoveCause.Failback
+            : MoveCause.Topology;
+    }
+
+    private static MoveCause Of(ObstacleKind obstacle) => obstacle switch
+    {
+        ObstacleKind.Standby => MoveCause.Standby,
+        ObstacleKind.Condition or ObstacleKind.Host or ObstacleKind.PingLost or ObstacleKind.PromotionScore => MoveCause.Condition,
+        ObstacleKind.Failed or ObstacleKind.StoppedByFailure => MoveCause.ResourceFailed,
+        ObstacleKind.With or ObstacleKind.Apart or ObstacleKind.After or ObstacleKind.Followers => MoveCause.Constraint,
+        ObstacleKind.CopyElsewhere => MoveCause.Duplicate,
+        _ => MoveCause.Topology,
+    };
+
+    /// <summary>The start that follows a stop has the same cause, although the facts may have changed by then.</summary>
+    private MoveCause? RecordStop(GroupInView group)
+    {
+        if (LastOwnerOf(group) is not { } owner)
+            return null;
+        var cause = OfDeparture(group);
+        _owners[group.Name] = cause == MoveCause.Stopped ? owner : owner with { LeavesBecause = cause };
+        return cause;
+    }
 
     /// <summary>Why the group leaves, or has left, its owner.</summary>
-    /// <param name="running">The member that runs it; -1: none.</param>
-    public MoveCause OfDeparture(GroupPlan placement, int running, bool losesDependency)
+    private MoveCause OfDeparture(GroupInView group)
     {
-        var group = placement.Group.Declared;
-        var known = _owners.TryGetValue(group.Name, out var owner);
-        if (running >= 0 && !(known && owner.Node == running))
-            owner = new LastOwner(running, IncarnationOf(running), group);
-        else if (!known)
+        if (LastOwnerOf(group) is not { } owner)
             return MoveCause.FirstStart;
-        if (node.Declared(owner.Node) is null)
+        if (cluster.Declared(owner.Node) is null)
             return MoveCause.Topology;
-        var report = ReportOf(owner.Node, group);
-        if (!views.Accepted.Members.Contains(owner.Node))
+        var report = members.ReportOf(owner.Node, group.Name);
+        if (!members.All.Contains(owner.Node))
         {
-            return report.State is GroupState.Stopped or GroupState.Failed && owner.LeavesBecause is { } before ? before
-                : node.Peer(owner.Node).Last is { ShutDown: true } ? MoveCause.Standby
+            return report.Idle && owner.LeavesBecause is { } before ? before
+                : peers[owner.Node].Last is { ShutDown: true } ? MoveCause.Standby
                 : MoveCause.NodeLost;
         }
 
         if (owner.LeavesBecause is { } earlier && report.State != GroupState.Started)
             return earlier;
-        if (running < 0 && owner.Incarnation != IncarnationOf(owner.Node) && report.State != GroupState.Failed)
+        if (group.Owner < 0 && owner.Incarnation != members.IncarnationOf(owner.Node) && report.State != GroupState.Failed)
             return MoveCause.NodeLost;
-        return OfMember(placement, owner, report, losesDependency);
+        return OfMember(group, owner, report.State);
     }
 
-    private MoveCause OfMember(GroupPlan placement, LastOwner owner, GroupEntry report, bool losesDependency)
+    private MoveCause OfMember(GroupInView group, LastOwner owner, GroupState state)
     {
-        var group = placement.Group.Declared;
-        var at = node.Topology.Nodes.TakeWhile(declared => declared.Name != node.Name(owner.Node)).Count();
-        if (report.State == GroupState.Failed
-            || (report.State == GroupState.Stopping && placement.Group.At(at).FailedAt + node.Deadtime > node.Now))
+        var (plan, position) = (group.Plan, cluster.Topology.Nodes.TakeWhile(node => node.Name != cluster.Name(owner.Node)).Count());
+        if (state == GroupState.Failed || (state == GroupState.Stopping && plan.Group.At(position).FailedAt + cluster.Deadtime > step.Now))
             return MoveCause.ResourceFailed;
-        if (placement.Candidates[at].Obstacles is [var obstacle, ..])
-            return Of(obstacle);
-        if (placement.Target >= 0 && placement.Target != at && placement.Candidates[placement.Target].Reason is var reason)
+        if (plan.Candidates[position].Obstacles is [var obstacle, ..])
+            return Of(obstacle.Kind);
+        return (plan.Target >= 0 && plan.Target != position ? plan.Candidates[plan.Target].Reason : CandidateReason.Preferred) switch
         {
-            if (reason == "move")
-                return MoveCause.Move;
-            if (reason == "failback")
-                return OfBetterNode(placement, owner, at);
-        }
-
-        return !RevisionHistory.SameRun(owner.Declared.Resources, group.Resources)
-            || (owner.Node != node.Self && node.Peer(owner.Node).Last!.Revision > node.Revision) ? MoveCause.Topology
-            : losesDependency ? MoveCause.Constraint
-            : MoveCause.Stopped;
+            CandidateReason.Move => MoveCause.Move,
+            CandidateReason.Failback => OfBetterNode(plan, owner, position),
+            _ when !RevisionHistory.SameRun(owner.Declared.Resources, group.Declared.Resources)
+                || members.RevisionOf(owner.Node) > cluster.Revision => MoveCause.Topology,
+            _ => group.LosesDependency ? MoveCause.Constraint : MoveCause.Stopped,
+        };
     }
 
-    private static MoveCause OfBetterNode(GroupPlan placement, LastOwner owner, int at)
-    {
-        var (facts, target) = (placement.Group, placement.Target);
-        var byWeight = facts.At(target).Eligibility.Weight - facts.At(at).Eligibility.Weight;
-        return byWeight > 0 && placement.Candidates[target].Score - placement.Candidates[at].Score <= byWeight ? MoveCause.Condition
-            : owner.Declared.Preferences.SequenceEqual(facts.Declared.Preferences) ? MoveCause.Failback
-            : MoveCause.Topology;
-    }
+    private LastOwner? LastOwnerOf(GroupInView group) =>
+        _owners.TryGetValue(group.Name, out var known) && (group.Owner < 0 || known.Node == group.Owner) ? known
+        : group.Owner >= 0 ? OwnerAt(group.Owner, group.Declared)
+        : null;
 
-    private static MoveCause Of(Obstacle obstacle) => obstacle.Reason switch
-    {
-        "standby" => MoveCause.Standby,
-        "condition" or "host" or "ping-lost" or "promotion-score" => MoveCause.Condition,
-        "failed" or "stopped-by-failure" => MoveCause.ResourceFailed,
-        "with" or "apart" or "after" or "followers" => MoveCause.Constraint,
-        "copy-elsewhere" => MoveCause.Duplicate,
-        _ => MoveCause.Topology,
-    };
-
-    private GroupEntry ReportOf(int other, Group group) =>
-        other == node.Self ? local.Get(group.Name).Word : node.Peer(other).WordOf(group.Name) ?? default;
-
-    private ulong IncarnationOf(int other) => other == node.Self ? node.Incarnation : node.Peer(other).Life;
+    private LastOwner OwnerAt(int node, Group declared) => new(node, members.IncarnationOf(node), declared);
 
     /// <param name="Declared">The group when it was assigned.</param>
     private readonly record struct LastOwner(int Node, ulong Incarnation, Group Declared)

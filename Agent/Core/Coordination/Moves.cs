@@ -1,61 +1,73 @@
 using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
 /// <summary>
-/// Where operators want groups. Every node remembers and repeats it, so that whoever coordinates next knows. Of two words on a group the one with the
-/// higher number counts everywhere.
+/// Operators' moves. Every node keeps and repeats them, so that the next coordinator knows them too. Of two moves of one group, the one
+/// with the higher number wins.
 /// </summary>
-internal sealed class Moves(NodeContext node)
+internal sealed class Moves(StepContext step, ClusterConfig cluster, PeerTable peers)
 {
-    private readonly SortedDictionary<string, MoveEntry> _words = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, MoveEntry> _byGroup = new(StringComparer.Ordinal);
 
-    public ImmutableArray<MoveEntry> Words { get; private set; } = [];
+    public ImmutableArray<MoveEntry> Entries { get; private set; } = [];
 
-    /// <summary>-1: nowhere in particular.</summary>
-    public int TargetOf(string group) => _words.TryGetValue(group, out var word) ? word.Target : -1;
+    /// <summary>-1: no move is in force.</summary>
+    public int TargetOf(string group) => _byGroup.TryGetValue(group, out var move) ? move.Target : -1;
 
-    public void Ask(string group, int target)
+    /// <param name="target">-1 cancels the move.</param>
+    public void Request(string group, int target)
     {
         if (TargetOf(group) != target)
-            Take(new MoveEntry(group, _words.TryGetValue(group, out var word) ? word.Number + 1 : 1, target));
+            Set(new MoveEntry(group, _byGroup.TryGetValue(group, out var move) ? move.Number + 1 : 1, target));
     }
 
-    public void Hear()
+    /// <summary>A group does not go back to a move's target once that has left the view.</summary>
+    public void CancelOutside(NodeSet view)
     {
-        foreach (var other in node.Up)
+        foreach (var move in Entries)
         {
-            var told = node.Peer(other).Last!.Moves;
-            for (var i = 0; i < told.Length; i++)
+            if (!view.Contains(move.Target))
+                Request(move.Group, -1);
+        }
+    }
+
+    /// <summary>Adopts the newer moves of the live peers.</summary>
+    public void Merge()
+    {
+        foreach (var other in peers.Up)
+        {
+            foreach (var move in peers[other].Last!.Moves)
             {
-                if (IsNews(told[i]))
-                    Take(told[i]);
+                if (IsNewer(move))
+                    Set(move);
             }
         }
     }
 
-    /// <summary>Groups that are declared no more are forgotten.</summary>
-    public void Follow()
+    public void DropUndeclared()
     {
-        foreach (var group in _words.Keys.Where(group => node.Group(group) is null).ToList())
-            _words.Remove(group);
-        Words = [.. _words.Values];
+        foreach (var group in _byGroup.Keys.Where(group => cluster.Group(group) is null).ToList())
+            _byGroup.Remove(group);
+        Entries = [.. _byGroup.Values];
     }
 
-    private bool IsNews(MoveEntry told)
+    private bool IsNewer(MoveEntry move)
     {
-        if (!_words.TryGetValue(told.Group, out var mine))
-            return node.Group(told.Group) is not null;
-        // Two operators at one moment on two nodes: all must come to the same answer.
-        return told.Number > mine.Number
-            || (told.Number == mine.Number && string.CompareOrdinal(node.Name(told.Target), node.Name(mine.Target)) > 0);
+        if (!_byGroup.TryGetValue(move.Group, out var known))
+            return cluster.Group(move.Group) is not null;
+        // The target's name breaks the tie between simultaneous moves, in the same way on every node.
+        return move.Number > known.Number
+            || (move.Number == known.Number && string.CompareOrdinal(cluster.Name(move.Target), cluster.Name(known.Target)) > 0);
     }
 
-    private void Take(MoveEntry word)
+    private void Set(MoveEntry move)
     {
-        _words[word.Group] = word;
-        Words = [.. _words.Values];
-        node.Changed = true;
+        _byGroup[move.Group] = move;
+        Entries = [.. _byGroup.Values];
+        step.Changed = true;
     }
 }

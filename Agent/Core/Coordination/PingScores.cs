@@ -1,41 +1,43 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
 /// <summary>
-/// Ping scores as they count. A gateway that goes away is missed by one node a moment before the other; so a change counts only once all
-/// scores have been steady (ipfail: delayed giveup; Pacemaker's ping: dampen).
+/// Damps the members' ping scores. One node notices a failed gateway before the others, so a change counts only once all scores have been
+/// steady (ipfail: delayed giveup; Pacemaker's ping: dampen).
 /// </summary>
-internal sealed class PingScores(NodeContext node)
+internal sealed class PingScores(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers)
 {
     /// <summary>Longer than two rounds of the agents' pings.</summary>
     public static readonly TimeSpan Damping = TimeSpan.FromSeconds(3);
 
-    private readonly short[] _heard = new short[Roster.Capacity];
-    private readonly short[] _counting = new short[Roster.Capacity];
+    private readonly short[] _reported = new short[Roster.Capacity];
+    private readonly short[] _effective = new short[Roster.Capacity];
     private NodeSet _known;
 
-    /// <summary>When what was heard will count, if it stays so.</summary>
+    /// <summary>When the reported scores take effect, unless they change again.</summary>
     public Instant SteadyAt { get; private set; } = Instant.Never;
 
-    public int Of(int member) => _counting[member];
+    public int Of(int member) => _effective[member];
 
-    public void Look(NodeSet members)
+    public void Update(NodeSet members)
     {
         foreach (var member in members)
         {
-            var score = member == node.Self ? node.PingScore : node.Peer(member).Last!.PingScore;
+            var score = member == cluster.Self ? self.PingScore : peers[member].Last!.PingScore;
             if (!_known.Contains(member))
-                _counting[member] = score;
-            else if (score != _heard[member])
-                SteadyAt = node.Now + Damping;
-            _heard[member] = score;
+                _effective[member] = score;
+            else if (score != _reported[member])
+                SteadyAt = step.Now + Damping;
+            _reported[member] = score;
         }
 
         _known = members;
-        if (SteadyAt > node.Now)
+        if (SteadyAt > step.Now)
             return;
         SteadyAt = Instant.Never;
-        _heard.CopyTo(_counting, 0);
+        _reported.CopyTo(_effective, 0);
     }
 }

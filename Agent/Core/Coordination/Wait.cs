@@ -1,10 +1,62 @@
+using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Core.Coordination;
 
-/// <summary>What keeps a group from being as planned.</summary>
-/// <param name="For">A word of docs/placement.md; null: nothing.</param>
-/// <param name="On">The node or group.</param>
-/// <param name="NeedsFencing">Only a person's word that the node is off ends it.</param>
-internal sealed record Wait(string? For, string? On = null, bool NeedsFencing = false)
+/// <summary>What keeps a group from running as planned. docs/placement.md describes each reason.</summary>
+internal enum WaitReason
 {
-    public static readonly Wait None = new((string?)null);
+    None,
+    Reports,
+    Copy,
+    Start,
+    StopElsewhere,
+    Migration,
+    Conditions,
+
+    /// <summary>The lease grants to a node outside the view have not expired.</summary>
+    Grants,
+    Watchdog,
+    Fencing,
+    Cleanup,
+    Maintenance,
+    Dependency,
+    Dependents,
+    Apart,
+    Revision,
+    NoCandidate,
+    Quorum,
+}
+
+/// <param name="On">The node or group that is waited for.</param>
+/// <param name="NeedsOperator">Only an operator's confirmation that the node is off ends the wait.</param>
+internal sealed record Wait(WaitReason Reason, string? On = null, bool NeedsOperator = false)
+{
+    public static readonly Wait None = new(WaitReason.None);
+
+    public bool IsNone => Reason == WaitReason.None;
+
+    /// <summary>As in reports and events.</summary>
+    public string? Code => Reason switch
+    {
+        WaitReason.None => null,
+        WaitReason.Reports => "reports",
+        WaitReason.Copy => "copy",
+        WaitReason.Start => "start",
+        WaitReason.StopElsewhere => "stop-elsewhere",
+        WaitReason.Migration => "migration",
+        WaitReason.Conditions => "conditions",
+        WaitReason.Grants => "promises",
+        WaitReason.Watchdog => "watchdog",
+        WaitReason.Fencing => "fencing",
+        WaitReason.Cleanup => "cleanup",
+        WaitReason.Maintenance => "maintenance",
+        WaitReason.Dependency => "dependency",
+        WaitReason.Dependents => "dependents",
+        WaitReason.Apart => "apart",
+        WaitReason.Revision => "revision",
+        WaitReason.NoCandidate => "no-candidate",
+        WaitReason.Quorum => "quorum",
+        _ => throw new InvalidOperationException($"The wait reason {Reason} has no code."),
+    };
 }

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// </summary>
 /// <param name="onLoop">Runs something on the loop's thread later.</param>
 /// <param name="lost">A VIP of a running group is gone and cannot be restored.</param>
-internal sealed class AddressRunner(VipFilterControl gate, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, string> lost)
+internal sealed class AddressRunner(VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, string> lost)
 {
     private readonly Steps _starts = new();
     private readonly Steps _stops = new();
@@ -35,7 +35,7 @@ internal sealed class AddressRunner(VipFilterControl gate, IAddressKeeper keeper
     {
         var addresses = run.AddressesOf(resources).ToList();
         keeper.Withdraw(addresses);
-        gate.Close(addresses.ConvertAll(a => a.Address), "stopped");
+        vipFilter.Close(addresses.ConvertAll(a => a.Address), "stopped");
     }
 
     /// <summary>The addresses of these runs are set and open, by another process of this agent.</summary>
@@ -43,7 +43,7 @@ internal sealed class AddressRunner(VipFilterControl gate, IAddressKeeper keeper
     {
         var services = runs.SelectMany(run => run.Addresses.Keys.OfType<IpResource>().Select(resource => Service(run, resource))).ToList();
         foreach (var service in services)
-            gate.Adopt(service.Address.Address, service.Address.Interface);
+            vipFilter.Adopt(service.Address.Address, service.Address.Interface);
         keeper.Adopt(services);
     }
 
@@ -64,7 +64,7 @@ internal sealed class AddressRunner(VipFilterControl gate, IAddressKeeper keeper
 
         var going = steps.FindAll(s => s.Starting);
         var addresses = going.SelectMany(s => s.Addresses).ToList();
-        if (addresses.Count > 0 && gate.Prepare(addresses) is { } trouble)
+        if (addresses.Count > 0 && vipFilter.Prepare(addresses) is { } trouble)
         {
             going.ForEach(s => s.Failure = (s.Resources[0], trouble));
             addresses.Clear();
@@ -91,7 +91,7 @@ internal sealed class AddressRunner(VipFilterControl gate, IAddressKeeper keeper
     {
         steps.ForEach(s => s.FailIfRefused(refusals));
         var going = steps.FindAll(s => s.Starting);
-        if (going.Count > 0 && gate.OpenFor([.. going.SelectMany(s => s.Addresses).Select(a => a.Address)]) is { } refusal)
+        if (going.Count > 0 && vipFilter.OpenFor([.. going.SelectMany(s => s.Addresses).Select(a => a.Address)]) is { } refusal)
             going.ForEach(s => s.Failure = (s.Resources[0], refusal));
         else if (going.Count > 0)
             keeper.Serve([.. going.SelectMany(s => s.Resources.Select(resource => Service(s.Run, resource)))]);

@@ -27,7 +27,7 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>The resources from <see cref="RestartFrom"/> on leave the group instead.</summary>
     public bool Trims { get; set; }
 
-    /// <summary>An earlier life of this agent left its services running: they are not started, nor is anything else yet.</summary>
+    /// <summary>An earlier incarnation left its services running: they are not started, nor is anything else yet.</summary>
     public bool LeftRunning { get; set; }
 
     /// <summary>A worker has one of its resources in hand.</summary>

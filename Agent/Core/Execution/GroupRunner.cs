@@ -11,16 +11,16 @@ namespace ClusterPortal.Agent.Core.Execution;
 public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer, Action<string, bool> Directing);
 
 /// <summary>
-/// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; gates on
+/// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
 /// the loop's own thread, addresses on the keeper's, programs on a thread for each group. Used by the loop's thread alone.
 /// </summary>
-public sealed class GroupRunner(ILease lease, VipFilterControl gate, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
+public sealed class GroupRunner(ILease lease, VipFilterControl vipFilter, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];
     private AddressRunner? _vips;
 
-    private AddressRunner Vips => _vips ??= new AddressRunner(gate, keeper, ports.OnLoop, Failed);
+    private AddressRunner Vips => _vips ??= new AddressRunner(vipFilter, keeper, ports.OnLoop, Failed);
 
     /// <summary>Groups that hold an address on this interface fail at once: nobody waits for deadtime.</summary>
     public void CarrierLost(string name)
@@ -64,7 +64,7 @@ public sealed class GroupRunner(ILease lease, VipFilterControl gate, IAddressKee
         Advance(run);
     }
 
-    /// <summary>Its services were left running by an earlier life of this agent; what else it is made of waits for an order.</summary>
+    /// <summary>An earlier incarnation left its services running. Its other resources wait for an order.</summary>
     public void Find(Group group)
     {
         ArgumentNullException.ThrowIfNull(group);
@@ -94,7 +94,7 @@ public sealed class GroupRunner(ILease lease, VipFilterControl gate, IAddressKee
     public void Renew(RenewLease renewal)
     {
         ArgumentNullException.ThrowIfNull(renewal);
-        if (!gate.Renew(renewal.End))
+        if (!vipFilter.Renew(renewal.End))
             ports.Answer(new FilterExpired());
     }
 

@@ -13,8 +13,8 @@ public abstract class IdealHost : IEffectHandler
     protected IdealHost()
     {
         var system = new IdealSystem(() => Now);
-        var gate = new VipFilterControl(system, system, system);
-        _groups = new GroupRunner(system, gate, system, system, new RunnerPorts(Later, Answer, (_, _) => { }));
+        var vipFilter = new VipFilterControl(system, system, system);
+        _groups = new GroupRunner(system, vipFilter, system, system, new RunnerPorts(Later, Answer, (_, _) => { }));
     }
 
     protected abstract Instant Now { get; }

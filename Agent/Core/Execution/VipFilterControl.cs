@@ -9,7 +9,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>
-/// The gate in the kernel for the addresses this node may hold: installed closed, opened by a start, renewed with the lease, closed first
+/// The VIP filter for the addresses this node may hold: installed closed, opened by a start, renewed with the lease, closed first
 /// of all at a stop. Where the kernel has none the addresses' lifetimes serve. Used by the loop's thread alone, except for
 /// <see cref="Repair"/>.
 /// </summary>
@@ -94,7 +94,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
         Apply();
     }
 
-    /// <summary>Null, or why none of the addresses may be set: the gate is in place before the address.</summary>
+    /// <summary>Null, or why none of the addresses may be set: the filter must be in place before the address.</summary>
     public string? Prepare(IReadOnlyList<InterfaceAddress> addresses)
     {
         ArgumentNullException.ThrowIfNull(addresses);

@@ -1,86 +1,93 @@
-using ClusterPortal.Agent.Core.Coordination;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Fencing;
 
 /// <summary>
-/// Keeps on disk what shows that an absent node runs nothing, so that this node can still testify after a restart. A record is erased
-/// before its node is supported again, and a lease needs the support of a quorum. So while a quorum has the same record, that node has
-/// had no lease in a later life. Where one vote is enough, that proves nothing, and nothing is kept.
+/// Stores the evidence that an absent node runs nothing, so that it survives this node's restart. A record is erased before its node gets
+/// a grant again, and a lease needs grants from a quorum. So while a quorum has the same record, no later incarnation has held a lease.
+/// Where one vote is enough, that proves nothing, and nothing is stored.
 /// </summary>
 internal sealed class AbsentNodes
 {
-    private readonly NodeContext _node;
-    private readonly LeaseGrants _support;
-    private readonly Fencer _fencing;
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly PeerTable _peers;
+    private readonly Electorate _quorum;
+    private readonly LeaseGrants _grants;
+    private readonly Fencer _fencer;
     private readonly AbsentNode?[] _records = new AbsentNode?[Roster.Capacity];
 
-    public AbsentNodes(NodeContext node, LeaseGrants support, Fencer fencing, IReadOnlyList<AbsentNode> onDisk)
+    public AbsentNodes(
+        StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, LeaseGrants grants, Fencer fencer,
+        IReadOnlyList<AbsentNode> onDisk)
     {
-        (_node, _support, _fencing, Asked) = (node, support, fencing, onDisk);
+        (_step, _cluster, _peers, _quorum) = (step, cluster, peers, quorum);
+        (_grants, _fencer, Records) = (grants, fencer, onDisk);
         foreach (var record in onDisk)
         {
-            if (node.Roster.IndexOf(record.Node) is >= 0 and var other && other != node.Self)
+            if (cluster.Roster.IndexOf(record.Node) is >= 0 and var other && other != cluster.Self)
             {
-                node.Peer(other).Remembered = _records[other] = record;
-                support.Absent = support.Absent.With(other);
+                peers[other].Stored = _records[other] = record;
+                grants.Absent = grants.Absent.With(other);
             }
         }
 
-        support.Withheld = support.Absent;
+        grants.Withheld = grants.Absent;
     }
 
     /// <summary>As last written, or being written.</summary>
-    public IReadOnlyList<AbsentNode> Asked { get; private set; }
+    public IReadOnlyList<AbsentNode> Records { get; private set; }
 
-    /// <summary>True when <see cref="Asked"/> has changed and must be written.</summary>
+    /// <summary>True when <see cref="Records"/> has changed and must be written.</summary>
     public bool Update(NodeSet view)
     {
         var (changed, absent) = (false, NodeSet.None);
-        foreach (var other in _node.Known.Without(_node.Self))
+        foreach (var other in _cluster.Known.Without(_cluster.Self))
         {
             var record = RecordOf(other, view) is { } proof && IsOfUse(other) ? proof : null;
             changed |= record != _records[other];
             _records[other] = record;
             if (record is null)
-                _node.Peer(other).Remembered = null;
+                _peers[other].Stored = null;
             else
                 absent = absent.With(other);
         }
 
         if (!changed)
             return false;
-        Asked = _records.OfType<AbsentNode>().ToList();
-        _support.Absent = absent;
-        _support.Withheld |= absent;
+        Records = _records.OfType<AbsentNode>().ToList();
+        _grants.Absent = absent;
+        _grants.Withheld |= absent;
         return true;
     }
 
     /// <summary>Only the newest list counts: an older one may be followed by a write that is still under way.</summary>
     public void Persisted(StatePersisted state)
     {
-        if (!ReferenceEquals(state.AbsentNodes, Asked) || _support.Withheld == _support.Absent)
+        if (!ReferenceEquals(state.AbsentNodes, Records) || _grants.Withheld == _grants.Absent)
             return;
-        _support.Withheld = _support.Absent;
-        _node.Changed = true;
+        _grants.Withheld = _grants.Absent;
+        _step.Changed = true;
     }
 
     /// <summary>A record makes the node's return wait for this disk, so clusters of VIPs alone keep none.</summary>
-    private bool IsOfUse(int other) => _node.Quorum.Exclusive && _node.Nodes.Contains(other)
-        && _node.Topology.Groups.Any(group => StopProof.OutlivesLease(_node, group));
+    private bool IsOfUse(int other) => _quorum.Exclusive && _cluster.Nodes.Contains(other)
+        && _cluster.Topology.Groups.Any(_quorum.OutlivesLease);
 
     private AbsentNode? RecordOf(int other, NodeSet view)
     {
-        var peer = _node.Peer(other);
+        var peer = _peers[other];
         if (peer.Last is not { } last)
-            return peer.Remembered is { Fenced: false } kept && _fencing.IsOff(other) ? kept with { Fenced = true } : peer.Remembered;
-        // A promise that is still open must stay on disk; after a farewell it protects nothing.
-        if (!last.ShutDown && (view.Contains(other) || _node.Up.Contains(other) || _support.PromisedUntil(other) > _node.Now))
+            return peer.Stored is { Fenced: false } kept && _fencer.IsOff(other) ? kept with { Fenced = true } : peer.Stored;
+        // An open grant must stay on disk, unless its holder has shut down.
+        if (!last.ShutDown && (view.Contains(other) || _peers.Up.Contains(other) || _grants.GrantedUntil(other) > _step.Now))
             return null;
-        var fenced = _fencing.IsOff(other);
+        var fenced = _fencer.IsOff(other);
         return last.ShutDown || fenced || last.Watchdog > TimeSpan.Zero
-            ? new AbsentNode(_node.Name(other), last.Incarnation, last.ShutDown, fenced, last.Watchdog)
+            ? new AbsentNode(_cluster.Name(other), last.Incarnation, last.ShutDown, fenced, last.Watchdog)
             : null;
     }
 }

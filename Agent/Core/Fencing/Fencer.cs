@@ -1,254 +1,265 @@
 using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Fencing;
 
-/// <summary>Asks for nodes to be cut off, and knows which ones are.</summary>
-internal sealed class Fencer(NodeContext node, LocalGroups local)
+/// <summary>Requests the fencing of nodes, and knows which ones are fenced.</summary>
+internal sealed class Fencer(
+    StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, LocalGroups local)
 {
-    /// <summary>A device that has not answered by then is asked again.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    /// <summary>A request that has no result by then is repeated.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    private readonly SortedDictionary<int, Case> _cases = [];
+    private readonly IncarnationEvidence _evidence = new(cluster, self, peers, quorum);
+    private readonly SortedDictionary<int, Attempt> _attempts = [];
     private NodeSet _view;
-    private NodeSet _asked;
+    private NodeSet _byOperator;
 
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
-    /// <summary>An operator wants it, whatever the node runs. The best of the others does it.</summary>
-    public void Ask(int other)
+    /// <summary>Ignores the inputs of other parts, and unknown nodes.</summary>
+    public void Take(NodeInput input)
     {
-        if (node.First(_view.Without(other)) == node.Self)
-            _asked = _asked.With(other);
+        switch (input)
+        {
+            case FenceRequested request when cluster.Roster.IndexOf(request.Node) is >= 0 and var other: Requested(other); break;
+            case NodeFenced fenced when cluster.Roster.IndexOf(fenced.Node) is >= 0 and var other: Confirmed(other); break;
+            case FenceFailed failed when cluster.Roster.IndexOf(failed.Node) is >= 0 and var other: Failed(other, failed.Error); break;
+            default: break;
+        }
     }
 
-    /// <summary>The nodes of the view that must be cut off: one that cannot stop something, or that an operator named.</summary>
-    public void Work(NodeSet view)
+    /// <summary>Fences the members that cannot stop a resource, and the nodes that an operator named.</summary>
+    public void Advance(NodeSet view)
     {
         NextDeadline = Instant.Never;
         _view = view;
-        Learn();
+        MergeReports();
         var stuck = NodeSet.None;
         foreach (var member in view)
         {
-            if (member == node.Self ? local.FenceMe : node.Peer(member).Last!.FenceMe)
+            if (member == cluster.Self ? local.FenceMe : peers[member].Last!.FenceMe)
                 stuck = stuck.With(member);
         }
 
-        foreach (var other in _asked)
-            Want(other, "operator");
-        // The best of those who are well; a coordinator that is stuck itself is fenced by the next.
-        if (node.First(view - stuck) != node.Self)
+        foreach (var other in _byOperator)
+            Fence(other, FenceReason.Operator);
+        // The best member that is not stuck does it, so a stuck coordinator is fenced too.
+        if (cluster.Best(view - stuck) != cluster.Self)
             return;
         foreach (var member in stuck)
-            Want(member, "stop-failed");
+            Fence(member, FenceReason.StopFailed);
     }
 
-    /// <summary>Asks now, or again when it is time. What another member has begun is its own to end.</summary>
-    public void Want(int other, string reason)
+    /// <summary>Requests it now, or when a retry is due, unless another member is fencing the node.</summary>
+    public void Fence(int other, FenceReason reason)
     {
-        if (AnotherSees(other))
+        if (PeerFences(other))
             return;
-        if (!_cases.TryGetValue(other, out var one))
-            _cases.Add(other, one = new Case { AgainAt = node.Now + (ShootsFirst(other) ? TimeSpan.Zero : node.Deadtime) });
-        NextDeadline = Instant.Min(NextDeadline, Instant.Max(one.AgainAt, node.Now));
-        if (one.AgainAt > node.Now)
+        if (!_attempts.TryGetValue(other, out var attempt))
+            _attempts.Add(other, attempt = new Attempt { RetryAt = step.Now + (FencesFirst(other) ? TimeSpan.Zero : cluster.Deadtime) });
+        NextDeadline = Instant.Min(NextDeadline, Instant.Max(attempt.RetryAt, step.Now));
+        if (attempt.RetryAt > step.Now)
             return;
-        one.AgainAt = node.Now + Patience;
-        one.AskedAt = node.Now;
-        one.Lives = new IncarnationEvidence(node, other);
-        one.Life = LifeOf(other);
-        one.DoneAt = Instant.Never;
-        node.Changed = true;
-        NextDeadline = Instant.Min(NextDeadline, one.AgainAt);
-        node.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", node.Name(other)), ("reason", reason));
-        node.Effects.Add(new FenceNode(node.Name(other), reason));
+        (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
+        (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
+        step.Changed = true;
+        NextDeadline = Instant.Min(NextDeadline, attempt.RetryAt);
+        step.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", cluster.Name(other)), ("reason", reason.Code()));
+        step.Effects.Add(new FenceNode(cluster.Name(other), reason.Code()));
     }
 
-    /// <summary>Where both halves of a split may fence, who runs more has a head start, then the better node: else both would lose.</summary>
-    private bool ShootsFirst(int other)
-    {
-        if (node.Quorum.Exclusive)
-            return true;
-        var theirs = node.Peer(other).Last?.Groups.Count(word => word.State is not (GroupState.Stopped or GroupState.Failed)) ?? 0;
-        return local.Running > theirs || (local.Running == theirs && node.First(node.Nodes) == node.Self);
-    }
-
-    /// <summary>A device or a person says so. A person's word is worth nothing about a node that is heard.</summary>
-    public void Fenced(int other)
-    {
-        if (!_cases.TryGetValue(other, out var one) || one.Lives is null)
-        {
-            if (other == node.Self || node.Up.Contains(other))
-            {
-                node.Emit(EventKind.FencingFailed, EventSeverity.Error, ("target", node.Name(other)), ("reason", Sentence.Text($"its heartbeats still arrive")), ("againMs", "0"));
-                return;
-            }
-
-            _cases[other] = one = new Case { Lives = new IncarnationEvidence(node, other), Life = LifeOf(other) };
-        }
-
-        node.Changed = true;
-        one.AskedAt = Instant.Never;
-        one.DoneAt = node.Now;
-        one.Failures = 0;
-        // A machine that came back while a slow device was still at it is hit a second time: it gets more and more time to come back once more,
-        // else each return would meet the next blow.
-        one.Returns = LifeOf(other) == one.Life ? 0 : Math.Min(one.Returns + 1, 8);
-        one.AgainAt = node.Now + (TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs) * (1 << one.Returns));
-        _asked = _asked.Without(other);
-        node.Emit(EventKind.NodeFenced, EventSeverity.Info, ("target", node.Name(other)));
-    }
-
-    public void Failed(int other, string error)
-    {
-        if (!_cases.TryGetValue(other, out var one))
-            return;
-        var pause = FirstPause * Math.Pow(2, one.Failures);
-        pause = pause < LongestPause ? pause : LongestPause;
-        one.Failures = Math.Min(one.Failures + 1, 8);
-        one.AgainAt = node.Now + pause;
-        one.AskedAt = Instant.Never;
-        node.Changed = true;
-        node.Emit(EventKind.FencingFailed, EventSeverity.Error, ("target", node.Name(other)), ("reason", error), ("againMs", NodeContext.Ms(pause)));
-    }
-
-    /// <summary>Those of the nodes outside the view that are cut off and have not come back since.</summary>
+    /// <summary>Those of the nodes outside the view that are fenced and have not restarted since.</summary>
     public NodeSet Off(NodeSet outside, NodeSet view)
     {
         var off = NodeSet.None;
-        foreach (var other in outside - node.Up)
+        foreach (var other in outside - peers.Up)
         {
-            if (_cases.TryGetValue(other, out var one) && IsOff(other, one) && one.Lives!.StillValid(view) && IsStillOff(one))
+            if (_attempts.TryGetValue(other, out var attempt) && Succeeded(other, attempt)
+                && _evidence.IsUnchanged(attempt.Known!, view) && IsStillOff(attempt))
                 off = off.With(other);
         }
 
         return off;
     }
 
-    /// <summary>For whoever coordinates next: the nodes whose last known life this node is ending, or knows to have ended.</summary>
-    public ImmutableArray<FenceEntry> Words()
+    /// <summary>Its last known incarnation was fenced.</summary>
+    public bool IsOff(int other) =>
+        _attempts.TryGetValue(other, out var attempt) && attempt.Incarnation == peers[other].Incarnation && Succeeded(other, attempt);
+
+    /// <summary>
+    /// The other side of <see cref="IsStillOff"/>: a node outside the view that has never granted to this incarnation may have fenced the
+    /// previous one, and relies on this node to start nothing.
+    /// </summary>
+    public bool MayCountAsOff(NodeSet view)
     {
-        if (_cases.Count == 0)
-            return [];
-        var words = new List<FenceEntry>();
-        foreach (var (other, one) in _cases)
+        if (quorum.Exclusive || step.Now - self.Started >= cluster.Initdead || !cluster.CanBeFenced(cluster.Self))
+            return false;
+        foreach (var other in cluster.Nodes - view)
         {
-            if (one.Life == 0 || one.Life != LifeOf(other))
-                continue;
-            if (one.AskedAt != Instant.Never)
-                words.Add(new FenceEntry(other, one.Life, Off: false, node.Now - one.AskedAt));
-            else if (IsOff(other, one))
-                words.Add(new FenceEntry(other, one.Life, Off: true, node.Now - one.DoneAt));
+            if (peers[other].LeaseUntil == Instant.Past)
+                return true;
         }
 
-        return [.. words];
+        return false;
     }
 
-    /// <summary>What others know to be off is off for this node as well, unless it has heard of a later life.</summary>
-    private void Learn()
+    /// <summary>For heartbeats, so that the next coordinator knows: the nodes that this one is fencing, or knows to be fenced.</summary>
+    public ImmutableArray<FenceEntry> Reports()
     {
-        foreach (var word in Told())
+        if (_attempts.Count == 0)
+            return [];
+        var reports = new List<FenceEntry>();
+        foreach (var (other, attempt) in _attempts)
         {
-            if (!word.Off)
+            if (attempt.Incarnation == 0 || attempt.Incarnation != peers[other].Incarnation)
                 continue;
-            _asked = _asked.Without(word.Node);
-            // What the disk says of a life testifies to its end only if that was known here too: else it may have been heard again.
-            var witnesses = node.Peer(word.Node) is { Last: null, Remembered.Fenced: false } ? _view.Without(node.Self) : _view;
-            if (word.Node == node.Self || node.Up.Contains(word.Node) || (_cases.TryGetValue(word.Node, out var known) && known.Life == word.Incarnation && known.DoneAt != Instant.Never)
-                || !IncarnationEvidence.KnowsAsLast(node, witnesses, word.Node, word.Incarnation))
-                continue;
-            _cases[word.Node] = new Case
+            if (attempt.RequestedAt != Instant.Never)
+                reports.Add(new FenceEntry(other, attempt.Incarnation, Off: false, step.Now - attempt.RequestedAt));
+            else if (Succeeded(other, attempt))
+                reports.Add(new FenceEntry(other, attempt.Incarnation, Off: true, step.Now - attempt.DoneAt));
+        }
+
+        return [.. reports];
+    }
+
+    /// <summary>Every node gets an operator's request, and the best member other than the target carries it out.</summary>
+    private void Requested(int other)
+    {
+        if (cluster.Best(_view.Without(other)) == cluster.Self)
+            _byOperator = _byOperator.With(other);
+    }
+
+    /// <summary>By a device or an operator. An operator's confirmation is refused for a node that is up.</summary>
+    private void Confirmed(int other)
+    {
+        if (!_attempts.TryGetValue(other, out var attempt) || attempt.Known is null)
+        {
+            if (other == cluster.Self || peers.Up.Contains(other))
             {
-                Lives = new IncarnationEvidence(node, word.Node),
-                Life = word.Incarnation,
-                DoneAt = node.Now - LeaseMath.OnAnotherClock(word.Since),
-                AgainAt = node.Now + TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs),
+                step.Emit(EventKind.FencingFailed, EventSeverity.Error,
+                    ("target", cluster.Name(other)), ("reason", Sentence.Text($"its heartbeats still arrive")), ("againMs", "0"));
+                return;
+            }
+
+            _attempts[other] = attempt = new Attempt { Known = _evidence.Snapshot(other), Incarnation = peers[other].Incarnation };
+        }
+
+        step.Changed = true;
+        (attempt.RequestedAt, attempt.DoneAt, attempt.Failures) = (Instant.Never, step.Now, 0);
+        // A slow device may hit a machine that has already rebooted. The pause doubles each time, or every boot would be hit again.
+        attempt.LateHits = peers[other].Incarnation == attempt.Incarnation ? 0 : Math.Min(attempt.LateHits + 1, 8);
+        attempt.RetryAt = step.Now + (cluster.Initdead * (1 << attempt.LateHits));
+        _byOperator = _byOperator.Without(other);
+        step.Emit(EventKind.NodeFenced, EventSeverity.Info, ("target", cluster.Name(other)));
+    }
+
+    private void Failed(int other, string error)
+    {
+        if (!_attempts.TryGetValue(other, out var attempt))
+            return;
+        var pause = FirstPause * Math.Pow(2, attempt.Failures);
+        pause = pause < LongestPause ? pause : LongestPause;
+        (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));
+        step.Changed = true;
+        step.Emit(EventKind.FencingFailed, EventSeverity.Error,
+            ("target", cluster.Name(other)), ("reason", error), ("againMs", EventField.Ms(pause)));
+    }
+
+    /// <summary>
+    /// Where both halves of a split may fence, the one with more groups goes first, then the best node. Else both would lose.
+    /// </summary>
+    private bool FencesFirst(int other)
+    {
+        if (quorum.Exclusive)
+            return true;
+        var theirs = peers[other].Last?.Groups.Count(report => !report.Idle) ?? 0;
+        return local.Running > theirs || (local.Running == theirs && cluster.Best(cluster.Nodes) == cluster.Self);
+    }
+
+    /// <summary>A node that a peer reports as fenced counts as fenced here too, unless a later incarnation is known.</summary>
+    private void MergeReports()
+    {
+        foreach (var (node, incarnation, off, since) in PeerReports())
+        {
+            if (!off)
+                continue;
+            _byOperator = _byOperator.Without(node);
+            // A stored record is evidence only if it includes the fencing. Otherwise the node may have been seen again afterwards.
+            var observers = peers[node] is { Last: null, Stored.Fenced: false } ? _view.Without(cluster.Self) : _view;
+            if (node == cluster.Self || peers.Up.Contains(node)
+                || (_attempts.TryGetValue(node, out var known) && known.Incarnation == incarnation && known.DoneAt != Instant.Never)
+                || !_evidence.IsLatest(observers, node, incarnation))
+                continue;
+            _attempts[node] = new Attempt
+            {
+                Known = _evidence.Snapshot(node),
+                Incarnation = incarnation,
+                DoneAt = step.Now - LeaseMath.OnAnotherClock(since),
+                RetryAt = step.Now + cluster.Initdead,
             };
         }
     }
 
-    private FenceEntry[] Told()
+    private FenceEntry[] PeerReports()
     {
-        List<FenceEntry>? told = null;
-        foreach (var other in node.Up)
+        List<FenceEntry>? all = null;
+        foreach (var other in peers.Up)
         {
-            if (node.Peer(other).Last!.Fenced is { Length: > 0 } words)
-                (told ??= []).AddRange(words);
+            if (peers[other].Last!.Fenced is { Length: > 0 } reports)
+                (all ??= []).AddRange(reports);
         }
 
-        return told?.ToArray() ?? [];
+        return all?.ToArray() ?? [];
     }
 
-    private ulong LifeOf(int other) => node.Peer(other).Life;
-
-    /// <summary>Its last known life was cut off.</summary>
-    public bool IsOff(int other) => _cases.TryGetValue(other, out var one) && one.Life == LifeOf(other) && IsOff(other, one);
-
-    /// <summary>It was cut off, and has not been heard since.</summary>
-    private bool IsOff(int other, Case one) =>
-        one.Lives is not null && one.DoneAt <= node.Now && node.Peer(other).ReceivedAt <= one.DoneAt + node.Deadtime;
-
-    /// <summary>
-    /// Where one vote is enough a machine may be back and run something, and nobody who would have to support it hears of that. But it waits initdead before.
-    /// </summary>
-    private bool IsStillOff(Case one) =>
-        node.Quorum.Exclusive || LeaseMath.OnAnotherClock(node.Now - one.DoneAt) < TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs);
-
-    /// <summary>
-    /// The other side of <see cref="IsStillOff"/>: a node outside that has never supported this life may have fenced the one before, and counts on this node
-    /// to start nothing.
-    /// </summary>
-    public bool MayCountAsOff(NodeSet view)
+    /// <summary>A peer is fencing the node, or fenced it so recently that it may not be back yet.</summary>
+    private bool PeerFences(int other)
     {
-        if (node.Quorum.Exclusive || node.Now - node.Started >= TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs) || !node.CanBeFenced(node.Self))
-            return false;
-        foreach (var other in node.Nodes - view)
+        var incarnation = peers[other].Last?.Incarnation ?? 0;
+        foreach (var report in PeerReports())
         {
-            if (node.Peer(other).SupportedUntil == Instant.Past)
+            if (report.Node == other && (incarnation == 0 || incarnation == report.Incarnation)
+                && report.Since < (report.Off ? cluster.Initdead : RequestTimeout))
                 return true;
         }
 
         return false;
     }
 
-    /// <summary>A member is having the node cut off, or had it done so lately that it may not be back yet.</summary>
-    private bool AnotherSees(int other)
+    /// <summary>The fencing was confirmed, and the node's heartbeats have ceased.</summary>
+    private bool Succeeded(int other, Attempt attempt) =>
+        attempt.Known is not null && attempt.DoneAt <= step.Now && peers[other].ReceivedAt <= attempt.DoneAt + cluster.Deadtime;
+
+    /// <summary>Where one vote is enough, a fenced node can reboot and start groups unnoticed, but only after initdead.</summary>
+    private bool IsStillOff(Attempt attempt) => quorum.Exclusive || LeaseMath.OnAnotherClock(step.Now - attempt.DoneAt) < cluster.Initdead;
+
+    private sealed class Attempt
     {
-        var life = node.Peer(other).Last?.Incarnation ?? 0;
-        foreach (var word in Told())
-        {
-            if (word.Node == other && (life == 0 || life == word.Incarnation)
-                && word.Since < (word.Off ? TimeSpan.FromMilliseconds(node.Topology.Timing.InitdeadMs) : Patience))
-                return true;
-        }
+        /// <summary>As of the request: a machine that is back before the device answers is another incarnation.</summary>
+        public IncarnationSnapshot? Known { get; set; }
 
-        return false;
-    }
+        /// <summary>The target's, as of the request; 0: none was ever seen.</summary>
+        public ulong Incarnation { get; set; }
 
-    private sealed class Case
-    {
-        /// <summary>Who lived when it was asked for: a machine that is back before the device answers is another one.</summary>
-        public IncarnationEvidence? Lives { get; set; }
+        /// <summary>Never: no request is open.</summary>
+        public Instant RequestedAt { get; set; } = Instant.Never;
 
-        /// <summary>Its incarnation then; 0: it had never been heard.</summary>
-        public ulong Life { get; set; }
-
-        /// <summary>Never: no device is at it.</summary>
-        public Instant AskedAt { get; set; } = Instant.Never;
-
-        /// <summary>Never: not yet.</summary>
+        /// <summary>Never: not confirmed yet.</summary>
         public Instant DoneAt { get; set; } = Instant.Never;
+
+        public Instant RetryAt { get; set; }
 
         public int Failures { get; set; }
 
-        /// <summary>Devices in a row that hit a later life than the one that was meant.</summary>
-        public int Returns { get; set; }
-
-        public Instant AgainAt { get; set; }
+        /// <summary>Requests in a row that hit a later incarnation than the one that was meant.</summary>
+        public int LateHits { get; set; }
     }
 }

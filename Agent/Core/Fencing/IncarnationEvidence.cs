@@ -1,62 +1,64 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Fencing;
 
 /// <summary>
-/// What the members of a view know of the lives of a node outside. A node runs something only with the support of a quorum, which hears it:
-/// so while a quorum has heard no later life of it, it has had none that ran anything.
+/// Evidence that an absent node has not restarted. A node runs nothing without grants from a quorum, and each granter echoes its
+/// incarnation. So while a quorum has seen no later incarnation, none has run anything.
 /// </summary>
-internal sealed class IncarnationEvidence
+internal sealed class IncarnationEvidence(ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum)
 {
-    private readonly NodeContext _node;
-    private readonly int _other;
-    private readonly (ulong Witness, ulong Seen)[] _then = new (ulong, ulong)[Roster.Capacity];
-
-    public IncarnationEvidence(NodeContext node, int other)
+    /// <summary>For a quorum of these members, this is the node's latest incarnation.</summary>
+    public bool IsLatest(NodeSet members, int node, ulong incarnation)
     {
-        (_node, _other) = (node, other);
-        for (var i = 0; i < node.Roster.Count; i++)
-            _then[i] = Now(i);
+        var agreeing = NodeSet.None;
+        foreach (var member in members)
+            agreeing = SeenBy(member, node).Seen == incarnation ? agreeing.With(member) : agreeing;
+        return quorum.Quorate(agreeing);
     }
 
-    /// <summary>A quorum of the view knows this life of the node as its last.</summary>
-    public static bool KnowsAsLast(NodeContext node, NodeSet view, int other, ulong life)
+    public IncarnationSnapshot Snapshot(int node)
     {
-        var knowing = NodeSet.None;
-        foreach (var member in view)
-            knowing = Seen(node, member, other).Seen == life ? knowing.With(member) : knowing;
-        return node.Quorum.Quorate(knowing);
+        var byMember = new (ulong, ulong)[Roster.Capacity];
+        for (var i = 0; i < cluster.Roster.Count; i++)
+            byMember[i] = SeenBy(i, node);
+        return new IncarnationSnapshot(node, byMember);
     }
 
-    /// <summary>Nothing has been heard since of another life of the node.</summary>
-    public bool StillValid(NodeSet view)
+    /// <summary>A quorum of these members has seen no other incarnation of the node since the snapshot.</summary>
+    public bool IsUnchanged(IncarnationSnapshot snapshot, NodeSet members)
     {
         var same = NodeSet.None;
-        foreach (var member in view)
+        foreach (var member in members)
         {
-            var (witness, seen) = Now(member);
-            // Who was restarted has forgotten whom it had never heard, and remembers whom it hears again.
-            if (seen == _then[member].Seen && (seen != 0 || (witness != 0 && witness == _then[member].Witness)))
+            var (now, then) = (SeenBy(member, snapshot.Node), snapshot.ByMember[member]);
+            // "Never seen" counts only if the member has not restarted, because a restart forgets whom it has seen.
+            if (now.Seen == then.Seen && (now.Seen != 0 || (now.Observer != 0 && now.Observer == then.Observer)))
                 same = same.With(member);
         }
 
-        return _node.Quorum.Quorate(same);
+        return quorum.Quorate(same);
     }
 
-    private (ulong Witness, ulong Seen) Now(int member) => Seen(_node, member, _other);
-
-    private static (ulong Witness, ulong Seen) Seen(NodeContext node, int member, int other)
+    private (ulong Observer, ulong Seen) SeenBy(int member, int node)
     {
-        if (member == node.Self)
-            return (node.Incarnation, node.Peer(other).Life);
-        if (node.Peer(member).Last is not { } last)
+        if (member == cluster.Self)
+            return (self.Incarnation, peers[node].Incarnation);
+        if (peers[member].Last is not { } last)
             return default;
-        for (var i = 0; i < last.Echoes.Length; i++)
+        foreach (var echo in last.Echoes)
         {
-            if (last.Echoes[i].Peer == other)
-                return (last.Incarnation, last.Echoes[i].Incarnation);
+            if (echo.Peer == node)
+                return (last.Incarnation, echo.Incarnation);
         }
 
         return (last.Incarnation, 0);
     }
 }
+
+/// <param name="ByMember">Each member's own incarnation, and the latest one of <paramref name="Node"/> that it had seen; 0: none.</param>
+internal sealed record IncarnationSnapshot(int Node, IReadOnlyList<(ulong Observer, ulong Seen)> ByMember);

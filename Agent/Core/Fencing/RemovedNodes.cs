@@ -1,7 +1,8 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -13,18 +14,20 @@ namespace ClusterPortal.Agent.Core.Fencing;
 /// </summary>
 internal sealed class RemovedNodes
 {
-    private readonly NodeContext _node;
+    private readonly ClusterConfig _cluster;
+    private readonly PeerTable _peers;
+    private readonly Electorate _quorum;
     private readonly SortedDictionary<int, RemovedNode> _records = [];
     private ClusterTopology? _accounted;
 
-    public RemovedNodes(NodeContext node, StatePersisted? onDisk, ClusterTopology topology)
+    public RemovedNodes(ClusterConfig cluster, PeerTable peers, Electorate quorum, StatePersisted? onDisk, ClusterTopology topology)
     {
-        (_node, Stored) = (node, onDisk?.Removed ?? []);
+        (_cluster, _peers, _quorum) = (cluster, peers, quorum);
+        Stored = onDisk?.Removed ?? [];
         Nodes = onDisk?.Nodes is [_, ..] stored ? stored : NamesIn(topology);
         foreach (var record in Stored)
         {
-            node.Learn(record.Node);
-            if (node.Roster.IndexOf(record.Node) is >= 0 and var other)
+            if (cluster.Roster.IndexOf(record.Node) is >= 0 and var other)
                 _records[other] = record;
         }
     }
@@ -36,42 +39,43 @@ internal sealed class RemovedNodes
     public IReadOnlyList<string> Nodes { get; private set; }
 
     public bool MayRun(int other, Group group) =>
-        _records.TryGetValue(other, out var record) && ResourceKeys.Of(_node, group.Resources).Any(record.Resources.Contains);
+        _records.TryGetValue(other, out var record) && KeysOf(group.Resources).Any(record.Resources.Contains);
 
-    /// <summary>Before the node takes the new topology.</summary>
-    public void Follow(ClusterTopology next)
+    /// <summary>Called before the new topology is set.</summary>
+    public void ApplyRevision(ClusterTopology next)
     {
-        foreach (var gone in _node.Topology.Nodes.ExceptBy(next.Nodes.Select(kept => kept.Name), n => n.Name, StringComparer.Ordinal))
+        foreach (var gone in _cluster.Topology.Nodes.ExceptBy(next.Nodes.Select(kept => kept.Name), n => n.Name, StringComparer.Ordinal))
         {
-            if (_node.Roster.IndexOf(gone.Name) is not (>= 0 and var other) || other == _node.Self)
+            if (_cluster.Roster.IndexOf(gone.Name) is not (>= 0 and var other) || other == _cluster.Self)
                 continue;
-            var peer = _node.Peer(other);
-            var possible = ResourceKeys.Of(_node, _node.Topology.Groups
-                .Where(group => !group.Disabled && Obstacles.IsCandidate(_node.Topology, group, gone.Name)).SelectMany(g => g.Resources));
-            var keys = peer.Last is { } last ? ResourceKeys.Reported(_node, last, possible)
-                : peer.Remembered is { ShutDown: true } or { Fenced: true } ? []
+            var peer = _peers[other];
+            var possible = KeysOf(_cluster.Topology.Groups
+                .Where(group => !group.Disabled && Candidacy.IsCandidate(_cluster.Topology, group, gone.Name))
+                .SelectMany(g => g.Resources));
+            var keys = peer.Last is { } last ? Reported(last, possible)
+                : peer.Stored is { ShutDown: true } or { Fenced: true } ? []
                 : possible;
-            _records[other] = new RemovedNode(gone.Name, peer.Life, peer.Last?.Sequence ?? 0, [.. keys.Distinct()]);
+            _records[other] = new RemovedNode(gone.Name, peer.Incarnation, peer.Last?.Sequence ?? 0, [.. keys.Distinct()]);
         }
     }
 
     /// <summary>
-    /// A removed node goes on sending while it stops its groups. Nobody echoes it any more, so only the incarnation that was known to be
+    /// A removed node keeps sending while it stops its groups. Nobody echoes it any more, so only the incarnation that was known to be
     /// live counts. True: what it may run has changed.
     /// </summary>
-    public bool Hear(Heartbeat packet)
+    public bool Receive(Heartbeat packet)
     {
         if (!_records.TryGetValue(packet.Sender, out var record)
             || packet.Incarnation != record.Incarnation || packet.Sequence <= record.Sequence)
             return false;
-        List<uint> keys = [.. ResourceKeys.Reported(_node, packet, record.Resources).Distinct()];
+        List<uint> keys = [.. Reported(packet, record.Resources).Distinct()];
         var changed = !keys.SequenceEqual(record.Resources);
         _records[packet.Sender] = record with { Sequence = packet.Sequence, Resources = changed ? keys : record.Resources };
         return changed;
     }
 
     /// <summary>True when <see cref="Stored"/> has changed and must be written.</summary>
-    public bool Update(Fencer fencing, LocalGroups local)
+    public bool Update(Fencer fencer, LocalGroups local)
     {
         var nodesChanged = AccountForNodes();
         if (_records.Count == 0)
@@ -79,7 +83,7 @@ internal sealed class RemovedNodes
         HashSet<uint>? started = null;
         foreach (var (other, record) in _records.ToList())
         {
-            if (_node.Declared(other) is not null || fencing.IsOff(other))
+            if (_cluster.Declared(other) is not null || fencer.IsOff(other))
                 _records.Remove(other);
             else if (record.Resources.Count > 0 && record.Resources.Any((started ??= Started(local)).Contains))
                 _records[other] = record with { Resources = [.. record.Resources.Except(started)] };
@@ -92,19 +96,24 @@ internal sealed class RemovedNodes
         return true;
     }
 
+    private IEnumerable<uint> KeysOf(IEnumerable<Resource> resources) => ResourceKeys.Of(resources, _quorum.AlwaysNeedsFencing);
+
+    private IEnumerable<uint> Reported(Heartbeat packet, IEnumerable<uint> unknown) =>
+        ResourceKeys.Reported(packet, _cluster.History, _quorum.AlwaysNeedsFencing, unknown);
+
     private static List<string> NamesIn(ClusterTopology topology) => [.. topology.Nodes.Select(n => n.Name)];
 
     /// <summary>An agent that died between storing a revision and storing its records no longer knows what a removed node ran.</summary>
     private bool AccountForNodes()
     {
-        if (ReferenceEquals(_accounted, _node.Topology))
+        if (ReferenceEquals(_accounted, _cluster.Topology))
             return false;
-        var (before, now) = (Nodes, NamesIn(_accounted = _node.Topology));
+        var (before, now) = (Nodes, NamesIn(_accounted = _cluster.Topology));
         foreach (var name in before.Except(now, StringComparer.Ordinal))
         {
-            _node.Learn(name);
-            var any = ResourceKeys.Of(_node, _node.Topology.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources));
-            if (_node.Roster.IndexOf(name) is >= 0 and var other && other != _node.Self)
+            _cluster.Learn(name);
+            var any = KeysOf(_cluster.Topology.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources));
+            if (_cluster.Roster.IndexOf(name) is >= 0 and var other && other != _cluster.Self)
                 _records.TryAdd(other, new RemovedNode(name, 0, 0, [.. any.Distinct()]));
         }
 
@@ -116,15 +125,15 @@ internal sealed class RemovedNodes
     private HashSet<uint> Started(LocalGroups local)
     {
         List<Resource> started = [.. local.All.Where(group => group.State == GroupState.Started).SelectMany(group => group.Resources)];
-        foreach (var other in _node.Up)
+        foreach (var other in _peers.Up)
         {
-            if (_node.Declared(other) is not null)
+            if (_cluster.Declared(other) is not null)
             {
-                started.AddRange(_node.Peer(other).Last!.Groups.Where(word => word.State == GroupState.Started)
-                    .SelectMany(word => _node.Composition.ResourcesOf(word) ?? []));
+                started.AddRange(_peers[other].Last!.Groups.Where(report => report.State == GroupState.Started)
+                    .SelectMany(report => _cluster.History.ResourcesOf(report) ?? []));
             }
         }
 
-        return [.. ResourceKeys.Of(_node, started)];
+        return [.. KeysOf(started)];
     }
 }

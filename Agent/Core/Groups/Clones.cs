@@ -1,47 +1,49 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
-/// <summary>Clones run on every member, so nobody has to order them: each member starts its own while it has the right to run.</summary>
-internal sealed class Clones(NodeContext node, LocalGroups groups)
+/// <summary>Clones run on every member, so they need no orders: each member starts its own while it has a lease.</summary>
+internal sealed class Clones(
+    StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, LocalGroups groups, GroupControl control)
 {
     /// <summary>When a clone that runs nowhere is tried again.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
-    private bool Standby => node.Standby || node.Declared(node.Self) is { Standby: true };
+    private bool Standby => self.Standby || cluster.Declared(cluster.Self) is { Standby: true };
 
-    public void Work(Instant leaseEnd)
+    public void Advance(Instant leaseEnd)
     {
         NextDeadline = Instant.Never;
-        if (node.Maintenance)
+        if (cluster.Maintenance)
             return;
-        foreach (var declared in node.Order.Clones)
+        foreach (var declared in cluster.Order.Clones)
         {
             if (declared.Unmanaged == true)
                 continue;
             var local = groups.Get(declared.Name);
             var wanted = Wanted(declared, local);
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
-            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > node.Now && !AnotherStartsFirst(declared))
-                groups.Begin(local, declared, leaseEnd);
+            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > step.Now && !AnotherStartsFirst(declared))
+                control.TryStart(local, declared, leaseEnd);
             else if (!wanted && local.State == GroupState.Started && !(Standby && groups.IsNeeded(local)))
-                groups.Stop(local, Standby ? "standby" : "ordered");
+                control.Stop(local, Standby ? StopReason.Standby : StopReason.Ordered);
         }
     }
 
     private bool Wanted(Group declared, LocalGroup local) =>
-        !declared.Disabled && !Standby && !node.IsWitness(node.Self) && Obstacles.Allows(declared, node.Name(node.Self))
+        !declared.Disabled && !Standby && !cluster.IsWitness(cluster.Self) && Candidacy.Allows(declared, cluster.Name(cluster.Self))
         && local.Eligibility.State != EligibilityState.Faulted
-        && (local.FailCount < local.Threshold || RetryIsDue(declared, local))
-        && declared.Constraints.All(constraint => !node.Order.Requires(declared, constraint) || Stands(constraint, running: !local.Idle));
+        && (local.Failures.Count < local.Failures.Threshold || RetryIsDue(declared, local))
+        && declared.Constraints.All(constraint =>
+            !cluster.Order.Requires(declared, constraint) || IsMet(constraint, running: !local.Idle));
 
     private bool AnotherStartsFirst(Group declared) => declared.Constraints.Where(GroupOrder.IsOptional).Any(constraint =>
         groups.Get(constraint.Group) is { State: GroupState.Starting, LeftRunning: false }
-        || (node.Group(constraint.Group) is { OnEveryMember: false }
+        || (cluster.Group(constraint.Group) is { OnEveryMember: false }
             && RunsElsewhere(constraint.Group, orStarts: true) && !RunsElsewhere(constraint.Group, orStarts: false)));
 
     /// <summary>
@@ -50,24 +52,24 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
     /// </summary>
     private bool RetryIsDue(Group declared, LocalGroup local)
     {
-        if (!local.Idle || local.FailCount == Obstacles.StoppedByFailure || ServesElsewhere(declared))
+        if (!local.Idle || local.Failures.StopsEverywhere || ServesElsewhere(declared))
             return false;
-        var due = local.FailedAt + Backoff.Delay(declared, local.FailCount);
-        if (due > node.Now)
+        var due = local.Failures.At + Backoff.Delay(declared, local.Failures.Count);
+        if (due > step.Now)
             NextDeadline = Instant.Min(NextDeadline, due);
-        return due <= node.Now;
+        return due <= step.Now;
     }
 
     private bool ServesElsewhere(Group declared) => RunsElsewhere(declared.Name, orStarts: false)
-        && ReplicatedDisk.RoleGroupsOf(node.Topology, declared.Resources)
-            .All(role => node.Group(role) is { Disabled: true } || RunsElsewhere(role, orStarts: true));
+        && ReplicatedDisk.RoleGroupsOf(cluster.Topology, declared.Resources)
+            .All(role => cluster.Group(role) is { Disabled: true } || RunsElsewhere(role, orStarts: true));
 
-    /// <param name="running">The clone runs already: it goes on while the other group starts an appended or restarted resource.</param>
-    private bool Stands(GroupConstraint constraint, bool running)
+    /// <param name="running">The clone runs already, and continues while the other group starts an appended or restarted resource.</param>
+    private bool IsMet(GroupConstraint constraint, bool running)
     {
         if (Runs(groups.Get(constraint.Group).State, running))
             return true;
-        return constraint.Kind != ConstraintKind.With && node.Group(constraint.Group) is not { OnEveryMember: true }
+        return constraint.Kind != ConstraintKind.With && cluster.Group(constraint.Group) is not { OnEveryMember: true }
             && RunsElsewhere(constraint.Group, running);
     }
 
@@ -76,9 +78,9 @@ internal sealed class Clones(NodeContext node, LocalGroups groups)
 
     private bool RunsElsewhere(string group, bool orStarts)
     {
-        foreach (var other in node.Up)
+        foreach (var other in peers.Up)
         {
-            if (Runs(node.Peer(other).WordOf(group)?.State, orStarts))
+            if (Runs(peers[other].ReportOf(group)?.State, orStarts))
                 return true;
         }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
@@ -5,104 +6,213 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
-/// <summary>One group as this node runs it.</summary>
+/// <summary>
+/// The state machine of one group on this node. Only the transitions below change <see cref="State"/>. Each throws on a wrong source
+/// state, which is a bug: callers check the state before they act on an input.
+/// <code>
+/// Stopped, Failed              BeginStart, AwaitMigration    Starting
+/// Starting                     BeginStart                    Starting   (left running, or its migrated copy has arrived)
+/// Started                      BeginStart, BeginRestart      Starting   (appended resources; a restart in place)
+/// Starting                     CompleteStart                 Started
+/// Starting                     FailStart                     Failed
+/// Starting                     CancelMigration               Stopped
+/// Starting, Started, Blocked   BeginStop                     Stopping
+/// Starting, Stopping           CompleteStop                  Stopped, or Failed after a failure
+/// Starting, Stopping           FailStop                      Blocked
+/// Started                      Block                         Blocked
+/// Failed                       Reset                         Stopped
+/// </code>
+/// </summary>
 internal sealed class LocalGroup(string name)
 {
+    private uint _hash;
+
     public string Name { get; } = name;
 
-    public GroupState State { get; set; } = GroupState.Stopped;
+    public GroupState State { get; private set; } = GroupState.Stopped;
 
-    /// <summary>What it was started with, whatever a later revision says.</summary>
+    /// <summary>Proven stopped.</summary>
+    public bool Idle => State is GroupState.Stopped or GroupState.Failed;
+
+    /// <summary>What it was started with, whatever a later revision declares.</summary>
     public IReadOnlyList<Resource> Resources
     {
         get;
-        set => (field, _holds, OutlivesLease) = (value, GroupHash.Of(value), value.Any(resource => !resource.EndsWithLease));
+        private set => (field, _hash, OutlivesLease) = (value, GroupHash.Of(value), value.Any(resource => !resource.EndsWithLease));
     } = [];
 
-    /// <summary>What others must know of it.</summary>
-    public GroupEntry Word => new(Name, State, Obeyed.Term, Obeyed.Number, ReportedFailures)
-    {
-        Hash = Idle ? 0 : _holds,
-        Eligibility = Eligibility,
-        Migration = Migration,
-        Probe = Probe.Word,
-    };
+    /// <summary>It has a resource that the kernel does not end with the lease.</summary>
+    public bool OutlivesLease { get; private set; }
 
-    /// <summary>A coordinator of the first release does not read conditions, but it avoids a node that has failed.</summary>
-    private int ReportedFailures =>
-        Eligibility.State == EligibilityState.Faulted || (Eligibility.RulesOut && Idle) ? Math.Max(FailCount, Threshold) : FailCount;
+    /// <summary>Numbers starts and stops, so that the result of an older one is ignored.</summary>
+    public uint Attempt { get; private set; }
+
+    /// <summary>When the latest start or stop began.</summary>
+    public Instant Since { get; private set; }
+
+    /// <summary>Stopping, but the stop is not carried out until the groups that need this one have stopped.</summary>
+    public StopReason? DeferredStop { get; private set; }
+
+    /// <summary>Blocked with resources that still run, so the end of the lease must stop it.</summary>
+    public bool StillRuns { get; private set; }
+
+    /// <summary>Starting, with services that an earlier incarnation left running. Its addresses wait for an order.</summary>
+    public bool LeftRunning { get; private set; }
+
+    /// <summary>Found in an unknown state, and not started by an agent since the boot. After fencing, the same would be found.</summary>
+    public bool Foreign { get; private set; }
+
+    /// <summary>While a revision takes resources off its end: those that stay.</summary>
+    public IReadOnlyList<Resource>? Kept { get; private set; }
+
+    /// <summary>A restart from this resource on waits for the other candidates to answer this probe round.</summary>
+    public (string Resource, uint Round, Instant Until)? DeferredRestart { get; set; }
+
+    /// <summary>The term and number of the last order obeyed.</summary>
+    public (ulong Term, uint Number) Obeyed { get; set; }
+
+    /// <summary>Its latest declaration.</summary>
+    public Group? Declared { get; set; }
 
     public Eligibility Eligibility { get; set; }
-
-    /// <summary>The declared migration threshold.</summary>
-    public int Threshold { get; set; } = 1;
-
-    /// <summary>Retries in a row that led to this start. They count again if it fails soon, so that the back-off grows.</summary>
-    public int Retries { get; set; }
 
     /// <summary>The role that the notify hooks were last run for.</summary>
     public NotifyEvent? Notified { get; set; }
 
-    private uint _holds;
-
-    /// <summary>Numbers starts and stops, so that the answer to an older one is not taken for the newest.</summary>
-    public uint Attempt { get; set; }
-
-    /// <summary>The last order obeyed: its view's term and its number.</summary>
-    public (ulong Term, uint Number) Obeyed { get; set; }
-
-    public int FailCount { get; set; }
-
-    public Instant FailedAt { get; set; } = Instant.Past;
-
-    /// <summary>The one that failed last; null: not known, because an earlier process counted the failure.</summary>
-    public string? FailedResource { get; set; }
-
-    /// <summary>By the revision held.</summary>
-    public Group? Declared { get; set; }
-
-    public string? Error { get; set; }
-
-    /// <summary>When the start or stop under way began.</summary>
-    public Instant Since { get; set; }
-
-    /// <summary>Why it is being stopped, while groups that need it have to stop first; then null.</summary>
-    public string? StopHeldBack { get; set; }
-
-    /// <summary>Blocked by the failure of one resource (onFail: block): the others still run.</summary>
-    public bool StillRuns { get; set; }
-
-    /// <summary>Starting, and nothing is done for it yet: an earlier life of the agent left its services running, and its addresses wait for an order.</summary>
-    public bool LeftRunning { get; set; }
-
-    /// <summary>
-    /// Found in an unknown state, and not started by an agent since the boot. Fencing would not help: the next boot would find the same.
-    /// </summary>
-    public bool Foreign { get; set; }
-
-    /// <summary>While its last resources are being stopped for a revision: those that stay.</summary>
-    public IReadOnlyList<Resource>? Kept { get; set; }
-
-    /// <summary>Only fencing this node ends what it runs.</summary>
-    public bool FenceMe { get; set; }
+    public FailureRecord Failures { get; } = new();
 
     public LocalProbe Probe { get; } = new();
 
-    /// <summary>A restart from this resource on waits for the other candidates to answer this probe round.</summary>
-    public (string Resource, uint Round, Instant Until)? HeldRestart { get; set; }
+    public LocalMigration Migration { get; } = new();
 
-    public MigrationEntry Migration { get; set; }
+    public GroupEntry Report => new(Name, State, Obeyed.Term, Obeyed.Number, ReportedFailures)
+    {
+        Hash = Idle ? 0 : _hash,
+        Eligibility = Eligibility,
+        Migration = Migration.Report,
+        Probe = Probe.Report,
+    };
 
-    /// <summary>The other node of <see cref="Migration"/>.</summary>
-    public int MigrationPeer { get; set; }
+    /// <summary>A coordinator of 0.1.0 does not read conditions, but it avoids a node that has failed.</summary>
+    private int ReportedFailures => Eligibility.State == EligibilityState.Faulted || (Eligibility.RulesOut && Idle)
+        ? Math.Max(Failures.Count, Failures.Threshold)
+        : Failures.Count;
 
-    /// <summary>The latest step of <see cref="Migration"/>; on the target, the one that it waits to take.</summary>
-    public MigrateGroup? MigrationOrder { get; set; }
+    public void BeginStart(IReadOnlyList<Resource> resources, Instant now)
+    {
+        Require(State is not (GroupState.Stopping or GroupState.Blocked));
+        Failures.BeginStart(Idle);
+        (Resources, LeftRunning, Foreign) = (resources, false, false);
+        BeginAttempt(GroupState.Starting, now);
+    }
 
-    public Instant MigratesSince { get; set; }
+    /// <param name="kept">Null: all resources start again.</param>
+    public void BeginRestart(IReadOnlyList<Resource>? kept, Instant now)
+    {
+        Require(State == GroupState.Started);
+        Kept = kept;
+        BeginAttempt(GroupState.Starting, now);
+    }
 
-    public bool Idle => State is GroupState.Stopped or GroupState.Failed;
+    /// <summary>The target of a migration reports the group as starting before anything runs here.</summary>
+    public void AwaitMigration(IReadOnlyList<Resource> resources, Instant now)
+    {
+        Require(Idle);
+        Failures.BeginStart(idle: true);
+        Resources = resources;
+        BeginAttempt(GroupState.Starting, now);
+    }
 
-    /// <summary>Something of it is not ended by the kernel with the lease.</summary>
-    public bool OutlivesLease { get; private set; }
+    /// <summary>The copy never ran here, so no stop has to be proven.</summary>
+    public void CancelMigration()
+    {
+        Require(State == GroupState.Starting);
+        State = GroupState.Stopped;
+    }
+
+    public void CompleteStart()
+    {
+        Require(State == GroupState.Starting);
+        if (Kept is { } kept)
+            Resources = kept;
+        (State, Kept, Failures.Error) = (GroupState.Started, null, null);
+    }
+
+    /// <summary>The driver has stopped again what it had started.</summary>
+    public void FailStart()
+    {
+        Require(State == GroupState.Starting);
+        (State, Kept) = (GroupState.Failed, null);
+    }
+
+    public void BeginStop(StopReason reason, Instant now)
+    {
+        Require(State is GroupState.Starting or GroupState.Started or GroupState.Blocked);
+        (DeferredStop, StillRuns, LeftRunning, Kept, DeferredRestart) = (reason, false, false, null, null);
+        BeginAttempt(GroupState.Stopping, now);
+    }
+
+    /// <summary>The driver gets the stop now.</summary>
+    public void IssueStop() => DeferredStop = null;
+
+    public void CompleteStop()
+    {
+        Require(State is GroupState.Starting or GroupState.Stopping);
+        (State, Kept) = (Failures.Error is null ? GroupState.Stopped : GroupState.Failed, null);
+    }
+
+    public void FailStop(string? error)
+    {
+        Require(State is GroupState.Starting or GroupState.Stopping);
+        // A restart in place leaves the VIPs before the failed resource open.
+        StillRuns = State == GroupState.Starting && Resources.Any(resource => resource.EndsWithLease);
+        (State, Kept, Failures.Error) = (GroupState.Blocked, null, error);
+    }
+
+    /// <summary>For <c>onFail: block</c>: the other resources keep running.</summary>
+    public void Block()
+    {
+        Require(State == GroupState.Started);
+        (State, StillRuns) = (GroupState.Blocked, true);
+    }
+
+    public void Reset()
+    {
+        Require(State == GroupState.Failed);
+        State = GroupState.Stopped;
+    }
+
+    /// <summary>An initial state: an earlier incarnation left the group's services running.</summary>
+    public void InitRunning(IReadOnlyList<Resource> resources, Instant now)
+    {
+        Require(Attempt == 0);
+        (Resources, Since, LeftRunning) = (resources, now, resources.Any(resource => resource.EndsWithLease));
+        State = LeftRunning ? GroupState.Starting : GroupState.Started;
+    }
+
+    /// <summary>An initial state: the agent could not prove the group stopped.</summary>
+    public void InitUnknown(IReadOnlyList<Resource> resources, bool foreign, Instant now)
+    {
+        Require(Attempt == 0);
+        (State, Resources, Since, Foreign, DeferredStop) = (GroupState.Stopping, resources, now, foreign, StopReason.LeftOver);
+    }
+
+    /// <summary>An initial state: that of the previous process, in a planned restart.</summary>
+    public void InitFrom(GroupHandover handover, IReadOnlyList<Resource> resources)
+    {
+        Require(Attempt == 0);
+        (State, Attempt, Resources, Eligibility) = (handover.State, handover.Attempt, resources, handover.Eligibility);
+        Obeyed = (handover.ObeyedTerm, handover.ObeyedNumber);
+        Notified = State == GroupState.Started ? NotifyEvent.Start : null;
+        Failures.Restore(handover.FailCount, Failures.Resource, handover.FailedAt);
+        Failures.Error = handover.Error;
+    }
+
+    private void BeginAttempt(GroupState state, Instant now) => (State, Attempt, Since) = (state, Attempt + 1, now);
+
+    private void Require(bool allowed, [CallerMemberName] string transition = "")
+    {
+        if (!allowed)
+            throw new InvalidOperationException($"Group {Name} is {State} (attempt {Attempt}), which does not allow {transition}.");
+    }
 }

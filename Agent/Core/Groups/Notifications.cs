@@ -6,15 +6,16 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Groups;
 
 /// <summary>Follows this node's role in each group that has notify hooks, and asks for the hooks when it changes.</summary>
-internal sealed class Notifications(NodeContext node, LocalGroups groups, NodeHandover? handover)
+internal sealed class Notifications(
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupEligibility eligibility, NodeHandover? handover)
 {
     /// <summary>Groups that were idle in the process that this one replaces, which has run their hooks already.</summary>
     private readonly HashSet<string> _inherited = new(
         handover?.Groups.Where(group => group.State != GroupState.Started).Select(group => group.Group) ?? [], StringComparer.Ordinal);
 
-    public void Work()
+    public void Advance()
     {
-        var declared = node.Topology.Groups;
+        var declared = cluster.Topology.Groups;
         for (var i = 0; i < declared.Count; i++)
         {
             if (declared[i] is not { Notify.Count: > 0 } group)
@@ -24,7 +25,7 @@ internal sealed class Notifications(NodeContext node, LocalGroups groups, NodeHa
                 continue;
             local.Notified = role;
             if (!_inherited.Remove(group.Name) || role == NotifyEvent.Start)
-                node.Effects.Add(new NotifyGroup(group.Name, role));
+                step.Effects.Add(new NotifyGroup(group.Name, role));
         }
     }
 
@@ -35,8 +36,8 @@ internal sealed class Notifications(NodeContext node, LocalGroups groups, NodeHa
             return NotifyEvent.Start;
         if (local.State == GroupState.Blocked)
             return NotifyEvent.Fault;
-        if (!local.Idle || !node.HasConditions || local.Eligibility.State == EligibilityState.Pending)
+        if (!local.Idle || !eligibility.IsKnown || local.Eligibility.State == EligibilityState.Pending)
             return null;
-        return local.Eligibility.RulesOut || local.FailCount >= Backoff.Threshold(group) ? NotifyEvent.Fault : NotifyEvent.Stop;
+        return local.Eligibility.RulesOut || local.Failures.Count >= Backoff.Threshold(group) ? NotifyEvent.Fault : NotifyEvent.Stop;
     }
 }

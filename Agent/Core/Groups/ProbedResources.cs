@@ -9,7 +9,7 @@ internal sealed class ProbedResources
     public static readonly ProbedResources None = new(new Group { Name = "" });
 
     private const int ShortestIntervalMs = 5_000;
-    private static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan _timeout;
 
@@ -32,7 +32,7 @@ internal sealed class ProbedResources
     public TimeSpan? Interval { get; }
 
     /// <summary>What has vanished may have been moved by hand. Otherwise a copy is unlikely, and a hung probe costs downtime.</summary>
-    public TimeSpan Patience(bool afterFailure) => afterFailure || HoldsData || _timeout < ShortPatience ? _timeout : ShortPatience;
+    public TimeSpan Timeout(bool afterFailure) => afterFailure || HoldsData || _timeout < ShortTimeout ? _timeout : ShortTimeout;
 
     /// <summary>By position among the probed resources. The last bit stands for all further ones.</summary>
     public int Bit(Resource resource) => All.TakeWhile(other => other.Name != resource.Name).Count() is var at && at < All.Count

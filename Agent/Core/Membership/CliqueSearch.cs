@@ -3,7 +3,9 @@ using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Membership;
 
-/// <summary>Bron and Kerbosch (1973) with pivoting over bit sets, cut where too few votes are left. Nodes are places in the order of preference.</summary>
+/// <summary>
+/// Bron and Kerbosch (1973) with pivoting over bit sets, cut where too few votes are left. Nodes are places in the order of preference.
+/// </summary>
 internal sealed class CliqueSearch(NodeSet[] links, Func<NodeSet, bool> enough, int[] votes, int[] running, int[] priority)
 {
     private NodeSet _best;

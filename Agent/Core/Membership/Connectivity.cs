@@ -1,37 +1,37 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Membership;
 
 /// <summary>
-/// Who is heard both ways, and the partition that follows from everybody's word about it. A cut that works one way is a cut:
-/// a peer is up while a packet of mine that it echoed was sent within deadtime.
+/// Failure detection, and the partition that follows from all nodes' reports. A peer is up while a packet that it echoed was sent within
+/// deadtime, so a one-way link counts as down.
 /// </summary>
-internal sealed class Connectivity(NodeContext node)
+internal sealed class Connectivity(StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum)
 {
     private readonly NodeSet[] _rows = new NodeSet[Roster.Capacity];
-    private readonly NodeSet[] _asked = new NodeSet[Roster.Capacity];
+    private readonly NodeSet[] _lastRows = new NodeSet[Roster.Capacity];
     private readonly int[] _running = new int[Roster.Capacity];
-    private readonly int[] _runningAsked = new int[Roster.Capacity];
-    private readonly VoteState?[] _votesAsked = new VoteState?[Roster.Capacity];
-    private NodeSet _asCandidates;
+    private readonly int[] _lastRunning = new int[Roster.Capacity];
+    private readonly VoteState?[] _lastVotes = new VoteState?[Roster.Capacity];
+    private NodeSet _lastCandidates;
     private bool _stale = true;
 
     /// <summary>The best clique that this node belongs to.</summary>
-    public NodeSet Partition { get; private set; } = NodeSet.Of(node.Self);
+    public NodeSet Partition { get; private set; } = NodeSet.Of(cluster.Self);
 
-    /// <summary>
-    /// What people are told: the partition without those who, hearing others that I do not hear, count themselves to another one.
-    /// </summary>
-    public NodeSet Agreed { get; private set; } = NodeSet.Of(node.Self);
+    /// <summary>For operators: the partition without the peers that count themselves in another one.</summary>
+    public NodeSet Agreed { get; private set; } = NodeSet.Of(cluster.Self);
 
-    /// <summary>True when <see cref="Agreed"/> became another.</summary>
+    /// <summary>True when <see cref="Agreed"/> has changed.</summary>
     public bool Agree()
     {
-        var agreed = NodeSet.Of(node.Self);
-        foreach (var other in Partition & node.Up)
+        var agreed = NodeSet.Of(cluster.Self);
+        foreach (var other in Partition & peers.Up)
         {
-            if (node.Peer(other).Last!.Partition.Contains(node.Self))
+            if (peers[other].Last!.Partition.Contains(cluster.Self))
                 agreed = agreed.With(other);
         }
 
@@ -40,26 +40,25 @@ internal sealed class Connectivity(NodeContext node)
         return agreed != before;
     }
 
-    /// <summary>Forget what was computed: votes or priorities changed.</summary>
+    /// <summary>Votes or priorities have changed.</summary>
     public void Invalidate() => _stale = true;
 
-    /// <summary>Which peers came and went since the last call; <see cref="NodeContext.Up"/> is renewed.</summary>
-    /// <param name="mayAccuse">Whether a peer may go.</param>
-    public (NodeSet Came, NodeSet Went) Refresh(bool mayAccuse)
+    /// <summary>Updates <see cref="PeerTable.Up"/>, and returns the peers that came and went.</summary>
+    public (NodeSet Came, NodeSet Went) Refresh(bool mayDeclareDead)
     {
         var up = NodeSet.None;
-        foreach (var other in node.Nodes.Without(node.Self))
+        foreach (var other in cluster.Nodes.Without(cluster.Self))
         {
-            var peer = node.Peer(other);
-            if (peer.Last is not null && (UpUntil(peer) > node.Now || (!mayAccuse && node.Up.Contains(other))))
+            var peer = peers[other];
+            if (peer.Last is not null && (UpUntil(peer) > step.Now || (!mayDeclareDead && peers.Up.Contains(other))))
                 up = up.With(other);
         }
 
-        var came = up - node.Up;
-        var went = node.Up - up;
-        node.Up = up;
+        var came = up - peers.Up;
+        var went = peers.Up - up;
+        peers.Up = up;
         if (!came.IsEmpty || !went.IsEmpty)
-            node.Changed = true;
+            step.Changed = true;
         return (came, went);
     }
 
@@ -67,68 +66,70 @@ internal sealed class Connectivity(NodeContext node)
     /// <param name="running">How many groups a node runs.</param>
     public void ComputePartition(Func<int, int> running)
     {
-        var candidates = node.Up.With(node.Self);
-        _rows[node.Self] = node.Up;
-        _running[node.Self] = running(node.Self);
-        foreach (var other in node.Up)
+        var candidates = peers.Up.With(cluster.Self);
+        _rows[cluster.Self] = peers.Up;
+        _running[cluster.Self] = running(cluster.Self);
+        foreach (var other in peers.Up)
         {
-            // Only links to nodes that I hear too can be in a clique with me.
-            _rows[other] = node.Peer(other).Last!.Up & candidates;
+            // Only links among this node's own peers can be part of its clique.
+            _rows[other] = peers[other].Last!.Up & candidates;
             _running[other] = running(other);
         }
 
-        if (!_stale && candidates == _asCandidates && SameAsAsked(candidates))
+        if (!_stale && candidates == _lastCandidates && SameAsLast(candidates))
             return;
         _stale = false;
-        _asCandidates = candidates;
+        _lastCandidates = candidates;
         foreach (var member in candidates)
         {
-            _asked[member] = _rows[member];
-            _runningAsked[member] = _running[member];
-            _votesAsked[member] = node.Peer(member).Last?.Votes;
+            _lastRows[member] = _rows[member];
+            _lastRunning[member] = _running[member];
+            _lastVotes[member] = peers[member].Last?.Votes;
         }
 
-        var mine = candidates;
-        foreach (var other in node.Up)
+        var mutual = candidates;
+        foreach (var other in peers.Up)
         {
-            if (!_rows[other].Contains(node.Self))
-                mine = mine.Without(other);
+            if (!_rows[other].Contains(cluster.Self))
+                mutual = mutual.Without(other);
         }
 
-        var partition = Partitions.Best(_rows, mine, node.Quorum.QuorateForEach, node.Quorum.VotesOf, n => _runningAsked[n], node.Priority, node.Name);
+        var partition = Partitions.Best(_rows, mutual, quorum.QuorateForEach, quorum.VotesOf, n => _lastRunning[n], cluster.Priority,
+            cluster.Name);
         if (partition == Partition)
             return;
         Partition = partition;
-        node.Changed = true;
+        step.Changed = true;
     }
 
     /// <summary>
-    /// The longer of both: a peer that holds a revision with a longer deadtime may also speak less often, and its lease, which a takeover
-    /// waits for, is as long.
+    /// Uses the longer deadtime: a peer whose revision has a longer one may also send less often, and a takeover waits for its lease in
+    /// any case.
     /// </summary>
     private Instant UpUntil(Peer peer)
     {
-        var until = peer.UpUntil(peer.Last is { } last && last.Lease > node.Deadtime ? last.Lease : node.Deadtime);
-        return peer.Up ? Instant.Max(until, node.PatientUntil) : until;
+        var until = peer.UpUntil(peer.Last is { } last && last.Lease > cluster.Deadtime ? last.Lease : cluster.Deadtime);
+        return peer.Up ? Instant.Max(until, peers.GraceUntil) : until;
     }
 
-    private bool SameAsAsked(NodeSet candidates)
+    private bool SameAsLast(NodeSet candidates)
     {
         foreach (var member in candidates)
         {
-            if (_rows[member] != _asked[member] || _running[member] != _runningAsked[member] || node.Peer(member).Last?.Votes != _votesAsked[member])
+            if (_rows[member] != _lastRows[member] || _running[member] != _lastRunning[member]
+                || peers[member].Last?.Votes != _lastVotes[member])
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>The earliest moment at which a peer's silence makes it dead.</summary>
+    /// <summary>The earliest time at which a silent peer is declared dead.</summary>
     public Instant NextDeath()
     {
         var next = Instant.Never;
-        foreach (var other in node.Up)
-            next = Instant.Min(next, UpUntil(node.Peer(other)));
+        foreach (var other in peers.Up)
+            next = Instant.Min(next, UpUntil(peers[other]));
         return next;
     }
 }

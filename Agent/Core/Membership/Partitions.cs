@@ -3,22 +3,21 @@ using ClusterPortal.Agent.Core.Model;
 namespace ClusterPortal.Agent.Core.Membership;
 
 /// <summary>
-/// Which nodes belong together when not everyone hears everyone: a pure function of who hears whom, so nodes with the same picture
-/// come to the same answer, whatever their local indexes are.
+/// Chooses a partition from the links between nodes. It is a pure function, so nodes with the same reports agree, whatever their local
+/// indexes are.
 /// </summary>
 public static class Partitions
 {
     /// <summary>
-    /// Steps of the search before it takes the best found so far. Sixteen nodes need at most some hundred (3^(n/3) maximal cliques, Moon
-    /// and Moser 1965); the limit only keeps an absurd picture of sixty nodes from stalling the agent.
+    /// Steps before the search takes the best clique so far. Sixteen nodes need a few hundred at most (3^(n/3) maximal cliques, Moon and
+    /// Moser 1965). The limit only keeps a pathological graph of sixty nodes from stalling the agent.
     /// </summary>
     internal const int StepLimit = 200_000;
 
     /// <summary>
-    /// The clique that is enough; of several, or when none is, the one with most votes; then the one with more running groups in place, then
-    /// the one with the higher priorities, highest first, then the one whose names come first.
+    /// Prefers a quorate clique, then the most votes, the most running groups, the highest priorities, and the first names.
     /// </summary>
-    /// <param name="rows">By node: the nodes it hears both ways. A link counts when both ends say so.</param>
+    /// <param name="rows">By node: its live peers. A link counts when both ends report it.</param>
     /// <param name="candidates">The nodes to choose from.</param>
     /// <param name="enough">Whether a set is quorate: while votes change, more than votes decide that.</param>
     /// <returns>Empty only when there are no candidates.</returns>
@@ -68,7 +67,7 @@ public static class Partitions
         {
             for (var j = i + 1; j < order.Length; j++)
             {
-                if (!Hears(rows, order[i], order[j]) || !Hears(rows, order[j], order[i]))
+                if (!Receives(rows, order[i], order[j]) || !Receives(rows, order[j], order[i]))
                     continue;
                 links[i] = links[i].With(j);
                 links[j] = links[j].With(i);
@@ -78,5 +77,5 @@ public static class Partitions
         return links;
     }
 
-    private static bool Hears(ReadOnlySpan<NodeSet> rows, int node, int peer) => node < rows.Length && rows[node].Contains(peer);
+    private static bool Receives(ReadOnlySpan<NodeSet> rows, int node, int peer) => node < rows.Length && rows[node].Contains(peer);
 }

@@ -1,37 +1,45 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Membership;
 
 /// <summary>
-/// How a partition becomes a view: its best node proposes, each member accepts when the proposal is exactly the partition it computes
-/// itself, and the view stands once all have. All of it is state repeated in heartbeats.
+/// Turns a partition into a view. Its best node proposes, a member accepts if the proposal equals its own partition, and the view is
+/// installed once all have accepted. All of this is state that heartbeats repeat.
 /// </summary>
 internal sealed class ViewAgreement
 {
     /// <summary>Terms are reserved on disk this many at a time, so that no write lies on the path of a failover.</summary>
     private const ulong Reserve = 1024;
 
-    private readonly NodeContext _node;
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly LocalNode _self;
+    private readonly PeerTable _peers;
+    private readonly Electorate _quorum;
     private ulong _ceiling;
-    private ulong _ceilingAsked;
-    private ulong _highestHeard;
+    private ulong _ceilingRequested;
+    private ulong _highestSeen;
     private int _refusals;
     private bool _resigned;
     private NodeSet _refusedMembers;
     private Instant _retryAt = Instant.Past;
-    private NodeSet _toldInstalled;
-    private ulong _toldInstalledTerm;
+    private NodeSet _loggedMembers;
+    private ulong _loggedTerm;
 
-    public ViewAgreement(NodeContext node, ulong persistedCeiling)
+    public ViewAgreement(
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ulong persistedCeiling)
     {
-        _node = node;
+        (_step, _cluster, _self, _peers, _quorum) = (step, cluster, self, peers, quorum);
         // Below the ceiling anything may have been accepted before the restart; a view is never resumed.
         Floor = persistedCeiling;
         _ceiling = persistedCeiling;
     }
 
-    /// <summary>The view accepted last: whom this node supports.</summary>
+    /// <summary>The view accepted last. This node grants to its members.</summary>
     public View Accepted { get; private set; } = View.None;
 
     public View Proposed { get; private set; } = View.None;
@@ -39,19 +47,20 @@ internal sealed class ViewAgreement
     /// <summary>No term up to this one is ever accepted again.</summary>
     public ulong Floor { get; private set; }
 
-    /// <summary>The sequence of my first packet after the acceptance: a report that echoes it was made knowing of the view.</summary>
+    /// <summary>The first packet after the acceptance. A report that echoes it was made with knowledge of the view.</summary>
     public ulong AcceptedAtSequence { get; private set; }
 
-    public bool Coordinates => !Accepted.Id.IsNone && Accepted.Id.Proposer == _node.Self && Accepted.Id.ProposerIncarnation == _node.Incarnation;
+    public bool Coordinates =>
+        !Accepted.Id.IsNone && Accepted.Id.Proposer == _cluster.Self && Accepted.Id.ProposerIncarnation == _self.Incarnation;
 
-    /// <summary>All members are heard and have accepted what this node accepted.</summary>
+    /// <summary>All members are up, and have accepted the same view.</summary>
     public bool Installed
     {
         get
         {
             if (Accepted.Id.IsNone)
                 return false;
-            foreach (var member in Accepted.Members.Without(_node.Self))
+            foreach (var member in Accepted.Members.Without(_cluster.Self))
             {
                 if (!AcceptedBy(member))
                     return false;
@@ -62,36 +71,36 @@ internal sealed class ViewAgreement
     }
 
     public bool AcceptedBy(int member) =>
-        member == _node.Self || (_node.Up.Contains(member) && _node.Peer(member).Last is { } last && last.Accepted == Accepted);
+        member == _cluster.Self || (_peers.Up.Contains(member) && _peers[member].Last is { } last && last.Accepted == Accepted);
 
-    /// <summary>Terms that others are at: mine will have to go above.</summary>
-    public void Heard(Heartbeat packet) => _highestHeard = Math.Max(_highestHeard, packet.HighestTerm);
+    /// <summary>The stored ceiling has to stay above the peers' terms.</summary>
+    public void Received(Heartbeat packet) => _highestSeen = Math.Max(_highestSeen, packet.HighestTerm);
 
     /// <summary>
-    /// The first packet believed of a peer. Views are proposed only to nodes that hear the proposer, so whatever it has proposed by now was meant for an
-    /// earlier life of this node, and its orders may rest on what that life said. Those terms are refused, whatever the disk remembers.
+    /// For a peer's first accepted packet. Views are proposed only to live peers, so any term up to then was meant for an earlier
+    /// incarnation of this node, and its orders may rest on that one's reports. Those terms are refused, whatever is on disk.
     /// </summary>
-    public void Met(Heartbeat packet)
+    public void RefuseTermsOf(Heartbeat packet)
     {
         if (packet.HighestTerm > Floor)
-            (Floor, _node.Changed) = (packet.HighestTerm, true);
+            (Floor, _step.Changed) = (packet.HighestTerm, true);
     }
 
-    /// <summary>An earlier process of this agent said that it accepted no term above: those up to the ceiling on disk are free.</summary>
-    public void GoOnAbove(ulong term) => Floor = term;
+    /// <summary>The previous process accepted no term above this one, so the rest up to the stored ceiling is free.</summary>
+    public void ResumeAbove(ulong term) => Floor = term;
 
     public void Persisted(ulong ceiling) => _ceiling = Math.Max(_ceiling, ceiling);
 
     /// <summary>The ceiling on disk, or being written.</summary>
-    public ulong CeilingAsked => Math.Max(_ceilingAsked, _ceiling);
+    public ulong CeilingRequested => Math.Max(_ceilingRequested, _ceiling);
 
-    /// <summary>The ceiling to write next, or 0: asked for early enough that nobody waits for a disk.</summary>
+    /// <summary>The ceiling to write next, or 0. It is requested early, so that no failover waits for a disk.</summary>
     public ulong CeilingWanted()
     {
-        var wanted = Math.Max(_highestHeard, Math.Max(Floor, Proposed.Id.Term)) + Reserve;
-        if (_ceilingAsked >= wanted - (Reserve / 2))
+        var wanted = Math.Max(_highestSeen, Math.Max(Floor, Proposed.Id.Term)) + Reserve;
+        if (_ceilingRequested >= wanted - (Reserve / 2))
             return 0;
-        _ceilingAsked = wanted;
+        _ceilingRequested = wanted;
         return wanted;
     }
 
@@ -108,21 +117,21 @@ internal sealed class ViewAgreement
         AcceptBest(partition);
         Propose(partition);
         if (Accepted.Members != _refusedMembers && Installed)
-            (_refusedMembers, _retryAt) = (NodeSet.None, Instant.Past); // that partition, should it come again, is news and no repetition
-        TellInstalled();
+            (_refusedMembers, _retryAt) = (NodeSet.None, Instant.Past); // if that partition returns, it is proposed without a back-off
+        LogInstalled();
         return Accepted != before;
     }
 
     /// <summary>When a refused proposal is tried again.</summary>
-    public Instant NextDeadline => _retryAt > _node.Now ? _retryAt : Instant.Never;
+    public Instant NextDeadline => _retryAt > _step.Now ? _retryAt : Instant.Never;
 
     private void AcceptBest(NodeSet partition)
     {
-        foreach (var other in _node.Up)
+        foreach (var other in _peers.Up)
         {
-            var proposed = _node.Peer(other).Last!.Proposed;
-            if (!proposed.Id.IsNone && proposed.Id.Proposer == other && proposed.Id.ProposerIncarnation == _node.Peer(other).Last!.Incarnation
-                && proposed.Members == partition && _node.First(partition) == other && Acceptable(proposed))
+            var proposed = _peers[other].Last!.Proposed;
+            if (!proposed.Id.IsNone && proposed.Id.Proposer == other && proposed.Id.ProposerIncarnation == _peers[other].Last!.Incarnation
+                && proposed.Members == partition && _cluster.Best(partition) == other && Acceptable(proposed))
                 Accept(proposed);
         }
     }
@@ -131,53 +140,55 @@ internal sealed class ViewAgreement
         !_resigned
         && view.Id.Term > Floor
         && view.Id.Term <= _ceiling
-        && view.Members.Contains(_node.Self)
-        && view.Members.Without(_node.Self).IsSubsetOf(_node.Up)
-        && _node.Quorum.Quorate(view.Members);
+        && view.Members.Contains(_cluster.Self)
+        && view.Members.Without(_cluster.Self).IsSubsetOf(_peers.Up)
+        && _quorum.Quorate(view.Members);
 
     private void Accept(View view)
     {
         Accepted = view;
         Floor = view.Id.Term;
-        AcceptedAtSequence = _node.Sent.Next;
-        _node.Changed = true;
-        _node.Emit(EventKind.ViewAccepted, EventSeverity.Info,
-            ("term", NodeContext.Text((long)view.Id.Term)), ("members", _node.Names(view.Members)), ("coordinator", _node.Name(view.Id.Proposer)));
+        AcceptedAtSequence = _peers.Sent.Next;
+        _step.Changed = true;
+        _step.Emit(EventKind.ViewAccepted, EventSeverity.Info,
+            ("term", EventField.Number((long)view.Id.Term)), ("members", _cluster.Names(view.Members)),
+            ("coordinator", _cluster.Name(view.Id.Proposer)));
     }
 
     private void Propose(NodeSet partition)
     {
-        if (_node.First(partition) != _node.Self || !_node.Quorum.Quorate(partition))
+        if (_cluster.Best(partition) != _cluster.Self || !_quorum.Quorate(partition))
         {
             if (!Proposed.Id.IsNone && Proposed != Accepted)
                 Withdraw();
             return;
         }
 
-        if (!EveryoneSees(partition) || Stands(partition))
+        if (!EveryoneSees(partition) || IsProposed(partition))
             return;
-        if (partition == _refusedMembers && _node.Now < _retryAt)
+        if (partition == _refusedMembers && _step.Now < _retryAt)
             return;
         var term = HighestTerm(partition) + 1;
-        var view = new View(new ViewId(term, _node.Self, _node.Incarnation), partition);
+        var view = new View(new ViewId(term, _cluster.Self, _self.Incarnation), partition);
         if (!Acceptable(view))
             return;
-        Pause(partition);
+        BackOff(partition);
         Proposed = view;
-        _node.Emit(EventKind.ViewProposed, EventSeverity.Debug, ("term", NodeContext.Text((long)term)), ("members", _node.Names(partition)));
+        _step.Emit(EventKind.ViewProposed, EventSeverity.Debug, ("term", EventField.Number((long)term)),
+            ("members", _cluster.Names(partition)));
         Accept(view);
     }
 
-    /// <summary>The view of this partition is mine and everyone has it, or still may accept it.</summary>
-    private bool Stands(NodeSet partition) =>
+    /// <summary>This node has proposed the partition, and every member has accepted it or still may.</summary>
+    private bool IsProposed(NodeSet partition) =>
         Coordinates && Accepted.Members == partition && Accepted == Proposed && !Refused(partition);
 
     /// <summary>A member can no longer accept what is proposed.</summary>
     private bool Refused(NodeSet partition)
     {
-        foreach (var member in partition.Without(_node.Self))
+        foreach (var member in partition.Without(_cluster.Self))
         {
-            var last = _node.Peer(member).Last!;
+            var last = _peers[member].Last!;
             if (last.Accepted != Proposed && last.HighestTerm >= Proposed.Id.Term)
                 return true;
         }
@@ -187,9 +198,9 @@ internal sealed class ViewAgreement
 
     private bool EveryoneSees(NodeSet partition)
     {
-        foreach (var member in partition.Without(_node.Self))
+        foreach (var member in partition.Without(_cluster.Self))
         {
-            if (!_node.Up.Contains(member) || _node.Peer(member).Last!.Partition != partition)
+            if (!_peers.Up.Contains(member) || _peers[member].Last!.Partition != partition)
                 return false;
         }
 
@@ -199,37 +210,39 @@ internal sealed class ViewAgreement
     private ulong HighestTerm(NodeSet partition)
     {
         var highest = Math.Max(Floor, Proposed.Id.Term);
-        foreach (var member in partition.Without(_node.Self))
-            highest = Math.Max(highest, _node.Peer(member).Last!.HighestTerm);
+        foreach (var member in partition.Without(_cluster.Self))
+            highest = Math.Max(highest, _peers[member].Last!.HighestTerm);
         return highest;
     }
 
-    /// <summary>The first proposal of a partition goes out at once; repeated ones wait longer and longer, up to sixteen keepalives.</summary>
-    private void Pause(NodeSet partition)
+    /// <summary>
+    /// The first proposal of a partition goes out at once; repeated ones wait longer and longer, up to sixteen keepalives.
+    /// </summary>
+    private void BackOff(NodeSet partition)
     {
         _refusals = partition == _refusedMembers ? Math.Min(_refusals + 1, 4) : 0;
         _refusedMembers = partition;
-        _retryAt = _node.Now + (_node.Keepalive * (1 << _refusals));
+        _retryAt = _step.Now + (_cluster.Keepalive * (1 << _refusals));
     }
 
     private void Withdraw()
     {
         Proposed = View.None;
-        _node.Changed = true;
+        _step.Changed = true;
     }
 
-    private void TellInstalled()
+    private void LogInstalled()
     {
-        if (!Installed || (_toldInstalledTerm == Accepted.Id.Term && _toldInstalled == Accepted.Members))
+        if (!Installed || (_loggedTerm == Accepted.Id.Term && _loggedMembers == Accepted.Members))
             return;
-        _toldInstalled = Accepted.Members;
-        _toldInstalledTerm = Accepted.Id.Term;
-        var rule = _node.Quorum.Deciding(Accepted.Members);
-        _node.Emit(EventKind.ViewInstalled, EventSeverity.Info,
-            ("term", NodeContext.Text((long)Accepted.Id.Term)),
-            ("members", _node.Names(Accepted.Members)),
-            ("coordinator", _node.Name(Accepted.Id.Proposer)),
-            ("votes", NodeContext.Text(rule.Votes(Accepted.Members))),
-            ("needed", NodeContext.Text(rule.Needed)));
+        _loggedMembers = Accepted.Members;
+        _loggedTerm = Accepted.Id.Term;
+        var rule = _quorum.Deciding(Accepted.Members);
+        _step.Emit(EventKind.ViewInstalled, EventSeverity.Info,
+            ("term", EventField.Number((long)Accepted.Id.Term)),
+            ("members", _cluster.Names(Accepted.Members)),
+            ("coordinator", _cluster.Name(Accepted.Id.Proposer)),
+            ("votes", EventField.Number(rule.Votes(Accepted.Members))),
+            ("needed", EventField.Number(rule.Needed)));
     }
 }

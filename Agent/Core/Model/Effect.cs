@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Model;
 
-/// <summary>What a step wants done, in order. The driver carries it out and answers with inputs.</summary>
+/// <summary>An action that a step requests. The driver carries effects out in order, and answers with inputs.</summary>
 public abstract record Effect
 {
     public abstract void DispatchTo(IEffectHandler handler);
@@ -16,10 +16,10 @@ public sealed record SendHeartbeat(Heartbeat Packet) : Effect
 }
 
 /// <summary>
-/// Start the group's resources left to right. For an address: gate in place, address set, gate opened until
-/// <paramref name="LeaseEnd"/>, the clock read again (an overdue gate closed at once), announced. Answer with <see cref="GroupResult"/>.
+/// Start the group's resources left to right. For an address: add it to the VIP filter, set it, open the filter until
+/// <paramref name="LeaseEnd"/>, close it again if that has passed meanwhile, and announce it. Answer with <see cref="GroupResult"/>.
 /// </summary>
-/// <param name="Resources">As the decision knew them: a newer revision may have come since.</param>
+/// <param name="Resources">As of the decision: a newer revision may have arrived since.</param>
 public sealed record StartGroup(string Group, uint Attempt, Instant LeaseEnd, IReadOnlyList<Resource> Resources) : Effect
 {
     /// <value>Above 0: the group runs here with that many resources, and only those appended to them are started.</value>
@@ -28,16 +28,16 @@ public sealed record StartGroup(string Group, uint Attempt, Instant LeaseEnd, IR
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
-/// <summary>Stop the group's resources right to left, gates first. Answer with <see cref="GroupResult"/>.</summary>
-/// <param name="Reason">ordered, lease-lost, standby, agent-stopping, revision, failed.</param>
+/// <summary>Close the VIP filter, then stop the group's resources right to left. Answer with <see cref="GroupResult"/>.</summary>
+/// <param name="Reason">As in <see cref="EventKind.GroupStopping"/>.</param>
 public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effect
 {
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
 /// <summary>
-/// A resource failed and may be tried again here: stop the group's resources right to left down to this one and start them again left to
-/// right; what stands left of it goes on. Answer with <see cref="GroupResult"/>, as for <see cref="StartGroup"/>.
+/// Stop the group's resources right to left down to this one, and start them again. Those before it keep running. Answer with
+/// <see cref="GroupResult"/>, as for <see cref="StartGroup"/>.
 /// </summary>
 public sealed record RestartGroup(string Group, uint Attempt, string Resource) : Effect
 {
@@ -48,8 +48,8 @@ public sealed record RestartGroup(string Group, uint Attempt, string Resource) :
 }
 
 /// <summary>
-/// Cut the node off by its fence devices, in the order of the topology until one says that it is done. Answer with <see cref="NodeFenced"/> or
-/// <see cref="FenceFailed"/>; one that is asked for again while it runs is the same.
+/// Fence the node, trying its devices in the order of the topology until one succeeds. Answer with <see cref="NodeFenced"/> or
+/// <see cref="FenceFailed"/>. A repeated request joins the one under way.
 /// </summary>
 /// <param name="Reason">As in <see cref="EventKind.NodeFencing"/>.</param>
 public sealed record FenceNode(string Node, string Reason) : Effect
@@ -57,7 +57,9 @@ public sealed record FenceNode(string Node, string Reason) : Effect
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
-/// <summary>The right to run now ends at this moment: give every open gate what is left of it. A refusal is <see cref="FilterExpired"/>.</summary>
+/// <summary>
+/// The lease now ends at this time: extend the VIP filter's deadline. If that is refused, answer with <see cref="FilterExpired"/>.
+/// </summary>
 public sealed record RenewLease(Instant End) : Effect
 {
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
@@ -75,19 +77,21 @@ public sealed record NotifyGroup(string Group, NotifyEvent Transition) : Effect
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
-/// <summary>Write and fsync, one after the other, then hand the same <see cref="StatePersisted"/> back as an input. The next start reads the last.</summary>
+/// <summary>
+/// Write and fsync, in order, then return the same <see cref="StatePersisted"/> as an input. The next start reads the last one.
+/// </summary>
 public sealed record PersistState(StatePersisted State) : Effect
 {
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
-/// <summary>Something worth telling people; the driver adds sequence and clocks.</summary>
+/// <summary>An event for operators. The driver adds sequence and clocks.</summary>
 public sealed record EmitEvent(string Kind, EventSeverity Severity, IReadOnlyDictionary<string, string> Data) : Effect
 {
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
-/// <summary>After <see cref="StopRequested"/>: everything that can be stopped is, and the others are told.</summary>
+/// <summary>After <see cref="StopRequested"/>: everything that can stop has stopped, and the peers have been notified.</summary>
 public sealed record HandoverDone : Effect
 {
     /// <value>Groups whose stop failed.</value>

@@ -1,15 +1,12 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using ClusterPortal.Agent.Core.Coordination;
-using ClusterPortal.Agent.Core.Peers;
-using ClusterPortal.Agent.Core.Replication;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>
-/// All that a node says, with every keepalive and at each change: state repeated, never request and answer, so loss,
-/// duplication and reordering cost time and never safety. Nodes are indexes of the local <see cref="Roster"/>.
+/// A node's whole state, sent at every keepalive and at each change. There are no requests and responses, so loss, duplication and
+/// reordering cost time but never safety. Nodes are indexes of the local <see cref="Roster"/>.
 /// </summary>
 public sealed record Heartbeat
 {
@@ -21,12 +18,12 @@ public sealed record Heartbeat
     /// <summary>From 1, rising with every packet of an incarnation; copies on several paths share it.</summary>
     public ulong Sequence { get; init; }
 
-    /// <summary>Revision held: its number and the first eight bytes of its hash.</summary>
+    /// <summary>The sender's revision: its number and the first eight bytes of its hash.</summary>
     public long Revision { get; init; }
 
     public ulong RevisionHash { get; init; }
 
-    /// <summary>The length of the lease this packet asks for: deadtime, or what is left of an older, longer lease.</summary>
+    /// <summary>The requested length of the lease: deadtime, or the rest of an older, longer lease.</summary>
     public TimeSpan Lease { get; init; }
 
     /// <summary>The highest term ever seen, so that a proposer goes above it.</summary>
@@ -36,7 +33,7 @@ public sealed record Heartbeat
 
     public View Proposed { get; init; }
 
-    /// <summary>Nodes heard both ways.</summary>
+    /// <summary>The peers with which heartbeats pass in both directions.</summary>
     public NodeSet Up { get; init; }
 
     /// <summary>The partition the sender computes.</summary>
@@ -44,10 +41,10 @@ public sealed record Heartbeat
 
     public bool Standby { get; init; }
 
-    /// <summary>Something here cannot be stopped, and a fence device can cut this node off.</summary>
+    /// <summary>The sender cannot stop a resource, and has a fence device.</summary>
     public bool FenceMe { get; init; }
 
-    /// <summary>The last packet of an agent that has stopped everything and ends.</summary>
+    /// <summary>The shutdown notice: the agent has stopped everything and exits.</summary>
     public bool ShutDown { get; init; }
 
     /// <summary>How long after the end of its lease the sender's watchdog has surely reset it; zero: it has none.</summary>
@@ -59,7 +56,7 @@ public sealed record Heartbeat
     /// <summary>Whose votes the sender counts.</summary>
     public VoteState Votes { get; init; } = VoteState.None;
 
-    /// <summary>Every promise that the sender gave to a node that counts without the pending change is over.</summary>
+    /// <summary>The sender's grants to nodes that count without the pending rule have expired.</summary>
     public bool VotesClosed { get; init; }
 
     /// <summary>Ping groups that answer, less those that do not; 0 when none is declared.</summary>
@@ -67,7 +64,7 @@ public sealed record Heartbeat
 
     public ImmutableArray<Echo> Echoes { get; init; } = [];
 
-    /// <summary>Nodes outside the accepted view to which a promise still holds.</summary>
+    /// <summary>The sender's open grants to nodes outside its accepted view.</summary>
     public ImmutableArray<OpenGrant> OpenGrants { get; init; } = [];
 
     /// <summary>Nothing on the sender rests on a lease, and it uses no grant for this packet or an earlier one.</summary>
@@ -81,14 +78,14 @@ public sealed record Heartbeat
     /// <summary>Only from the coordinator of the accepted view.</summary>
     public ImmutableArray<Order> Orders { get; init; } = [];
 
-    /// <summary>The longest promise the sender ever gave, where that is longer than the one for <see cref="Lease"/>; else zero.</summary>
+    /// <summary>The longest grant that the sender ever gave, if that is longer than the one for <see cref="Lease"/>; else zero.</summary>
     public TimeSpan LongestGrant { get; init; }
 
     public ImmutableArray<MoveEntry> Moves { get; init; } = [];
 
     public ImmutableArray<FenceEntry> Fenced { get; init; } = [];
 
-    /// <summary>Those of <see cref="Up"/> whose echo is getting old: they are to speak before their next keepalive.</summary>
+    /// <summary>The peers whose echo is getting old. They are asked to send before their next keepalive.</summary>
     public NodeSet Polls { get; init; }
 
     /// <summary>See <see cref="NodeStart.Boot"/>.</summary>
@@ -97,10 +94,10 @@ public sealed record Heartbeat
     /// <summary>One for each replicated disk that the sender knows, by name. Older agents send none.</summary>
     public ImmutableArray<ReplicaEntry> Replicas { get; init; } = [];
 
-    /// <summary>Nodes that the packet speaks of and the roster did not know when it was read; never written.</summary>
+    /// <summary>Nodes that the packet names and the roster lacked when it was read. Never written.</summary>
     public ImmutableArray<string> UnknownNodes { get; init; } = [];
 
-    /// <summary>What the sender last heard of a node; null: nothing of this incarnation.</summary>
+    /// <summary>The sender's echo for a node; null if it has none for this incarnation.</summary>
     public Echo? EchoOf(int node, ulong incarnation)
     {
         foreach (ref readonly var echo in Echoes.AsSpan())
@@ -112,23 +109,24 @@ public sealed record Heartbeat
         return null;
     }
 
-    /// <summary>Nothing in it but a later sequence and fresher echoes: the packets of a cluster at rest.</summary>
+    /// <summary>It differs only in its sequence and echoes, as the packets of a quiet cluster do.</summary>
     public bool Repeats(Heartbeat earlier)
     {
         ArgumentNullException.ThrowIfNull(earlier);
-        return Incarnation == earlier.Incarnation && Revision == earlier.Revision && Lease == earlier.Lease && HighestTerm == earlier.HighestTerm
+        return Incarnation == earlier.Incarnation && Revision == earlier.Revision && Lease == earlier.Lease
+            && HighestTerm == earlier.HighestTerm
             && Accepted == earlier.Accepted && Proposed == earlier.Proposed && Up == earlier.Up && Partition == earlier.Partition
             && Standby == earlier.Standby && FenceMe == earlier.FenceMe && ShutDown == earlier.ShutDown && Watchdog == earlier.Watchdog
             && LeaseReleased == earlier.LeaseReleased && AcceptsRelease == earlier.AcceptsRelease
             && PingScore == earlier.PingScore && ReachesPing == earlier.ReachesPing
-            && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SamePromised(earlier.OpenGrants)
+            && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SameGrantees(earlier.OpenGrants)
             && LongestGrant == earlier.LongestGrant && Fenced.Length == 0 && earlier.Fenced.Length == 0
             && Same(Replicas, earlier.Replicas)
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 
-    /// <summary>Promises to the same nodes: each packet says anew what is left of them, and who waits for their end knows when it comes.</summary>
-    private bool SamePromised(ImmutableArray<OpenGrant> earlier)
+    /// <summary>The remaining time differs in every packet, but a node that waits for a grant already knows its end.</summary>
+    private bool SameGrantees(ImmutableArray<OpenGrant> earlier)
     {
         if (OpenGrants.Length != earlier.Length)
             return false;
@@ -146,71 +144,41 @@ public sealed record Heartbeat
 }
 
 /// <summary>
-/// "I heard you": the highest sequence heard of one incarnation of a peer.
-/// With support it is a promise tied to that packet: the sender takes part in no takeover from the peer before the lease it asked
-/// for, and a margin, has passed since the packet was received.
+/// Acknowledges the highest sequence received from one incarnation of a peer. If <paramref name="Granted"/>, it is also a lease grant: the
+/// sender joins no takeover from the peer until the requested lease, plus a margin, has passed since that packet arrived.
 /// </summary>
-/// <param name="Held">Time between hearing that packet and sending this one.</param>
-/// <param name="Paths">Bit i: heard within deadtime on the path of index i of the topology.</param>
+/// <param name="Held">The time between receiving that packet and sending this one.</param>
+/// <param name="Paths">Bit i: a packet arrived within deadtime on the topology's path i.</param>
 [StructLayout(LayoutKind.Auto)]
-public readonly record struct Echo(int Peer, ulong Incarnation, ulong Sequence, bool Granted, TimeSpan Held, byte Paths);
+public readonly record struct Echo(int Peer, ulong Incarnation, ulong Sequence, bool Granted, TimeSpan Held, byte Paths)
+{
+    /// <summary>The bits of <see cref="Paths"/>.</summary>
+    internal const int MostPaths = 8;
+}
 
-/// <param name="Remaining">Of the promise, by the sender's clock when it sent.</param>
+/// <param name="Remaining">By the sender's clock, when it sent the packet.</param>
 public readonly record struct OpenGrant(int Node, TimeSpan Remaining);
 
-/// <summary>Where an operator wants a group. All members repeat it, so it outlives whoever heard it first; of two words the one with the higher number counts.</summary>
-/// <param name="Target">-1: nowhere in particular any more.</param>
+/// <summary>An operator's move. All members repeat it, and the higher number wins.</summary>
+/// <param name="Target">-1: the move is cancelled.</param>
 public readonly record struct MoveEntry(string Group, ulong Number, int Target);
 
-/// <summary>The sender is having a node cut off, or knows that it is.</summary>
-/// <param name="Incarnation">The node's incarnation that is to end.</param>
-/// <param name="Off">It is cut off.</param>
+/// <summary>The sender is fencing a node, or knows that it is fenced.</summary>
+/// <param name="Incarnation">The one that is to end.</param>
+/// <param name="Off">The fencing is confirmed.</param>
 /// <param name="Since">For how long, by the sender's clock.</param>
 public readonly record struct FenceEntry(int Node, ulong Incarnation, bool Off, TimeSpan Since);
 
-/// <summary>What the sender runs of one group.</summary>
-/// <param name="Obeyed">The last order obeyed: term and number.</param>
-public readonly record struct GroupEntry(string Group, GroupState State, ulong ObeyedTerm, uint ObeyedNumber, int FailCount)
-{
-    /// <summary>What it was started with (<see cref="GroupHash"/>), whatever the sender's revision says now; 0 when nothing runs.</summary>
-    public uint Hash { get; init; }
-
-    /// <summary>What the sender's conditions for the group add up to.</summary>
-    public Eligibility Eligibility { get; init; }
-
-    public MigrationEntry Migration { get; init; }
-
-    public ProbeEntry Probe { get; init; }
-
-    /// <summary>-1: there is no word of that group. Agents list groups by name, but the format does not require it.</summary>
-    internal static int PositionIn(ReadOnlySpan<GroupEntry> words, string group)
-    {
-        for (var (low, high) = (0, words.Length - 1); low <= high;)
-        {
-            var middle = (low + high) / 2;
-            var order = string.CompareOrdinal(words[middle].Group, group);
-            if (order == 0)
-                return middle;
-            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
-        }
-
-        for (var i = 0; i < words.Length; i++)
-        {
-            if (words[i].Group == group)
-                return i;
-        }
-
-        return -1;
-    }
-}
-
 /// <summary>
-/// The coordinator's will for one group, in its accepted view. Target runs it; everyone else stops it. A node starts only on an
-/// order with a number above the last it obeyed.
+/// The coordinator's decision for one group: the target runs it, and every other member stops it. A node starts only on an order with a
+/// number above the last that it obeyed.
 /// </summary>
 /// <param name="Target">-1: stopped everywhere.</param>
 public readonly record struct Order(string Group, uint Number, int Target)
 {
-    /// <summary>What the coordinator means by the group (<see cref="GroupHash"/>): who means something else does not start it. 0: the target keeps it if it runs, and starts nothing.</summary>
+    /// <summary>
+    /// The hash of the group's resources; a node that computes another one does not start it. 0: the target keeps the group if it runs,
+    /// and starts nothing.
+    /// </summary>
     public uint Hash { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>
-/// A reading of this node's own CLOCK_BOOTTIME (clock_gettime(2)): monotonic, going on during suspend.
-/// Readings of two nodes are never compared.
+/// A reading of this node's own CLOCK_BOOTTIME (clock_gettime(2)), which is monotonic and includes suspend. Readings of two nodes are
+/// never compared.
 /// </summary>
 /// <param name="Ticks">100 ns each since the clock's start.</param>
 public readonly record struct Instant(long Ticks) : IComparable<Instant>

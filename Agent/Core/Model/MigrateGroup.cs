@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Model;

@@ -5,7 +5,7 @@ public enum MigrationState
 {
     None = 0,
 
-    /// <summary>The target counts as a runner, and waits for the paused copy.</summary>
+    /// <summary>The target reports the group as starting, and waits for the paused copy.</summary>
     Awaiting = 1,
 
     /// <summary>The source runs the machine and copies it.</summary>

@@ -1,50 +1,51 @@
 using System.Text.Json.Serialization;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>
-/// What an agent's process tells the one that takes its place at once, on the same machine since the same boot: a planned restart, an upgrade.
-/// The new process is a new incarnation and agrees on a view anew; meanwhile everything runs on under the old lease, and every promise that the
-/// old one gave is kept. Moments are readings of CLOCK_BOOTTIME, which both share.
+/// The state that one process of the agent hands to the next in a planned restart. The new process is a new incarnation and needs a new
+/// view. Meanwhile the groups run on the old lease, and the old grants are honoured. Both processes share CLOCK_BOOTTIME. Other releases
+/// read this as JSON, so the names there must stay.
 /// </summary>
 public sealed record NodeHandover
 {
-    /// <value>The end of the right to run, which the new process has until its own begins.</value>
+    /// <value>The end of the old lease, which the new process uses until it has its own.</value>
     public required Instant LeaseEnd { get; init; }
 
-    /// <value>Until when any packet ever sent may give the right to run.</value>
+    /// <value>The latest lease end that any packet sent so far has requested.</value>
     public required Instant LongestLeaseEnd { get; init; }
 
     /// <value>No term up to this one is accepted again.</value>
     public required ulong HighestTerm { get; init; }
 
-    /// <value>Also when a failure made it so, which no disk knows.</value>
+    /// <value>Includes a standby that a failure caused, which is not on disk.</value>
     public bool Standby { get; init; }
 
-    /// <value>What the ping groups answered last: who seemed to reach none would lose its groups. Null: an older agent does not say.</value>
+    /// <value>The last ping result, without which the node would lose its groups. Null from older agents.</value>
     public PingScoreChanged? Ping { get; init; }
 
-    /// <value>Until when this node takes part in no takeover from another, by its name.</value>
+    /// <value>By node: when the grants to it expire.</value>
     [JsonPropertyName("promises")]
     public required IReadOnlyDictionary<string, Instant> OpenGrants { get; init; }
 
-    /// <value>Whom the old process heard, so that the new one's first word is not that it hears nobody.</value>
+    /// <value>The live peers, so that the first heartbeat of the new process does not report them as down.</value>
     public required IReadOnlyList<PeerHandover> Peers { get; init; }
 
     public required IReadOnlyList<GroupHandover> Groups { get; init; }
 
-    /// <value>Where operators want groups, as a coordinator knows it.</value>
+    /// <value>Operators' moves: the target of each group.</value>
     [JsonPropertyName("wishes")]
     public required IReadOnlyDictionary<string, string> Moves { get; init; }
 }
 
-/// <param name="Packet">The newest heartbeat believed, as on the wire.</param>
+/// <param name="Packet">The last heartbeat accepted, as on the wire.</param>
 /// <param name="EchoedSentAt">When this node sent the latest packet that the peer has echoed.</param>
 public sealed record PeerHandover(
     string Node, byte[] Packet, [property: JsonPropertyName("heardAt")] Instant ReceivedAt, Instant EchoedSentAt);
 
-/// <summary>A group as it stands: started, or idle with its failures.</summary>
+/// <summary>A group that is started, or idle with its failures.</summary>
 public sealed record GroupHandover(string Group, GroupState State, uint Attempt, ulong ObeyedTerm,
     uint ObeyedNumber, int FailCount, Instant FailedAt, string? Error)
 {

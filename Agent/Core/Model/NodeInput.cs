@@ -6,10 +6,7 @@ namespace ClusterPortal.Agent.Core.Model;
 /// <summary>What can happen to a node.</summary>
 public abstract record NodeInput;
 
-/// <summary>
-/// The moment that <see cref="ClusterNode.NextDeadline"/> named has come, and all packets that were waiting have been handed over. Early or repeated ticks
-/// do no harm.
-/// </summary>
+/// <summary>The node's next deadline has come, and all waiting packets have been delivered. Early or repeated ticks do no harm.</summary>
 public sealed record Tick : NodeInput
 {
     public static readonly Tick Instance = new();
@@ -22,7 +19,10 @@ public sealed record PacketReceived(Heartbeat Packet, int Path) : NodeInput;
 /// <summary>A newer revision, verified and on disk.</summary>
 public sealed record RevisionStored(ClusterTopology Topology, long Number, ulong Hash) : NodeInput;
 
-/// <summary>What came of <see cref="StartGroup"/> or <see cref="StopGroup"/>: Started, Stopped, Failed (start refused; all of it is stopped again) or Blocked (a stop failed).</summary>
+/// <summary>
+/// The result of <see cref="StartGroup"/> or <see cref="StopGroup"/>: Started, Stopped, Failed (the start failed, and everything is
+/// stopped again) or Blocked (a stop failed).
+/// </summary>
 /// <param name="Attempt">As in the effect; older ones are ignored.</param>
 public sealed record GroupResult(string Group, uint Attempt, GroupState State, string? Resource = null, string? Error = null) : NodeInput;
 
@@ -38,19 +38,19 @@ public sealed record ResourceEnded(string Group, uint Attempt) : NodeInput;
 
 /// <summary>What a node must not forget. As an input: <see cref="PersistState"/> is on disk.</summary>
 /// <param name="TermCeiling">No term above it was used.</param>
-/// <param name="LongestGrant">The longest promise given.</param>
+/// <param name="LongestGrant">The longest grant ever given.</param>
 public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : NodeInput
 {
-    /// <value>Nodes to whom a promise may be open, by name.</value>
+    /// <value>The nodes that may hold an open grant.</value>
     public IReadOnlyList<string> Grantees { get; init; } = [];
 
     /// <value>Whose votes count; null while nobody has agreed on any.</value>
     public VoteRecord? Votes { get; init; }
 
-    /// <value>Written by a start that found nothing and has not waited long enough yet: longer promises may be open.</value>
+    /// <value>Set by a start without stored state, until it has waited: longer grants may be open.</value>
     public bool GrantsUnknown { get; init; }
 
-    /// <value>Of nodes that are away. None of them is in <see cref="Grantees"/>.</value>
+    /// <value>None of them is in <see cref="Grantees"/>.</value>
     public IReadOnlyList<AbsentNode> AbsentNodes { get; init; } = [];
 
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
@@ -64,13 +64,13 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>
 public sealed record DiskChanged(bool Fails) : NodeInput;
 
-/// <summary>The kernel refused to renew: a gate had closed. The right to run is given up until a new order.</summary>
+/// <summary>The VIP filter's deadline passed before a renewal. The node stops its groups, and restarts them only on a new order.</summary>
 public sealed record FilterExpired : NodeInput;
 
-/// <summary>An operator's word: this node is standby, or is not.</summary>
+/// <summary>An operator sets or clears this node's standby.</summary>
 public sealed record StandbyChanged(bool Standby, string By) : NodeInput;
 
-/// <summary>An operator wants a group on a node; null: give an earlier wish up. All nodes learn of it, and the coordinator acts on it.</summary>
+/// <summary>An operator moves a group; a null target cancels the move. All nodes learn of it, and the coordinator acts on it.</summary>
 public sealed record MoveRequested(string Group, string? Target) : NodeInput;
 
 /// <summary>Forget the failures of a group.</summary>
@@ -85,7 +85,7 @@ public sealed record PingScoreChanged(short Score) : NodeInput
     /// <value>The ping group that the quorum policy ping names answers.</value>
     public bool QuorumGroupAnswers { get; init; } = true;
 
-    /// <summary>As ipfail: what answers counts for, what does not counts against.</summary>
+    /// <summary>As in ipfail: each group that answers adds one, and each other subtracts one.</summary>
     /// <param name="deciding">The group that the quorum policy ping names.</param>
     public static PingScoreChanged Of(IReadOnlyList<PingReport> pings, string? deciding) =>
         new((short)pings.Sum(p => p.Reachable ? 1 : -1)) { QuorumGroupAnswers = pings.All(p => p.Group != deciding || p.Reachable) };
@@ -94,25 +94,23 @@ public sealed record PingScoreChanged(short Score) : NodeInput
 /// <summary>What this node's conditions add up to, by group. A group that is not named is eligible.</summary>
 public sealed record ConditionsChanged(IReadOnlyDictionary<string, Eligibility> Groups) : NodeInput;
 
-/// <summary>
-/// Inputs other than packets and ticks that waited together. Their consequences are drawn once, not for each of 255 groups.
-/// </summary>
+/// <summary>Inputs other than packets and ticks that waited together. They cause one evaluation, not one for each of 255 groups.</summary>
 public sealed record InputBatch(IReadOnlyList<NodeInput> Inputs) : NodeInput;
 
-/// <summary>The agent is about to end: hand everything over, then say <see cref="HandoverDone"/>.</summary>
+/// <summary>The agent shuts down: hand all groups over, then emit <see cref="HandoverDone"/>.</summary>
 public sealed record StopRequested : NodeInput;
 
 /// <summary>Stop and start a group where it runs; no failure is counted.</summary>
 public sealed record RestartRequested(string Group) : NodeInput;
 
-/// <summary>An operator wants a node fenced, whatever it runs. Only the coordinator acts on it.</summary>
+/// <summary>An operator wants a node fenced, whatever it runs. The best other member acts on it.</summary>
 public sealed record FenceRequested(string Node) : NodeInput;
 
-/// <summary>A node is cut off for certain: a fence device said so, or a person. Worth nothing once the node is heard again.</summary>
+/// <summary>A fence device or an operator confirms that a node is off. That holds until the node sends again.</summary>
 public sealed record NodeFenced(string Node) : NodeInput;
 
-/// <summary>No device could cut the node off.</summary>
+/// <summary>No device could fence the node.</summary>
 public sealed record FenceFailed(string Node, string Error) : NodeInput;
 
-/// <summary>Another process is about to take this one's place; <see cref="ClusterNode.ReadyForRestart"/> says when.</summary>
+/// <summary>A planned restart is about to begin, so the node requests a lease that outlasts it.</summary>
 public sealed record RestartPlanned : NodeInput;

@@ -11,7 +11,7 @@ public sealed record NodeStart
     /// <value>Random, never used before.</value>
     public required ulong Incarnation { get; init; }
 
-    /// <value>The same for all processes that set their addresses in one kernel since its boot, and another for any other; 0: not known.</value>
+    /// <value>Identifies the kernel that holds the addresses: the same for all processes since its boot. 0: unknown.</value>
     public uint Boot { get; init; }
 
     public required ClusterTopology Topology { get; init; }
@@ -20,16 +20,16 @@ public sealed record NodeStart
 
     public required ulong RevisionHash { get; init; }
 
-    /// <value>From disk; null when there was none or it could not be read: then initdead stands for the longest promise.</value>
+    /// <value>Null if there was none or it could not be read. Then initdead stands for the longest grant.</value>
     public StatePersisted? Persisted { get; init; }
 
     public bool Standby { get; init; }
 
-    /// <value>From the process whose place this one takes; null: a start like any other.</value>
+    /// <value>From the previous process; null unless this is a planned restart.</value>
     public NodeHandover? Handover { get; init; }
 
     /// <value>
-    /// Groups whose services an earlier life of this agent left running, all of each; their addresses are gone. None where a watchdog is armed: it
+    /// Groups whose services an earlier incarnation left running; their addresses are gone. Empty where a watchdog is armed, because it
     /// would not be fed for them.
     /// </value>
     public IReadOnlyList<string> LeftRunning { get; init; } = [];
@@ -37,12 +37,14 @@ public sealed record NodeStart
     /// <value>They are stopped, or become blocked. The node votes and runs other groups meanwhile.</value>
     public IReadOnlyList<UnstoppedGroup> Unstopped { get; init; } = [];
 
-    /// <value>Zero where the kernel has a gate. Else what the address's lifetime may outlast the lease by: others promise that much longer (safety strict).</value>
+    /// <value>
+    /// Zero with a VIP filter. Otherwise, how long an address may outlast the lease; with safety strict, grants are that much longer.
+    /// </value>
     public TimeSpan AddressesLinger { get; init; }
 
     /// <value>
-    /// How long after it was fed last the armed watchdog resets this machine; zero: there is none. Fed only while
-    /// <see cref="ClusterNode.MayFeedWatchdog"/> says so; others start this node's services when the time is over.
+    /// The timeout of the armed watchdog; zero: there is none. The driver feeds it only while the node allows that, because peers start
+    /// this node's services once it has expired.
     /// </value>
     public TimeSpan Watchdog { get; init; }
 }

@@ -14,7 +14,7 @@ public enum ProbeState
 
 /// <summary>What a node's probes have found of a group that it does not run.</summary>
 /// <param name="Round">The highest that the sender has seen. A node raises it to make all candidates probe.</param>
-/// <param name="Copies">The resources found running, as bits (<see cref="Failover.ProbedResources.Bit"/>).</param>
+/// <param name="Copies">The resources found running, as bits by their position among the probed ones.</param>
 public readonly record struct ProbeEntry(ProbeState State, uint Round, int Copies)
 {
     public const int Bits = 14;

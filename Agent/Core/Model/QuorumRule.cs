@@ -3,8 +3,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>
-/// Who is enough: everybody's votes and the policy that counts them, as one revision declares them. Majority and witness need more than
-/// half of all votes, so any two quorate sets share a node. Two-node, ping and the no-quorum policy ignore are content with any vote.
+/// The votes and the quorum policy of one revision. Majority and witness need more than half of all votes, so any two quorums intersect.
+/// With two-node, ping and the no-quorum policy ignore, one vote is enough.
 /// </summary>
 public sealed class QuorumRule : IEquatable<QuorumRule>
 {
@@ -15,16 +15,16 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
     private readonly int[] _votes;
 
     public QuorumRule(ClusterTopology topology, Roster roster, long revision = 0)
-        : this(revision, TraitsOf(topology), VotesElsewhere(topology, roster), Voters(topology, roster))
+        : this(revision, TraitsOf(topology), VotesOutsideRoster(topology, roster), Voters(topology, roster))
     {
     }
 
-    /// <param name="revision">Where it was declared; two rules are alike without it.</param>
-    /// <param name="elsewhere">Votes of nodes that the roster has no place for: they count in the total and never answer.</param>
-    public QuorumRule(long revision, QuorumTraits traits, int elsewhere, IReadOnlyList<(int Node, int Votes)> voters)
+    /// <param name="revision">The revision that declared it. Equality ignores it.</param>
+    /// <param name="unknownVotes">Votes of nodes that the roster has no place for: they count in the total and never answer.</param>
+    public QuorumRule(long revision, QuorumTraits traits, int unknownVotes, IReadOnlyList<(int Node, int Votes)> voters)
     {
         ArgumentNullException.ThrowIfNull(voters);
-        (Revision, Traits, UnknownVotes, Total) = (revision, traits, elsewhere, elsewhere);
+        (Revision, Traits, UnknownVotes, Total) = (revision, traits, unknownVotes, unknownVotes);
         for (var i = 0; i < voters.Count; i++)
         {
             if (voters[i].Votes > 0)
@@ -48,7 +48,7 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
 
     public int UnknownVotes { get; }
 
-    /// <summary>Who has a vote.</summary>
+    /// <summary>The voters.</summary>
     public NodeSet Nodes { get; }
 
     public int Total { get; }
@@ -81,8 +81,8 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
     public bool Quorate(NodeSet nodes) => Votes(nodes) >= Needed;
 
     /// <summary>
-    /// The latest moment t for which the nodes whose own moment is t or later are quorate: with the send times of the packets each node
-    /// echoed last, the moment from which a quorum's support counts.
+    /// The latest time t for which the nodes whose own time is t or later are quorate. Given the end of each node's grant, that is the end
+    /// of the lease.
     /// </summary>
     /// <param name="nodes">The nodes asked.</param>
     /// <param name="times">By node.</param>
@@ -132,11 +132,12 @@ public sealed class QuorumRule : IEquatable<QuorumRule>
         };
     }
 
-    private static int VotesElsewhere(ClusterTopology topology, Roster roster) =>
+    private static int VotesOutsideRoster(ClusterTopology topology, Roster roster) =>
         topology.Nodes.Where(node => roster.IndexOf(node.Name) < 0).Sum(node => Math.Max(0, node.Votes));
 
     private static List<(int, int)> Voters(ClusterTopology topology, Roster roster) =>
-        [.. topology.Nodes.Where(node => roster.IndexOf(node.Name) >= 0).Select(node => (roster.IndexOf(node.Name), Math.Max(0, node.Votes)))];
+        [.. topology.Nodes.Where(node => roster.IndexOf(node.Name) >= 0)
+            .Select(node => (roster.IndexOf(node.Name), Math.Max(0, node.Votes)))];
 }
 
 /// <summary>What makes a quorum beside votes. The numbers are on the wire.</summary>
@@ -151,6 +152,6 @@ public enum QuorumTraits
     /// <summary>A partition needs a node that reaches the ping group.</summary>
     PingDecides = 2,
 
-    /// <summary>Who loses quorum goes on with what it runs; so nobody takes over from a silent node before it is fenced.</summary>
+    /// <summary>A node without quorum keeps its groups, so nobody takes over from it before it is fenced.</summary>
     RunsWithoutQuorum = 4,
 }

@@ -24,4 +24,8 @@ public sealed record ReplicaRecord(string Disk, ulong Term, ulong Number, string
 
 /// <summary>The latest record that a node knows, as its heartbeats carry it.</summary>
 /// <param name="Stored">It is on the node's disk.</param>
-public readonly record struct ReplicaEntry(ReplicaRecord Record, bool Stored);
+public readonly record struct ReplicaEntry(ReplicaRecord Record, bool Stored)
+{
+    /// <summary>In one heartbeat.</summary>
+    public const int Most = 64;
+}

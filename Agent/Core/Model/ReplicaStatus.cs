@@ -1,5 +1,3 @@
-using ClusterPortal.Agent.Core.Placement;
-
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>Why a copy may not write without its peers.</summary>
@@ -26,7 +24,7 @@ public enum ReplicaObstacle
     Storing,
 }
 
-/// <summary>How this node's copy of a replicated disk stands has changed. Nothing is answered.</summary>
+/// <summary>The status of this node's copy of a replicated disk has changed. Nothing is answered.</summary>
 /// <param name="Granted">The latest request to write alone that may be granted, by its <see cref="ReplicaObserved.At"/>.</param>
 public sealed record ReplicaStatus(ReplicaRecord Record, ReplicaObstacle Obstacle, Instant Granted) : Effect
 {

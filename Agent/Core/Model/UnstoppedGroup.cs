@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <summary>A group of which the agent, at its start, could not prove every resource stopped.</summary>

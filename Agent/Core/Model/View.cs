@@ -1,6 +1,6 @@
 namespace ClusterPortal.Agent.Core.Model;
 
-/// <summary>Names a view. Terms only rise; two proposers may use the same term, and a member accepts at most one of them.</summary>
+/// <summary>Identifies a view. Terms only rise; two proposers may use the same term, and a member accepts at most one of them.</summary>
 public readonly record struct ViewId(ulong Term, int Proposer, ulong ProposerIncarnation)
 {
     public static readonly ViewId None = new(0, -1, 0);

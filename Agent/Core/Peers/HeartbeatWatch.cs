@@ -1,102 +1,109 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Peers;
 
-/// <summary>Tells people what is heard and what is missed. Nothing decides by it.</summary>
-internal sealed class HeartbeatWatch(NodeContext node)
+/// <summary>Logs missed and late heartbeats, and peers and paths that come and go.</summary>
+internal sealed class HeartbeatWatch(StepContext step, ClusterConfig cluster, PeerTable peers)
 {
-    /// <summary>Told one by one; beyond that a peer is silent, and a deadline in the past would keep the loop turning.</summary>
+    /// <summary>Missed heartbeats that are logged one by one. Beyond that, a deadline in the past would keep the loop busy.</summary>
     private const int MissedMost = 64;
 
-    private readonly Instant[] _heardBefore = new Instant[Roster.Capacity];
+    private readonly Instant[] _receivedBefore = new Instant[Roster.Capacity];
 
-    /// <summary>When the next heartbeat of someone counts as missed, or a path as down, unless something is heard until then.</summary>
+    /// <summary>When the next heartbeat counts as missed, or a path as down, unless a packet arrives first.</summary>
     public Instant NextDeadline()
     {
         var next = Instant.Never;
-        foreach (var other in node.Up)
+        foreach (var other in peers.Up)
         {
-            if (node.Peer(other) is var peer && peer.Missed < MissedMost)
+            if (peers[other] is var peer && peer.Missed < MissedMost)
                 next = Instant.Min(next, Due(peer));
         }
 
-        foreach (var other in node.Nodes.Without(node.Self))
+        foreach (var other in cluster.Nodes.Without(cluster.Self))
         {
-            var paths = node.Peer(other).Paths;
-            for (var i = 0; i < node.PathCount; i++)
+            var paths = peers[other].Paths;
+            for (var i = 0; i < cluster.PathCount; i++)
             {
-                if (paths.ReceivedAt(i) is { } heardAt && (paths.SaidUp(i) || heardAt + node.Deadtime > node.Now))
-                    next = Instant.Min(next, paths.SaidUp(i) ? heardAt + node.Deadtime : node.Now);
+                if (paths.ReceivedAt(i) is { } receivedAt && (paths.LoggedUp(i) || receivedAt + cluster.Deadtime > step.Now))
+                    next = Instant.Min(next, paths.LoggedUp(i) ? receivedAt + cluster.Deadtime : step.Now);
             }
         }
 
         return next;
     }
 
-    public void Heard(int other)
+    public void Received(int other)
     {
-        var peer = node.Peer(other);
-        var warntime = TimeSpan.FromMilliseconds(node.Topology.Timing.WarntimeMs);
-        if (_heardBefore[other] != default && peer.Up && peer.ReceivedAt - _heardBefore[other] is var interval && interval > warntime)
-            node.Emit(EventKind.HeartbeatLate, EventSeverity.Warning, ("peer", node.Name(other)), ("intervalMs", NodeContext.Ms(interval)));
-        _heardBefore[other] = peer.ReceivedAt;
+        var peer = peers[other];
+        var warntime = TimeSpan.FromMilliseconds(cluster.Topology.Timing.WarntimeMs);
+        if (_receivedBefore[other] != default && peer.Up && peer.ReceivedAt - _receivedBefore[other] is var interval
+            && interval > warntime)
+            step.Emit(EventKind.HeartbeatLate, EventSeverity.Warning, ("peer", cluster.Name(other)),
+                ("intervalMs", EventField.Ms(interval)));
+        _receivedBefore[other] = peer.ReceivedAt;
         peer.Missed = 0;
     }
 
-    public void Tell(NodeSet came, NodeSet went)
+    public void Update(NodeSet came, NodeSet went)
     {
         foreach (var other in came)
         {
-            var peer = node.Peer(other);
-            (peer.Up, peer.UpSince, peer.Missed) = (true, node.Now, 0);
-            node.Emit(EventKind.NodeUp, EventSeverity.Info, ("peer", node.Name(other)));
+            var peer = peers[other];
+            (peer.Up, peer.UpSince, peer.Missed) = (true, step.Now, 0);
+            step.Emit(EventKind.NodeUp, EventSeverity.Info, ("peer", cluster.Name(other)));
         }
 
         foreach (var other in went)
         {
-            var peer = node.Peer(other);
+            var peer = peers[other];
             (peer.Up, peer.UpSince) = (false, Instant.Never);
-            node.Emit(EventKind.NodeDead, EventSeverity.Error, ("peer", node.Name(other)), ("sinceMs", NodeContext.Ms(node.Now - peer.ReceivedAt)));
+            step.Emit(EventKind.NodeDead, EventSeverity.Error, ("peer", cluster.Name(other)),
+                ("sinceMs", EventField.Ms(step.Now - peer.ReceivedAt)));
         }
 
-        foreach (var other in node.Up)
+        foreach (var other in peers.Up)
             Missed(other);
-        foreach (var other in node.Nodes.Without(node.Self))
-            TellPaths(other);
+        foreach (var other in cluster.Nodes.Without(cluster.Self))
+            LogPaths(other);
     }
 
     /// <summary>Half a keepalive after it should have come; one event for each, until deadtime ends the counting.</summary>
     private void Missed(int other)
     {
-        var peer = node.Peer(other);
-        while (Due(peer) <= node.Now && peer.Missed < MissedMost)
+        var peer = peers[other];
+        while (Due(peer) <= step.Now && peer.Missed < MissedMost)
         {
             peer.Missed++;
             peer.MissedInAll++;
-            node.Emit(EventKind.HeartbeatMissed, EventSeverity.Warning,
-                ("peer", node.Name(other)), ("count", NodeContext.Text(peer.Missed)), ("sinceMs", NodeContext.Ms(node.Now - peer.ReceivedAt)));
+            step.Emit(EventKind.HeartbeatMissed, EventSeverity.Warning,
+                ("peer", cluster.Name(other)), ("count", EventField.Number(peer.Missed)),
+                ("sinceMs", EventField.Ms(step.Now - peer.ReceivedAt)));
         }
     }
 
-    /// <summary>What did not come while this node itself stood still counts against nobody.</summary>
-    private Instant Due(Peer peer) => Instant.Max(peer.ReceivedAt, node.AwakeSince) + new TimeSpan(node.Keepalive.Ticks * (peer.Missed + 1)) + node.HalfKeepalive;
+    /// <summary>Time in which this node itself was paused does not count.</summary>
+    private Instant Due(Peer peer) =>
+        Instant.Max(peer.ReceivedAt, peers.AwakeSince) + new TimeSpan(cluster.Keepalive.Ticks * (peer.Missed + 1)) + cluster.HalfKeepalive;
 
-    private void TellPaths(int other)
+    private void LogPaths(int other)
     {
-        var paths = node.Peer(other).Paths;
-        for (var i = 0; i < node.PathCount; i++)
+        var paths = peers[other].Paths;
+        for (var i = 0; i < cluster.PathCount; i++)
         {
-            if (paths.ReceivedAt(i) is not { } heardAt)
+            if (paths.ReceivedAt(i) is not { } receivedAt)
                 continue;
-            var up = heardAt + node.Deadtime > node.Now;
-            if (up == paths.SaidUp(i))
+            var up = receivedAt + cluster.Deadtime > step.Now;
+            if (up == paths.LoggedUp(i))
                 continue;
-            paths.Say(i, up);
+            paths.SetLogged(i, up);
             if (up)
-                node.Emit(EventKind.PathUp, EventSeverity.Info, ("peer", node.Name(other)), ("path", node.Topology.Paths[i].Name));
+                step.Emit(EventKind.PathUp, EventSeverity.Info, ("peer", cluster.Name(other)), ("path", cluster.Topology.Paths[i].Name));
             else
-                node.Emit(EventKind.PathDown, EventSeverity.Warning, ("peer", node.Name(other)), ("path", node.Topology.Paths[i].Name), ("sinceMs", NodeContext.Ms(node.Now - heardAt)));
+                step.Emit(EventKind.PathDown, EventSeverity.Warning, ("peer", cluster.Name(other)),
+                    ("path", cluster.Topology.Paths[i].Name), ("sinceMs", EventField.Ms(step.Now - receivedAt)));
         }
     }
 }

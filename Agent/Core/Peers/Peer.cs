@@ -1,48 +1,49 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Placement;
 
 namespace ClusterPortal.Agent.Core.Peers;
 
-/// <summary>All that this node knows of another at first hand.</summary>
+/// <summary>What this node knows of one peer from its packets.</summary>
 internal sealed class Peer
 {
     /// <summary>
-    /// Incarnations that another has replaced: not believed again while that one is up, so two agents with one name do not take turns.
-    /// A late packet of the older may have replaced the newer; silence then brings the newer back.
+    /// Replaced incarnations are refused while their successor is up, so that two agents with one name do not alternate. If a late packet
+    /// of the older one has replaced the newer, its silence brings the newer back.
     /// </summary>
     private const int RetiredKept = 8;
 
     private readonly List<ulong> _retired = [];
 
-    /// <summary>The newest packet of the believed incarnation; null before the first.</summary>
+    /// <summary>The latest packet of the accepted incarnation; null before the first.</summary>
     public Heartbeat? Last { get; private set; }
 
     public Instant ReceivedAt { get; private set; } = Instant.Past;
 
     /// <summary>From disk; it counts only while <see cref="Last"/> is null.</summary>
-    public AbsentNode? Remembered { get; set; }
+    public AbsentNode? Stored { get; set; }
 
     /// <summary>Its last known incarnation; 0: none.</summary>
-    public ulong Life => Last?.Incarnation ?? Remembered?.Incarnation ?? 0;
+    public ulong Incarnation => Last?.Incarnation ?? Stored?.Incarnation ?? 0;
 
-    /// <summary>Packets of an incarnation that has not yet proved that it is live: they are echoed, and believed in nothing else.</summary>
+    /// <summary>
+    /// The latest packet of an incarnation that has not yet proved that it is live. It is echoed, and otherwise ignored.
+    /// </summary>
     public Heartbeat? Candidate { get; private set; }
 
-    public Instant CandidateHeardAt { get; private set; } = Instant.Past;
+    public Instant CandidateReceivedAt { get; private set; } = Instant.Past;
 
-    /// <summary>The highest sequence of mine that the peer has echoed.</summary>
+    /// <summary>The highest of this node's sequence numbers that the peer has echoed.</summary>
     public ulong EchoedSequence { get; private set; }
 
-    /// <summary>When I sent that: the peer surely heard me no earlier.</summary>
+    /// <summary>When this node sent that packet. The peer received it no earlier.</summary>
     public Instant EchoedSentAt { get; private set; } = Instant.Past;
 
-    /// <summary>Until when the peer's promise lasts: the lease of the latest packet of mine that it echoed with support.</summary>
-    public Instant SupportedUntil { get; private set; } = Instant.Past;
+    /// <summary>The lease that the peer's grants allow: the end requested by the latest packet that it granted.</summary>
+    public Instant LeaseUntil { get; private set; } = Instant.Past;
 
-    /// <summary>The same, counting only echoes given in <see cref="SupportedView"/>.</summary>
-    public Instant SupportedInViewUntil { get; private set; } = Instant.Past;
+    /// <summary>The same, counting only grants given in <see cref="GrantView"/>.</summary>
+    public Instant LeaseInViewUntil { get; private set; } = Instant.Past;
 
-    public ViewId SupportedView { get; private set; } = ViewId.None;
+    public ViewId GrantView { get; private set; } = ViewId.None;
 
     /// <summary>By whichever path was first, smoothed over eight packets (RFC 6298 section 2.3).</summary>
     public TimeSpan RoundTrip { get; private set; }
@@ -51,54 +52,56 @@ internal sealed class Peer
 
     public bool Up { get; set; }
 
-    /// <summary>Since when it has been a member with me, for failback after a quiet time.</summary>
+    /// <summary>For a delayed failback.</summary>
     public Instant UpSince { get; set; } = Instant.Never;
 
-    /// <summary>Keepalives in a row without a packet, as told to people.</summary>
+    /// <summary>Keepalives in a row without a packet, as logged.</summary>
     public int Missed { get; set; }
 
     public long MissedInAll { get; set; }
 
-    /// <summary>What it last said of a group; null: nothing.</summary>
-    public GroupEntry? WordOf(string group)
+    /// <summary>Its latest report of a group; null: none.</summary>
+    public GroupEntry? ReportOf(string group)
     {
         if (Last is null)
             return null;
         return GroupEntry.PositionIn(Last.Groups.AsSpan(), group) is >= 0 and var position ? Last.Groups[position] : null;
     }
 
-    /// <summary>Heard by an earlier process of this agent.</summary>
-    public void Resume(Heartbeat last, Instant heardAt, Instant echoedSentAt) => (Last, ReceivedAt, EchoedSentAt) = (last, heardAt, echoedSentAt);
+    /// <summary>Restores what the previous process had received.</summary>
+    public void Resume(Heartbeat last, Instant receivedAt, Instant echoedSentAt) =>
+        (Last, ReceivedAt, EchoedSentAt) = (last, receivedAt, echoedSentAt);
 
     /// <summary>This node has released the lease that rested on the peer's grants.</summary>
-    public void ForgetGrants() => SupportedUntil = SupportedInViewUntil = Instant.Past;
+    public void ForgetGrants() => LeaseUntil = LeaseInViewUntil = Instant.Past;
 
     public Instant UpUntil(TimeSpan deadtime) => EchoedSentAt + deadtime;
 
     /// <summary>
-    /// A new agent clears up its own kernel alone. From another boot it may be a clone, whose "stopped" says nothing of the original: that has to be silent
-    /// for as long as a promise lasts.
+    /// A new agent cleans up only its own kernel. A packet from another boot may be a clone's, whose "stopped" proves nothing about the
+    /// original. So the original must first be silent for the length of a grant.
     /// </summary>
     public bool MayRunOnAnotherKernel(Heartbeat packet, Instant now) =>
-        Last is { Boot: not 0, ShutDown: false } last && packet.Boot != last.Boot && packet.Boot != 0 && ReceivedAt + LeaseMath.Grant(last.Lease) > now;
+        Last is { Boot: not 0, ShutDown: false } last && packet.Boot != last.Boot && packet.Boot != 0
+            && ReceivedAt + LeaseMath.Grant(last.Lease) > now;
 
-    /// <summary>What became of a packet.</summary>
-    public Hearing Hear(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent, TimeSpan deadtime)
+    public Receipt Receive(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent, TimeSpan deadtime)
     {
         if (Last is { } last && packet.Incarnation == last.Incarnation)
         {
             if (packet.Sequence <= last.Sequence)
-                return HearCopy(packet, path, now, self, selfIncarnation, sent);
-            Believe(packet, path, now, self, selfIncarnation, sent);
-            return Hearing.New;
+                return ReceiveCopy(packet, path, now, self, selfIncarnation, sent);
+            Accept(packet, path, now, self, selfIncarnation, sent);
+            return Receipt.New;
         }
 
-        if ((_retired.Contains(packet.Incarnation) && UpUntil(deadtime) > now) || (Candidate is { } older && packet.Incarnation == older.Incarnation && packet.Sequence <= older.Sequence))
-            return Hearing.Replayed;
+        if ((_retired.Contains(packet.Incarnation) && UpUntil(deadtime) > now)
+            || (Candidate is { } older && packet.Incarnation == older.Incarnation && packet.Sequence <= older.Sequence))
+            return Receipt.Replayed;
         Candidate = packet;
-        CandidateHeardAt = now;
-        if (!Proves(packet, now, self, selfIncarnation, sent, deadtime))
-            return Hearing.Unproven;
+        CandidateReceivedAt = now;
+        if (!ProvesLive(packet, now, self, selfIncarnation, sent, deadtime))
+            return Receipt.Unproven;
         if (Last is { } replaced)
         {
             _retired.Remove(packet.Incarnation);
@@ -108,28 +111,28 @@ internal sealed class Peer
         }
 
         Candidate = null;
-        Believe(packet, path, now, self, selfIncarnation, sent);
-        return Hearing.NewIncarnation;
+        Accept(packet, path, now, self, selfIncarnation, sent);
+        return Receipt.NewIncarnation;
     }
 
-    /// <summary>The same packet by another path says something of that path alone.</summary>
-    private Hearing HearCopy(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent)
+    /// <summary>A copy of a packet updates only the statistics of its path.</summary>
+    private Receipt ReceiveCopy(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent)
     {
-        if (!Paths.Hear(path, packet.Incarnation, packet.Sequence, now))
-            return Hearing.Replayed;
+        if (!Paths.Receive(path, packet.Incarnation, packet.Sequence, now))
+            return Receipt.Replayed;
         if (packet.EchoOf(self, selfIncarnation) is { } echo && sent.At(echo.Sequence) is var sentAt && sentAt != Instant.Past)
             Paths.Measured(path, now - sentAt - echo.Held);
-        return Hearing.Copy;
+        return Receipt.Copy;
     }
 
-    private static bool Proves(Heartbeat packet, Instant now, int self, ulong selfIncarnation, SentLog sent, TimeSpan deadtime) =>
+    private static bool ProvesLive(Heartbeat packet, Instant now, int self, ulong selfIncarnation, SentLog sent, TimeSpan deadtime) =>
         packet.EchoOf(self, selfIncarnation) is { } echo && sent.At(echo.Sequence) + deadtime > now;
 
-    private void Believe(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent)
+    private void Accept(Heartbeat packet, int path, Instant now, int self, ulong selfIncarnation, SentLog sent)
     {
         Last = packet;
         ReceivedAt = now;
-        Paths.Hear(path, packet.Incarnation, packet.Sequence, now);
+        Paths.Receive(path, packet.Incarnation, packet.Sequence, now);
         if (packet.EchoOf(self, selfIncarnation) is not { } echo)
             return;
         var sentAt = sent.At(echo.Sequence);
@@ -137,34 +140,34 @@ internal sealed class Peer
             return;
         EchoedSequence = Math.Max(EchoedSequence, echo.Sequence);
         EchoedSentAt = Instant.Max(EchoedSentAt, sentAt);
-        Paths.HeardByPeer = echo.Paths;
+        Paths.ReceivedByPeer = echo.Paths;
         var roundTrip = now - sentAt - echo.Held;
         Paths.Measured(path, roundTrip);
-        if (roundTrip >= TimeSpan.Zero && roundTrip < packet.Lease) // longer ones tell of a pause, not of the network
+        if (roundTrip >= TimeSpan.Zero && roundTrip < packet.Lease) // a longer one measures a pause, not the network
             RoundTrip += new TimeSpan((roundTrip - RoundTrip).Ticks / 8);
         if (!echo.Granted)
             return;
         var until = sent.LeaseEnd(echo.Sequence);
-        SupportedUntil = Instant.Max(SupportedUntil, until);
-        SupportedInViewUntil = SupportedView == packet.Accepted.Id ? Instant.Max(SupportedInViewUntil, until) : until;
-        SupportedView = packet.Accepted.Id;
+        LeaseUntil = Instant.Max(LeaseUntil, until);
+        LeaseInViewUntil = GrantView == packet.Accepted.Id ? Instant.Max(LeaseInViewUntil, until) : until;
+        GrantView = packet.Accepted.Id;
     }
 }
 
-internal enum Hearing
+internal enum Receipt
 {
-    /// <summary>News.</summary>
+    /// <summary>Accepted.</summary>
     New,
 
-    /// <summary>News from an agent that has started again.</summary>
+    /// <summary>Accepted, from an agent that has restarted.</summary>
     NewIncarnation,
 
     /// <summary>The same packet by another path.</summary>
     Copy,
 
-    /// <summary>Not above what was heard: dropped and counted.</summary>
+    /// <summary>Its sequence is not above the highest received. It is dropped and counted.</summary>
     Replayed,
 
-    /// <summary>From an incarnation that has not yet echoed a recent packet of mine.</summary>
+    /// <summary>From an incarnation that has not yet echoed a recent packet of this node.</summary>
     Unproven,
 }

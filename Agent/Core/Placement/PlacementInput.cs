@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Placement;
 
-/// <summary>All that a plan rests on. Nodes are positions in <see cref="Nodes"/>.</summary>
+/// <summary>All the facts that a plan depends on. Nodes are positions in <see cref="Nodes"/>.</summary>
 public sealed record PlacementInput(IReadOnlyList<NodeFacts> Nodes, IReadOnlyList<GroupFacts> Groups, Instant Now)
 {
     /// <value>Some node is a director: then only directors hold addresses and tables.</value>
@@ -16,7 +16,7 @@ public sealed record PlacementInput(IReadOnlyList<NodeFacts> Nodes, IReadOnlyLis
         .Distinct()
         .ToLookup(pair => pair.Group, pair => pair.Follower, StringComparer.Ordinal);
 
-    /// <summary>The same plan follows, as long as time alone does not change it.</summary>
+    /// <summary>Both give the same plan, until one of its delays ends.</summary>
     internal bool SameFacts(PlacementInput other)
     {
         if (Nodes.Count != other.Nodes.Count || Groups.Count != other.Groups.Count)
@@ -58,16 +58,16 @@ public sealed record NodeFacts(string Name, int Priority)
     public int PingScore { get; init; }
 }
 
-/// <summary>How a group stands.</summary>
+/// <summary>What the planner knows of a group.</summary>
 public sealed record GroupFacts(Group Declared, Failback Failback)
 {
-    /// <value>Who runs it; of several the one that keeps it; -1: nobody.</value>
+    /// <value>The node that runs it, or the one of several that keeps it; -1: none.</value>
     public int Owner { get; init; } = -1;
 
-    /// <value>The runner was ordered to start in spite of its failures. An agent of the first release goes on reporting them.</value>
+    /// <value>The owner was ordered to start in spite of its failures. An agent of 0.1.0 keeps reporting them.</value>
     public bool OwnerIsRetry { get; init; }
 
-    /// <value>Besides the runner, another node is stopping it or is blocked.</value>
+    /// <value>Besides the owner, another node is stopping it or is blocked.</value>
     public bool StopsElsewhere { get; init; }
 
     /// <value>The best node of the last plan, and since when it has been that. It follows from the other facts.</value>
@@ -79,7 +79,7 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>The nodes on which a start would double a copy that runs elsewhere without an order.</value>
     public NodeSet BarredByCopies { get; init; }
 
-    /// <value>Where an operator wants it; -1: nowhere in particular.</value>
+    /// <value>The target of an operator's move; -1: none.</value>
     public int MoveTarget { get; init; } = -1;
 
     /// <value>Failures by node; missing ones are none.</value>
@@ -93,7 +93,8 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     public CandidateFacts At(int node) => node < Candidates.Count ? Candidates[node] : CandidateFacts.Plain;
 
     internal bool SameFacts(GroupFacts other) =>
-        ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running && MoveTarget == other.MoveTarget
+        ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running
+            && MoveTarget == other.MoveTarget
         && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
         && BarredByCopies == other.BarredByCopies
         && Candidates.SequenceEqual(other.Candidates);

@@ -1,20 +1,22 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Placement;
 
-/// <summary>What a person can do so that a group finds a place.</summary>
+/// <summary>What an operator can do so that a group has a candidate.</summary>
 internal static class Remedies
 {
     /// <summary>
-    /// For the nodes that need the fewest changes. What names the same node is needed together, different nodes are alternatives, and what
-    /// names none is needed in any case.
+    /// For the nodes that need the fewest changes. Remedies for one node are needed together, different nodes are alternatives, and a
+    /// remedy without a node is always needed.
     /// </summary>
-    public static IReadOnlyList<RemedyReport> For(PlacementInput picture, GroupPlan placement)
+    public static IReadOnlyList<RemedyReport> For(PlacementInput input, GroupPlan groupPlan)
     {
         var ways = new List<List<RemedyReport>>();
-        for (var i = 0; i < placement.Candidates.Count; i++)
+        for (var i = 0; i < groupPlan.Candidates.Count; i++)
         {
-            if (Way(picture, placement, i) is { } way)
+            if (Way(input, groupPlan, i) is { } way)
                 ways.Add(way);
         }
 
@@ -25,12 +27,12 @@ internal static class Remedies
     }
 
     /// <summary>Null where nothing short of another topology helps.</summary>
-    private static List<RemedyReport>? Way(PlacementInput picture, GroupPlan placement, int node)
+    private static List<RemedyReport>? Way(PlacementInput input, GroupPlan groupPlan, int node)
     {
         var way = new List<RemedyReport>();
-        foreach (var obstacle in placement.Candidates[node].Obstacles)
+        foreach (var obstacle in groupPlan.Candidates[node].Obstacles)
         {
-            if (Remedy(picture, placement.Group, node, obstacle) is not { } remedy)
+            if (Remedy(input, groupPlan.Group, node, obstacle) is not { } remedy)
                 return null;
             way.Add(remedy);
         }
@@ -38,21 +40,21 @@ internal static class Remedies
         return way;
     }
 
-    private static RemedyReport? Remedy(PlacementInput picture, GroupFacts group, int node, Obstacle obstacle)
+    private static RemedyReport? Remedy(PlacementInput input, GroupFacts group, int node, Obstacle obstacle)
     {
-        var (name, self) = (picture.Nodes[node].Name, group.Declared.Name);
-        return obstacle.Reason switch
+        var (name, self) = (input.Nodes[node].Name, group.Declared.Name);
+        return obstacle.Kind switch
         {
-            "disabled" => new RemedyReport("enable", Group: self),
-            "not-preferred" => new RemedyReport("allow-node", name, self),
-            "not-member" => new RemedyReport("power-on", name),
-            "standby" => new RemedyReport("online", name),
-            "maintenance" => new RemedyReport("end-maintenance", name),
-            "condition" => new RemedyReport("fix-condition", name, self),
-            "host" => new RemedyReport("fix-host", name, self),
-            "failed" => new RemedyReport("cleanup", name, self),
-            "stopped-by-failure" => new RemedyReport("cleanup", picture.Nodes[FailedAt(group)].Name, self),
-            "with" or "after" => new RemedyReport("start-group", Group: obstacle.Group),
+            ObstacleKind.Disabled => new RemedyReport("enable", Group: self),
+            ObstacleKind.NotPreferred => new RemedyReport("allow-node", name, self),
+            ObstacleKind.NotMember => new RemedyReport("power-on", name),
+            ObstacleKind.Standby => new RemedyReport("online", name),
+            ObstacleKind.Maintenance => new RemedyReport("end-maintenance", name),
+            ObstacleKind.Condition => new RemedyReport("fix-condition", name, self),
+            ObstacleKind.Host => new RemedyReport("fix-host", name, self),
+            ObstacleKind.Failed => new RemedyReport("cleanup", name, self),
+            ObstacleKind.StoppedByFailure => new RemedyReport("cleanup", input.Nodes[FailedAt(group)].Name, self),
+            ObstacleKind.With or ObstacleKind.After => new RemedyReport("start-group", Group: obstacle.Group),
             _ => null,
         };
     }
@@ -60,7 +62,7 @@ internal static class Remedies
     private static int FailedAt(GroupFacts group)
     {
         var node = 0;
-        while (group.FailCount(node) != Obstacles.StoppedByFailure)
+        while (group.FailCount(node) != GroupEntry.StoppedByFailure)
             node++;
         return node;
     }

@@ -1,45 +1,54 @@
-using ClusterPortal.Agent.Core.Membership;
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Quorum;
 
 /// <summary>
-/// Whose votes count while voters, votes or policy change. The coordinator of an installed view proposes its revision's rule; from then on every
-/// count needs both rules. When all members have it on disk they support nobody who counts without it; when all that they promised
-/// before is over, the new rule stands alone. A view is a ballot of Paxos (Lamport, 1998): who coordinates the next one carries the proposal
-/// of the highest term on, so no two rules are ever agreed on in the place of one. docs/protocol.md has the argument.
+/// The voting rules in force, with joint consensus for a change. The coordinator proposes its revision's rule, and a node that has stored
+/// it needs a quorum under both. Once all members have, they stop granting to nodes that count without it; when their earlier grants have
+/// expired, the new rule applies alone. A view is a Paxos ballot (Lamport, 1998): the next coordinator continues the proposal with the
+/// highest term, so two rules are never agreed for one slot. docs/protocol.md has the argument.
 /// </summary>
 internal sealed class Electorate
 {
     /// <summary>One view may agree on several changes, one after the other.</summary>
     private const int SinceBits = 16;
 
-    private readonly NodeContext _node;
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly LocalNode _self;
+    private readonly PeerTable _peers;
     private VoteState _wanted;
     private VoteRecord? _writing;
     private QuorumRule _declared;
     private bool _onDisk;
 
-    /// <summary>From when no promise is left that was given to someone who counts without the change; never: such promises are still given.</summary>
+    /// <summary>
+    /// When the last grant to a node that counts without the pending rule expires; never while such grants are still given.
+    /// </summary>
     private Instant _closedAt = Instant.Never;
 
-    public Electorate(NodeContext node, QuorumRule declared, VoteRecord? onDisk, Instant forgottenUntil)
+    public Electorate(
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, QuorumRule declared, VoteRecord? onDisk,
+        Instant forgottenUntil)
     {
-        _node = node;
+        (_step, _cluster, _self, _peers) = (step, cluster, self, peers);
         _declared = declared;
-        Count(_wanted = onDisk?.Read(node.Roster) ?? new VoteState(0, declared));
+        Count(_wanted = onDisk?.Read(cluster.Roster) ?? new VoteState(0, declared));
         _onDisk = onDisk is not null;
         if (State.PendingTerm > 0)
             _closedAt = forgottenUntil;
     }
 
-    /// <summary>What is counted and told: on disk, unless nobody has agreed yet.</summary>
+    /// <summary>What this node counts by and reports. It is on disk, unless nothing was agreed yet.</summary>
     public VoteState State { get; private set; } = VoteState.None;
 
-    /// <summary>The change is known to every member, and no promise is left that was given without it.</summary>
-    public bool Closed => State.PendingTerm > 0 && _closedAt <= _node.Now;
+    /// <summary>Every member has the pending rule, and all grants given without it have expired.</summary>
+    public bool Closed => State.PendingTerm > 0 && _closedAt <= _step.Now;
 
-    public Instant NextDeadline => _closedAt > _node.Now ? _closedAt : Instant.Never;
+    public Instant NextDeadline => _closedAt > _step.Now ? _closedAt : Instant.Never;
 
     public bool Exclusive => Counted.TrueForAll(rule => rule.Exclusive);
 
@@ -49,19 +58,23 @@ internal sealed class Electorate
     /// <summary>Whose votes count for one of the rules.</summary>
     public NodeSet Voters { get; private set; }
 
-    /// <summary>Who loses quorum may go on: nobody takes over from a silent node that is not fenced.</summary>
-    public bool FencingGates => Counted.Exists(rule => Has(rule, QuorumTraits.RunsWithoutQuorum));
+    /// <summary>A node without quorum may keep its groups, so even addresses are taken over only after fencing.</summary>
+    public bool AlwaysNeedsFencing => Counted.Exists(rule => Has(rule, QuorumTraits.RunsWithoutQuorum));
 
-    /// <summary>This node may go on without quorum: every rule that anybody may count says so.</summary>
+    /// <summary>The group may keep running on a node without a lease, so a takeover needs more than the end of the grants.</summary>
+    public bool OutlivesLease(Group group) =>
+        group.Resources.Any(resource => resource.Exclusive && (AlwaysNeedsFencing || !resource.EndsWithLease));
+
+    /// <summary>This node keeps its groups without quorum, because every rule in force allows it.</summary>
     public bool RunsWithoutQuorum => Counted.TrueForAll(rule => Has(rule, QuorumTraits.RunsWithoutQuorum));
 
     /// <summary>
-    /// What the newest revision gives it: only a preference between partitions that are each enough. Everybody comes to hold the same revision, while
-    /// what they count may differ until they agree, and who prefers another partition than the rest keeps them from agreeing.
+    /// By the newest revision, and only to choose among quorate partitions. All nodes converge on that revision, while their rules in
+    /// force may differ, and different choices would prevent a view.
     /// </summary>
     public int VotesOf(int node) => _declared.VotesOf(node);
 
-    /// <summary>What people are told of: the rule by which these nodes are too few, else the agreed one.</summary>
+    /// <summary>For operators: a rule under which these nodes have no quorum, else the agreed one.</summary>
     public QuorumRule Deciding(NodeSet nodes) => Counted.Find(rule => !Quorate(rule, nodes)) ?? State.Agreed;
 
     public bool Quorate(NodeSet nodes)
@@ -76,17 +89,17 @@ internal sealed class Electorate
     }
 
     /// <summary>
-    /// Enough by what each of them counts. While votes change that differs, and who preferred a partition that its other members cannot agree to would
-    /// keep them from the one that they can.
+    /// Quorate under each member's own rules. These differ during a change, and choosing a partition that a member cannot accept would
+    /// prevent a view.
     /// </summary>
     public bool QuorateForEach(NodeSet nodes)
     {
         if (!Quorate(nodes))
             return false;
-        foreach (var other in nodes & _node.Up)
+        foreach (var other in nodes & _peers.Up)
         {
-            var told = _node.Peer(other).Last!.Votes;
-            if (!Quorate(told.Agreed, nodes) || (told.Pending is { } pending && !Quorate(pending, nodes)))
+            var reported = _peers[other].Last!.Votes;
+            if (!Quorate(reported.Agreed, nodes) || (reported.Pending is { } pending && !Quorate(pending, nodes)))
                 return false;
         }
 
@@ -102,7 +115,8 @@ internal sealed class Electorate
     }
 
     /// <summary>
-    /// Before anybody has agreed heads count too: a node that lost its disk knows the newest votes alone, and may not be a majority by itself.
+    /// Before the first agreement, a majority of nodes is needed too: a node that has lost its disk knows only the newest votes, and must
+    /// not be a quorum by itself.
     /// </summary>
     private void Count(VoteState state)
     {
@@ -115,134 +129,140 @@ internal sealed class Electorate
         Voters = NodeSet.None;
         foreach (var rule in Counted)
             Voters |= rule.Nodes;
-        _node.Learn(Voters);
+        _cluster.SetVoters(Voters);
     }
 
-    /// <summary>Whether a node that counts so may have my support: its quorum and every later one must share a node.</summary>
-    public bool Counts(VoteState told)
+    /// <summary>A node gets grants only if its quorums intersect with all later ones.</summary>
+    public bool MayGrantTo(VoteState reported)
     {
-        if (State.Since == 0 || told.Since > State.Since)
+        if (State.Since == 0 || reported.Since > State.Since)
             return true;
-        if (told.Since == State.Since)
-            return _closedAt == Instant.Never || told.PendingTerm == State.PendingTerm || Equals(told.Pending, State.Pending);
-        return _closedAt == Instant.Never && told.Pending is not null && told.Pending.Equals(State.Agreed);
+        if (reported.Since == State.Since)
+            return _closedAt == Instant.Never || reported.PendingTerm == State.PendingTerm || Equals(reported.Pending, State.Pending);
+        return _closedAt == Instant.Never && reported.Pending is not null && reported.Pending.Equals(State.Agreed);
     }
 
-    /// <summary>What a newer revision declares is only proposed: it counts once a view has agreed.</summary>
-    public void Follow(QuorumRule declared) => _declared = declared;
+    /// <summary>A revision's rule is only proposed. It counts once a view has agreed on it.</summary>
+    public void ApplyRevision(QuorumRule declared) => _declared = declared;
 
     /// <summary>What must be on disk before it is counted; null when all is, or is being written.</summary>
     public VoteRecord? ToWrite()
     {
         if ((_wanted == State && _onDisk) || _writing is not null)
             return null;
-        return _writing = VoteRecord.Of(_wanted, _node.Roster);
+        return _writing = VoteRecord.Of(_wanted, _cluster.Roster);
     }
 
     /// <summary>The newest record: every write has one.</summary>
-    public VoteRecord Record => _writing ?? VoteRecord.Of(State, _node.Roster);
+    public VoteRecord Record => _writing ?? VoteRecord.Of(State, _cluster.Roster);
 
-    /// <summary>True when other votes count from now on.</summary>
+    /// <summary>True when the rules in force have changed.</summary>
     public bool Persisted(VoteRecord? record)
     {
         if (record is null || record != _writing)
             return false;
         _writing = null;
         _onDisk = true;
-        var state = record.Read(_node.Roster);
+        var state = record.Read(_cluster.Roster);
         if (state.Since != State.Since || state.PendingTerm != State.PendingTerm)
             _closedAt = Instant.Never;
         Count(state);
-        _node.Changed = true;
+        _step.Changed = true;
         return true;
     }
 
-    public void Advance(ViewAgreement views, TimeSpan longestPromise)
+    /// <param name="view">The installed view; none while the accepted one is not installed.</param>
+    public void Advance(View view, bool coordinates, TimeSpan longestGrant)
     {
-        foreach (var other in _node.Up)
+        foreach (var other in _peers.Up)
         {
-            var told = _node.Peer(other).Last!.Votes;
-            if (IsLater(told, _wanted) && MayTakeOver(told))
-                _wanted = told with { Agreed = Newer(told.Agreed), PendingTerm = 0, Pending = null };
-            else if (_wanted.NamesStrangers)
-                _wanted = _wanted.NamedBy(told);
+            var reported = _peers[other].Last!.Votes;
+            if (IsLater(reported, _wanted) && MayAdopt(reported))
+                _wanted = reported with { Agreed = Newer(reported.Agreed), PendingTerm = 0, Pending = null };
+            else if (_wanted.HasUnknownVoters)
+                _wanted = _wanted.NamedBy(reported);
         }
 
-        if (_wanted != State || !views.Installed)
+        if (_wanted != State || view.Id.IsNone)
             return;
-        if (State.PendingTerm > 0 && _closedAt == Instant.Never && Everyone(views, told => told.Since == State.Since && told.PendingTerm == State.PendingTerm))
+        if (State.PendingTerm > 0 && _closedAt == Instant.Never
+            && Everyone(view, reported => reported.Since == State.Since && reported.PendingTerm == State.PendingTerm))
         {
-            _closedAt = _node.Now + longestPromise;
-            _node.Changed = true;
+            _closedAt = _step.Now + longestGrant;
+            _step.Changed = true;
         }
 
-        if (views.Coordinates)
-            Coordinate(views);
-        else if (_node.Peer(views.Accepted.Id.Proposer).Last!.Votes is var proposed && proposed.Since == State.Since
-            && proposed.PendingTerm == views.Accepted.Id.Term && proposed.PendingTerm != State.PendingTerm)
+        if (coordinates)
+            Coordinate(view);
+        else if (_peers[view.Id.Proposer].Last!.Votes is var proposed && proposed.Since == State.Since
+            && proposed.PendingTerm == view.Id.Term && proposed.PendingTerm != State.PendingTerm)
             _wanted = proposed;
     }
 
-    /// <summary>Two agreements have one name only where a majority lost its disks and began anew: then the newer revision's counts, so that all come to the same.</summary>
-    private static bool IsLater(VoteState told, VoteState than) =>
-        told.Since > than.Since || (told.Since == than.Since && told.Since > 0 && told.Agreed.Revision > than.Agreed.Revision);
+    /// <summary>
+    /// Two agreements have the same number only if a majority lost its disks and began anew. The newer revision then wins on every node.
+    /// </summary>
+    private static bool IsLater(VoteState reported, VoteState than) =>
+        reported.Since > than.Since
+            || (reported.Since == than.Since && reported.Since > 0 && reported.Agreed.Revision > than.Agreed.Revision);
 
     /// <summary>
     /// Later agreements have later revisions, unless a majority lost its disks and began again with low terms. Its members then keep their
-    /// rule under the higher name, because others already count by that rule.
+    /// rule under the higher number, because others already count by that rule.
     /// </summary>
-    private QuorumRule Newer(QuorumRule told) =>
-        _wanted.Since > 0 && _wanted.Agreed.Revision > told.Revision && !_wanted.Agreed.Equals(told) ? _wanted.Agreed : told;
+    private QuorumRule Newer(QuorumRule reported) =>
+        _wanted.Since > 0 && _wanted.Agreed.Revision > reported.Revision && !_wanted.Agreed.Equals(reported) ? _wanted.Agreed : reported;
 
     /// <summary>
-    /// A node without memory may itself have agreed to the votes that its revision declares, and the teller may have missed that. So it goes back to older
-    /// votes only while it hears a quorum by the declared ones, or by those it began with: that would know.
+    /// A node without stored state may have agreed to its revision's votes, and the peer may have missed that. So it adopts older votes
+    /// only while it reaches a quorum under the declared ones or its initial ones, which would know.
     /// </summary>
-    private bool MayTakeOver(VoteState told) =>
-        _wanted.Since > 0 || told.Agreed.Revision >= _declared.Revision || told.Agreed.Equals(_declared)
-        || _declared.Quorate(_node.Up.With(_node.Self)) || Quorate(_node.Up.With(_node.Self));
+    private bool MayAdopt(VoteState reported) =>
+        _wanted.Since > 0 || reported.Agreed.Revision >= _declared.Revision || reported.Agreed.Equals(_declared)
+        || _declared.Quorate(_peers.Up.With(_cluster.Self)) || Quorate(_peers.Up.With(_cluster.Self));
 
-    private void Coordinate(ViewAgreement views)
+    private void Coordinate(View view)
     {
-        var term = views.Accepted.Id.Term;
-        if (!Everyone(views, told => told.Since == State.Since))
+        var term = view.Id.Term;
+        if (!Everyone(view, reported => reported.Since == State.Since))
             return;
         if (State.PendingTerm == term)
         {
-            if (Closed && EveryoneClosed(views))
+            if (Closed && EveryoneClosed(view))
                 _wanted = new VoteState(Math.Max(term << SinceBits, State.Since + 1), State.Pending!);
             return;
         }
 
-        if ((HighestPending(views) ?? Change()) is { } rule && Quorate(rule, views.Accepted.Members) && AllWhoLoseRightsHear(rule, views.Accepted.Members))
+        if ((HighestPending(view) ?? Change()) is { } rule && Quorate(rule, view.Members)
+            && AllWhoLoseRightsAreMembers(rule, view.Members))
             _wanted = State with { PendingTerm = term, Pending = rule };
     }
 
     /// <summary>
-    /// Who goes on without quorum, or has it by its own vote, must hear that it no longer may: else it runs on, or begins anew after it was fenced, while
-    /// the others take its silence for a lease that has ended.
+    /// A node that may run without quorum, or on its own vote, must learn that this has ended. Otherwise it keeps running, or starts again
+    /// after fencing, while the others take its silence for an expired lease.
     /// </summary>
-    private bool AllWhoLoseRightsHear(QuorumRule rule, NodeSet members)
+    private bool AllWhoLoseRightsAreMembers(QuorumRule rule, NodeSet members)
     {
         if ((State.Agreed.Traits & ~rule.Traits & (QuorumTraits.RunsWithoutQuorum | QuorumTraits.AnyVote)) == QuorumTraits.None)
             return true;
-        foreach (var other in _node.Nodes - members)
+        foreach (var other in _cluster.Nodes - members)
         {
-            if (_node.Declared(other) is not null)
+            if (_cluster.Declared(other) is not null)
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>What may have been agreed on by a view that is gone.</summary>
-    private QuorumRule? HighestPending(ViewAgreement views)
+    /// <summary>A rule that an earlier view may have agreed on.</summary>
+    private QuorumRule? HighestPending(View view)
     {
         var highest = State;
-        foreach (var member in views.Accepted.Members.Without(_node.Self))
+        foreach (var member in view.Members.Without(_cluster.Self))
         {
-            if (_node.Peer(member).Last!.Votes is var told && told.PendingTerm > highest.PendingTerm)
-                highest = told;
+            if (_peers[member].Last!.Votes is var reported && reported.PendingTerm > highest.PendingTerm)
+                highest = reported;
         }
 
         return highest.Pending;
@@ -251,22 +271,22 @@ internal sealed class Electorate
     private QuorumRule? Change() =>
         State.Since == 0 || (_declared.Revision > State.Agreed.Revision && !_declared.Equals(State.Agreed)) ? _declared : null;
 
-    private bool Everyone(ViewAgreement views, Func<VoteState, bool> says)
+    private bool Everyone(View view, Func<VoteState, bool> matches)
     {
-        foreach (var member in views.Accepted.Members.Without(_node.Self))
+        foreach (var member in view.Members.Without(_cluster.Self))
         {
-            if (!says(_node.Peer(member).Last!.Votes))
+            if (!matches(_peers[member].Last!.Votes))
                 return false;
         }
 
         return true;
     }
 
-    private bool EveryoneClosed(ViewAgreement views)
+    private bool EveryoneClosed(View view)
     {
-        foreach (var member in views.Accepted.Members.Without(_node.Self))
+        foreach (var member in view.Members.Without(_cluster.Self))
         {
-            if (_node.Peer(member).Last is not { VotesClosed: true } last || last.Votes.PendingTerm != State.PendingTerm)
+            if (_peers[member].Last is not { VotesClosed: true } last || last.Votes.PendingTerm != State.PendingTerm)
                 return false;
         }
 
@@ -277,11 +297,11 @@ internal sealed class Electorate
 
     private bool Reached(QuorumRule rule, NodeSet nodes)
     {
-        if (!Has(rule, QuorumTraits.PingDecides) || (nodes.Contains(_node.Self) && _node.ReachesPing))
+        if (!Has(rule, QuorumTraits.PingDecides) || (nodes.Contains(_cluster.Self) && _self.ReachesPing))
             return true;
-        foreach (var other in nodes & _node.Up)
+        foreach (var other in nodes & _peers.Up)
         {
-            if (_node.Peer(other).Last!.ReachesPing)
+            if (_peers[other].Last!.ReachesPing)
                 return true;
         }
 

@@ -1,47 +1,57 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 
 namespace ClusterPortal.Agent.Core.Quorum;
 
 /// <summary>
-/// Promises given and the lease they make. Whom I support I promise to let alone until the lease it asked for is surely over;
-/// what others promise me is my right to run.
+/// A grant commits this node not to join a takeover from the grantee until the requested lease has expired. Grants from a quorum form this
+/// node's lease.
 /// </summary>
 internal sealed class LeaseGrants
 {
-    private readonly NodeContext _node;
-    private readonly Grants[] _promised = new Grants[Roster.Capacity];
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly LocalNode _self;
+    private readonly PeerTable _peers;
+    private readonly Electorate _quorum;
+    private readonly Grants[] _given = new Grants[Roster.Capacity];
     private readonly Instant[] _forgotten = new Instant[Roster.Capacity];
     private Instant _quarantine;
     private readonly Instant[] _ends = new Instant[Roster.Capacity];
     private NodeSet _namesOnDisk;
-    private NodeSet _namesAsked;
+    private NodeSet _namesRequested;
     private TimeSpan _longestOnDisk;
-    private TimeSpan _longestAsked;
+    private TimeSpan _longestRequested;
 
-    /// <param name="longestOnDisk">The longest promise that was written; zero when nothing was.</param>
-    /// <param name="promised">To whom a promise may be open, by name.</param>
-    /// <param name="quarantine">How long after the start everyone is taken to hold a promise.</param>
-    public LeaseGrants(NodeContext node, TimeSpan longestOnDisk, IReadOnlyList<string> promised, TimeSpan quarantine)
+    /// <param name="longestOnDisk">The longest grant on disk; zero if there is none.</param>
+    /// <param name="grantees">The nodes that may hold an open grant.</param>
+    /// <param name="quarantine">How long after the start every node is assumed to hold a grant.</param>
+    public LeaseGrants(
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, TimeSpan longestOnDisk,
+        IReadOnlyList<string> grantees, TimeSpan quarantine)
     {
-        _node = node;
+        (_step, _cluster, _self, _peers, _quorum) = (step, cluster, self, peers, quorum);
         _longestOnDisk = longestOnDisk;
-        _namesOnDisk = _namesAsked = Places(promised);
-        // What was promised before the restart is forgotten: everyone is taken to hold the longest promise ever given.
-        Array.Fill(_promised, Grants.None);
+        _namesOnDisk = _namesRequested = IndexesOf(grantees);
+        // A restart forgets the grants, so every node is assumed to hold the longest one ever given.
+        Array.Fill(_given, Grants.None);
         Array.Fill(_forgotten, Instant.Never);
-        _quarantine = node.Started + quarantine;
+        _quarantine = self.Started + quarantine;
     }
 
     /// <summary>
-    /// Promises may be open of which the disk knows nothing: others have to tell how long they once were. It is said on disk too, because another
-    /// start meanwhile has to wait as long.
+    /// Grants may be open whose length is not on disk, so the peers have to report it. This is stored too, because another restart must
+    /// wait as long.
     /// </summary>
     public bool GrantsUnknown { get; set; }
 
-    /// <summary>True once, when all that was forgotten is over. Not before the first view: until then nobody may have told how long that is.</summary>
+    /// <summary>
+    /// True once, when all forgotten grants have expired. Not before the first view: until then no peer may have reported their length.
+    /// </summary>
     public bool HasWaited(View accepted)
     {
-        if (!GrantsUnknown || accepted.Id.IsNone || ForgottenUntil() > _node.Now)
+        if (!GrantsUnknown || accepted.Id.IsNone || ForgottenUntil() > _step.Now)
             return false;
         GrantsUnknown = false;
         return true;
@@ -50,179 +60,181 @@ internal sealed class LeaseGrants
     private Instant ForgottenUntil()
     {
         var latest = Instant.Past;
-        foreach (var other in _node.Known.Without(_node.Self))
+        foreach (var other in _cluster.Known.Without(_cluster.Self))
             latest = Instant.Max(latest, Instant.Min(_forgotten[other], _quarantine));
         return latest;
     }
 
-    /// <summary>Nodes whose packets are echoed with support.</summary>
-    public NodeSet Granted { get; private set; }
+    /// <summary>The nodes whose packets this node grants.</summary>
+    public NodeSet Grantees { get; private set; }
 
     /// <summary>
-    /// Nodes whose last life is on disk, or is being written. Their names are left out there, so that an older agent, which drops such
-    /// records, also writes before it supports one of them.
+    /// Nodes whose absence is on disk, or is being written. They are left out of the stored grantees, so that an older agent, which drops
+    /// such records, also writes before it grants to one.
     /// </summary>
     public NodeSet Absent { get; set; }
 
-    /// <summary>These, and those whose record may not be erased yet: none is promised anything.</summary>
+    /// <summary><see cref="Absent"/>, and the nodes whose record is still being erased. None gets a grant.</summary>
     public NodeSet Withheld { get; set; }
 
-    /// <summary>Until when this node takes part in no takeover from another.</summary>
-    public Instant PromisedUntil(int other) => Instant.Max(_promised[other].Until, Instant.Min(_forgotten[other], _quarantine));
+    /// <summary>Until when this node joins no takeover from the other.</summary>
+    public Instant GrantedUntil(int other) => Instant.Max(_given[other].Until, Instant.Min(_forgotten[other], _quarantine));
 
     /// <summary>
-    /// A live packet of the peer, which has heard this incarnation: no lease that it still holds is longer than the one it asks for,
-    /// so a forgotten promise cannot be either.
+    /// For an accepted packet. No lease that the peer holds is longer than the one that it requests, which also bounds a forgotten grant.
     /// </summary>
-    public void Heard(int other, Heartbeat packet)
+    public void Received(int other, Heartbeat packet)
     {
-        var before = PromisedUntil(other);
-        _promised[other] = _promised[other].After(packet);
-        if (before > _node.Now && PromisedUntil(other) < before)
-            _node.Changed = true; // the coordinator may be waiting for this grant
-        _forgotten[other] = Instant.Min(_forgotten[other], _node.Now + LeaseMath.Grant(packet.Lease));
+        var before = GrantedUntil(other);
+        _given[other] = _given[other].After(packet);
+        if (before > _step.Now && GrantedUntil(other) < before)
+            _step.Changed = true; // the coordinator may be waiting for this grant
+        _forgotten[other] = Instant.Min(_forgotten[other], _step.Now + LeaseMath.Grant(packet.Lease));
         if (GrantsUnknown)
-            _quarantine = Instant.Max(_quarantine, _node.Started + (packet.LongestGrant > TimeSpan.Zero ? packet.LongestGrant : LeaseMath.Grant(packet.Lease)));
+            _quarantine = Instant.Max(_quarantine,
+                _self.Started + (packet.LongestGrant > TimeSpan.Zero ? packet.LongestGrant : LeaseMath.Grant(packet.Lease)));
     }
 
-    /// <summary>A promise that an earlier process of this agent gave.</summary>
-    public void Keep(int other, Instant until) => _promised[other] = Grants.None with { Earlier = until };
+    /// <summary>A grant that the previous process gave.</summary>
+    public void Inherit(int other, Instant until) => _given[other] = Grants.None with { Earlier = until };
 
     public void Persisted(StatePersisted state)
     {
         _longestOnDisk = state.LongestGrant > _longestOnDisk ? state.LongestGrant : _longestOnDisk;
-        _namesOnDisk = Places(state.Grantees);
+        _namesOnDisk = IndexesOf(state.Grantees);
     }
 
-    /// <summary>True when a name must be written before its node can be supported: a restart must know whom it may have promised something.</summary>
+    /// <summary>
+    /// True when the grantees must be written. A node gets no grant until its name is on disk, so that a restart knows whom to wait for.
+    /// </summary>
     public bool NamesWanted()
     {
-        if ((_node.Nodes - Absent).IsSubsetOf(_namesAsked) && (_namesAsked & Absent).IsEmpty)
+        if ((_cluster.Nodes - Absent).IsSubsetOf(_namesRequested) && (_namesRequested & Absent).IsEmpty)
             return false;
-        _namesAsked = _node.Nodes - Absent;
-        foreach (var other in _node.Known - _node.Nodes)
+        _namesRequested = _cluster.Nodes - Absent;
+        foreach (var other in _cluster.Known - _cluster.Nodes)
         {
-            if (PromisedUntil(other) > _node.Now)
-                _namesAsked = _namesAsked.With(other);
+            if (GrantedUntil(other) > _step.Now)
+                _namesRequested = _namesRequested.With(other);
         }
 
         return true;
     }
 
     /// <summary>As last written, or being written.</summary>
-    public IReadOnlyList<string> Names => Roster.Names(_namesAsked);
+    public IReadOnlyList<string> Names => Roster.Names(_namesRequested);
 
-    private Roster Roster => _node.Roster;
+    private Roster Roster => _cluster.Roster;
 
-    private NodeSet Places(IReadOnlyList<string> names)
+    private NodeSet IndexesOf(IReadOnlyList<string> names)
     {
-        var places = NodeSet.None;
+        var indexes = NodeSet.None;
         foreach (var name in names)
         {
-            if (Roster.IndexOf(name) is >= 0 and var place)
-                places = places.With(place);
+            if (Roster.IndexOf(name) is >= 0 and var index)
+                indexes = indexes.With(index);
         }
 
-        return places;
+        return indexes;
     }
 
-    /// <summary>The longest promise that must be on disk before it is given; zero when it is, or is being written.</summary>
+    /// <summary>A grant's length must be on disk before it is given. Returns the length to write; zero if none is needed.</summary>
     public TimeSpan LongestWanted()
     {
         // Beforehand: a short lease would end while the longer one for a restart waits for this disk.
-        var longest = LeaseMath.Grant(_node.Deadtime > LeaseMath.ForRestart ? _node.Deadtime : LeaseMath.ForRestart);
-        foreach (var other in _node.Up)
+        var longest = LeaseMath.Grant(_cluster.Deadtime > LeaseMath.ForRestart ? _cluster.Deadtime : LeaseMath.ForRestart);
+        foreach (var other in _peers.Up)
         {
-            if (LeaseMath.Grant(_node.Peer(other).Last!.Lease) is var asked && asked > longest)
-                longest = asked;
+            if (LeaseMath.Grant(_peers[other].Last!.Lease) is var requested && requested > longest)
+                longest = requested;
         }
 
-        if (longest <= _longestOnDisk || longest <= _longestAsked)
+        if (longest <= _longestOnDisk || longest <= _longestRequested)
             return TimeSpan.Zero;
-        _longestAsked = longest;
+        _longestRequested = longest;
         return longest;
     }
 
-    /// <summary>The longest promise written or being written.</summary>
-    public TimeSpan Longest => _longestAsked > _longestOnDisk ? _longestAsked : _longestOnDisk;
+    /// <summary>The longest grant that is written, or being written.</summary>
+    public TimeSpan Longest => _longestRequested > _longestOnDisk ? _longestRequested : _longestOnDisk;
 
     /// <summary>
-    /// Follows the accepted view. A node that is new in it is supported only when every other node with an open promise has accepted the
-    /// same view: else it could keep a lease alive with my help while a node of my former view, on my earlier word, takes over from it.
+    /// A new member of the view gets grants only once every other node with an open grant has accepted that view. Otherwise this node
+    /// could renew its lease while a member of the former view takes over from it, relying on this node's earlier report.
     /// </summary>
-    public void Follow(View accepted, Func<int, bool> acceptedBy)
+    public void ApplyView(View accepted, Func<int, bool> acceptedBy)
     {
-        var before = Granted;
-        Granted &= accepted.Members;
-        var added = accepted.Members.Without(_node.Self) - Granted;
+        var before = Grantees;
+        Grantees &= accepted.Members;
+        var added = accepted.Members.Without(_cluster.Self) - Grantees;
         foreach (var other in added)
         {
-            if (NobodyElseIsPromised(other, accepted, acceptedBy))
-                Granted = Granted.With(other);
+            if (NoOtherGrantIsOpen(other, accepted, acceptedBy))
+                Grantees = Grantees.With(other);
         }
 
-        if (Granted != before)
-            _node.Changed = true;
+        if (Grantees != before)
+            _step.Changed = true;
     }
 
-    /// <summary>When the next promise ends that may keep a new member from being supported, or the wait of a start without memory.</summary>
-    public Instant NextRelease()
+    /// <summary>When the next grant expires that may hold a new member back, or the wait of a start without stored state ends.</summary>
+    public Instant NextExpiry()
     {
-        var next = GrantsUnknown && ForgottenUntil() > _node.Now ? ForgottenUntil() : Instant.Never;
-        foreach (var other in _node.Known.Without(_node.Self))
+        var next = GrantsUnknown && ForgottenUntil() > _step.Now ? ForgottenUntil() : Instant.Never;
+        foreach (var other in _cluster.Known.Without(_cluster.Self))
         {
-            if (PromisedUntil(other) > _node.Now && !Granted.Contains(other))
-                next = Instant.Min(next, PromisedUntil(other));
+            if (GrantedUntil(other) > _step.Now && !Grantees.Contains(other))
+                next = Instant.Min(next, GrantedUntil(other));
         }
 
         return next;
     }
 
-    private bool NobodyElseIsPromised(int added, View accepted, Func<int, bool> acceptedBy)
+    private bool NoOtherGrantIsOpen(int added, View accepted, Func<int, bool> acceptedBy)
     {
-        foreach (var other in _node.Known.Without(_node.Self).Without(added))
+        foreach (var other in _cluster.Known.Without(_cluster.Self).Without(added))
         {
-            if (PromisedUntil(other) > _node.Now && !(accepted.Members.Contains(other) && acceptedBy(other)))
+            if (GrantedUntil(other) > _step.Now && !(accepted.Members.Contains(other) && acceptedBy(other)))
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>True when the packet may be answered with support, which then is promised.</summary>
-    public bool TryGrant(int other, Heartbeat packet, Instant heardAt)
+    /// <summary>True if the packet may be granted. The grant is then recorded.</summary>
+    public bool TryGrant(int other, Heartbeat packet, Instant receivedAt)
     {
         if (packet.LeaseReleased)
             return false;
-        if (!Granted.Contains(other) || !(_namesOnDisk - Withheld).Contains(other) || !_node.Quorum.Counts(packet.Votes))
+        if (!Grantees.Contains(other) || !(_namesOnDisk - Withheld).Contains(other) || !_quorum.MayGrantTo(packet.Votes))
             return false;
-        var promise = LeaseMath.Grant(packet.Lease);
-        if (promise > _longestOnDisk)
+        var length = LeaseMath.Grant(packet.Lease);
+        if (length > _longestOnDisk)
             return false;
-        _promised[other] = _promised[other].With(packet, heardAt + promise);
+        _given[other] = _given[other].With(packet, receivedAt + length);
         return true;
     }
 
-    /// <summary>Until when this node may run groups: the latest packet that a quorum echoed with support, plus the lease.</summary>
+    /// <summary>The end of the lease: that which the latest packet granted by a quorum requested.</summary>
     public Instant LeaseEnd(bool accepted) => Lease(accepted, inView: false, ViewId.None);
 
-    /// <summary>The same from echoes given in one view alone: what a start needs.</summary>
+    /// <summary>The same from grants given in one view, which a start needs.</summary>
     public Instant LeaseEndIn(ViewId view) => Lease(accepted: true, inView: true, view);
 
     private Instant Lease(bool accepted, bool inView, ViewId view)
     {
-        var supporters = accepted ? NodeSet.Of(_node.Self) : NodeSet.None;
-        _ends[_node.Self] = _node.Sent.LeaseEnd(_node.Sent.Next - 1); // a node hears its own packets
-        foreach (var other in _node.Known.Without(_node.Self))
+        var granters = accepted ? NodeSet.Of(_cluster.Self) : NodeSet.None;
+        _ends[_cluster.Self] = _peers.Sent.LeaseEnd(_peers.Sent.Next - 1); // a node grants its own packets
+        foreach (var other in _cluster.Known.Without(_cluster.Self))
         {
-            var peer = _node.Peer(other);
-            var end = !inView ? peer.SupportedUntil : peer.SupportedView == view ? peer.SupportedInViewUntil : Instant.Past;
+            var peer = _peers[other];
+            var end = !inView ? peer.LeaseUntil : peer.GrantView == view ? peer.LeaseInViewUntil : Instant.Past;
             if (end == Instant.Past)
                 continue;
-            supporters = supporters.With(other);
+            granters = granters.With(other);
             _ends[other] = end;
         }
 
-        return _node.Quorum.LatestWithQuorum(supporters, _ends);
+        return _quorum.LatestWithQuorum(granters, _ends);
     }
 }

@@ -1,12 +1,13 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Replication;
 
 /// <summary>Decides what this node writes into a disk's record, from what DRBD shows here. docs/protocol.md has the argument.</summary>
-internal sealed class LocalReplica(NodeContext node, ViewAgreement views, ReplicaRegister register)
+internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, PeerTable peers, ViewAgreement views, ReplicaRegister register)
 {
     /// <summary>A waiting handler repeats its request twice a second.</summary>
     private static readonly TimeSpan RequestLifetime = TimeSpan.FromSeconds(5);
@@ -17,7 +18,7 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
 
     public ReplicaRegister Register => register;
 
-    private string Self => node.Name(node.Self);
+    private string Self => cluster.Name(cluster.Self);
 
     private ReplicaState State => _latest.State;
 
@@ -38,23 +39,23 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
             Write(disk, [Self]);
     }
 
-    public void Work(ReplicatedDisk disk)
+    public void Advance(ReplicatedDisk disk)
     {
-        var writesAlone = !State.InSync && (State.Primary || node.Now < _askedAt + RequestLifetime);
+        var writesAlone = !State.InSync && (State.Primary || step.Now < _askedAt + RequestLifetime);
         var obstacle = !register.CanWrite || register.Read().Term > views.Accepted.Id.Term ? ReplicaObstacle.NoMajority
             : writesAlone ? ExcludePeers(disk)
             : IncludeAll(disk);
         var granted = writesAlone && obstacle == ReplicaObstacle.None ? _askedAt : Instant.Past;
         var status = new ReplicaStatus(register.Read(), obstacle, granted);
         if (status != _reported)
-            node.Effects.Add(_reported = status);
+            step.Effects.Add(_reported = status);
     }
 
     /// <summary>A secondary learns late that its link is down, so it ends no exclusion that another node has recorded.</summary>
     private ReplicaObstacle IncludeAll(ReplicatedDisk disk)
     {
         var record = register.Read();
-        var mayWrite = State.Primary || record.Writer == Self || !node.Topology.Nodes.Any(n => n.Name == record.Writer)
+        var mayWrite = State.Primary || record.Writer == Self || !cluster.Topology.Nodes.Any(n => n.Name == record.Writer)
             || !disk.Nodes.Any(record.Excludes);
         var hasRead = AreMembers(disk.Nodes) || (record.Current.Count > 0 && register.IsKnownToMajority);
         if (State.InSync && IsFresh && mayWrite && hasRead)
@@ -97,14 +98,14 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
     };
 
     private bool AreMembers(IEnumerable<string> names) =>
-        names.All(name => node.Roster.IndexOf(name) is >= 0 and var index && views.Accepted.Members.Contains(index));
+        names.All(name => cluster.Roster.IndexOf(name) is >= 0 and var index && views.Accepted.Members.Contains(index));
 
     private bool IsPrimaryElsewhere(ReplicatedDisk disk)
     {
-        foreach (var member in views.Accepted.Members.Without(node.Self))
+        foreach (var member in views.Accepted.Members.Without(cluster.Self))
         {
-            var peer = node.Peer(member);
-            if (disk.RoleGroups.Any(group => peer.WordOf(group)?.State is not (null or GroupState.Stopped or GroupState.Failed)))
+            var peer = peers[member];
+            if (disk.RoleGroups.Any(group => peer.ReportOf(group)?.State is not (null or GroupState.Stopped or GroupState.Failed)))
                 return true;
         }
 
@@ -123,8 +124,8 @@ internal sealed class LocalReplica(NodeContext node, ViewAgreement views, Replic
         var (group, resource) = (("group", disk.Group), ("resource", disk.Resource.Name));
         var stale = string.Join(", ", disk.Nodes.Where(register.Record.Excludes));
         if (!unchanged && stale.Length > 0)
-            node.Emit(EventKind.ReplicaStale, EventSeverity.Warning, group, resource, ("nodes", stale));
+            step.Emit(EventKind.ReplicaStale, EventSeverity.Warning, group, resource, ("nodes", stale));
         else if (!unchanged && disk.Nodes.Any(before.Excludes))
-            node.Emit(EventKind.ReplicaInSync, EventSeverity.Info, group, resource);
+            step.Emit(EventKind.ReplicaInSync, EventSeverity.Info, group, resource);
     }
 }

@@ -1,5 +1,8 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Replication;
 
@@ -7,14 +10,15 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// One disk's record, replicated through heartbeats. As in Paxos, a view's term is the ballot: a node writes only in an installed view,
 /// so it has first read what a majority stored in earlier ones.
 /// </summary>
-internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, ReplicaRecord onDisk)
+internal sealed class ReplicaRegister(
+    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, ReplicaRecord onDisk)
 {
     public ReplicaRecord Record { get; private set; } = onDisk;
 
     public ReplicaRecord OnDisk { get; set; } = onDisk;
 
     /// <summary>When this node last wrote or adopted a record.</summary>
-    public Instant ChangedAt { get; private set; } = node.Now;
+    public Instant ChangedAt { get; private set; } = step.Now;
 
     public ReplicaEntry Entry => new(Record, Record == OnDisk);
 
@@ -36,9 +40,9 @@ internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, Rep
     {
         get
         {
-            foreach (var other in node.Nodes.Without(node.Self))
+            foreach (var other in cluster.Nodes.Without(cluster.Self))
             {
-                if (node.Peer(other).Last is not null && EntryOf(other) is null)
+                if (peers[other].Last is not null && EntryOf(other) is null)
                     return true;
             }
 
@@ -49,7 +53,7 @@ internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, Rep
     /// <summary>A node without a record adopts only one of its own view, whose writer has read a majority.</summary>
     public void AdoptLatest()
     {
-        foreach (var other in node.Up)
+        foreach (var other in peers.Up)
         {
             if (EntryOf(other) is { Record: var theirs } && theirs.IsLaterThan(Record)
                 && (Record.Term > 0 || theirs.Term == views.Accepted.Id.Term))
@@ -61,7 +65,7 @@ internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, Rep
     public ReplicaRecord Read()
     {
         var latest = Record;
-        foreach (var member in views.Accepted.Members & node.Up)
+        foreach (var member in views.Accepted.Members & peers.Up)
         {
             if (EntryOf(member) is { Record: var theirs } && theirs.IsLaterThan(latest))
                 latest = theirs;
@@ -71,19 +75,19 @@ internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, Rep
     }
 
     public void Write(IReadOnlyList<string> current) =>
-        Set(new ReplicaRecord(Record.Disk, views.Accepted.Id.Term, Read().Number + 1, node.Name(node.Self), current));
+        Set(new ReplicaRecord(Record.Disk, views.Accepted.Id.Term, Read().Number + 1, cluster.Name(cluster.Self), current));
 
-    private void Set(ReplicaRecord record) => (Record, ChangedAt, node.Changed) = (record, node.Now, true);
+    private void Set(ReplicaRecord record) => (Record, ChangedAt, step.Changed) = (record, step.Now, true);
 
     private bool IsMajority(NodeSet nodes) =>
-        node.Quorum.Quorate(nodes) && node.Quorum.Counted.TrueForAll(rule => 2 * rule.Votes(nodes) > rule.Total);
+        quorum.Quorate(nodes) && quorum.Counted.TrueForAll(rule => 2 * rule.Votes(nodes) > rule.Total);
 
     private NodeSet Members(Func<ReplicaEntry, bool> matches)
     {
         var found = NodeSet.None;
         foreach (var member in views.Accepted.Members)
         {
-            if ((member == node.Self ? Entry : EntryOf(member)) is { } entry && matches(entry))
+            if ((member == cluster.Self ? Entry : EntryOf(member)) is { } entry && matches(entry))
                 found = found.With(member);
         }
 
@@ -92,7 +96,7 @@ internal sealed class ReplicaRegister(NodeContext node, ViewAgreement views, Rep
 
     private ReplicaEntry? EntryOf(int other)
     {
-        foreach (var entry in node.Peer(other).Last?.Replicas ?? [])
+        foreach (var entry in peers[other].Last?.Replicas ?? [])
         {
             if (entry.Record.Disk == Record.Disk)
                 return entry;

@@ -2,23 +2,31 @@ using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 
 namespace ClusterPortal.Agent.Core.Replication;
 
 /// <summary>The records of all replicated disks on this node. Every voter keeps them, also one that has no copy.</summary>
 internal sealed class Replicas
 {
-    private readonly NodeContext _node;
+    private readonly StepContext _step;
+    private readonly ClusterConfig _cluster;
+    private readonly PeerTable _peers;
+    private readonly Electorate _quorum;
     private readonly ViewAgreement _views;
     private readonly SortedDictionary<string, LocalReplica> _replicas = new(StringComparer.Ordinal);
     private IReadOnlyList<ReplicatedDisk> _disks = [];
 
-    public Replicas(NodeContext node, ViewAgreement views, IReadOnlyList<ReplicaRecord> onDisk)
+    public Replicas(
+        StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views,
+        IReadOnlyList<ReplicaRecord> onDisk)
     {
-        (_node, _views, ToStore) = (node, views, onDisk);
+        (_step, _cluster, _peers, _quorum) = (step, cluster, peers, quorum);
+        (_views, ToStore) = (views, onDisk);
         foreach (var record in onDisk)
             Add(record);
-        Follow();
+        ApplyRevision();
     }
 
     /// <summary>For heartbeats, by name.</summary>
@@ -27,9 +35,9 @@ internal sealed class Replicas
     public IReadOnlyList<ReplicaRecord> ToStore { get; private set; }
 
     /// <summary>A removed disk's record is kept while there is room, because a rollback may bring the disk back.</summary>
-    public void Follow()
+    public void ApplyRevision()
     {
-        _disks = ReplicatedDisk.In(_node.Topology);
+        _disks = ReplicatedDisk.In(_cluster.Topology);
         foreach (var disk in _disks.Where(disk => !_replicas.ContainsKey(disk.Name)))
             Add(ReplicaRecord.None(disk.Name));
         var removed = _replicas.Keys.Except(_disks.Select(disk => disk.Name), StringComparer.Ordinal);
@@ -56,14 +64,14 @@ internal sealed class Replicas
     }
 
     /// <summary>True when <see cref="ToStore"/> has changed and must be written.</summary>
-    public bool Work()
+    public bool Advance()
     {
         if (_replicas.Count == 0)
             return false;
         foreach (var replica in _replicas.Values)
             replica.Register.AdoptLatest();
         foreach (var disk in _disks)
-            _replicas[disk.Name].Work(disk);
+            _replicas[disk.Name].Advance(disk);
         Publish();
         var records = Entries.Select(entry => entry.Record).Where(record => record.Term > 0);
         if (records.SequenceEqual(ToStore))
@@ -72,8 +80,11 @@ internal sealed class Replicas
         return true;
     }
 
-    private void Add(ReplicaRecord record) =>
-        _replicas[record.Disk] = new LocalReplica(_node, _views, new ReplicaRegister(_node, _views, record));
+    private void Add(ReplicaRecord record)
+    {
+        var register = new ReplicaRegister(_step, _cluster, _peers, _quorum, _views, record);
+        _replicas[record.Disk] = new LocalReplica(_step, _cluster, _peers, _views, register);
+    }
 
     private void Publish()
     {
@@ -81,6 +92,6 @@ internal sealed class Replicas
         if (entries.SequenceEqual(Entries))
             return;
         Entries = [.. entries];
-        _node.Changed = true;
+        _step.Changed = true;
     }
 }

@@ -1,22 +1,26 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Shutdown;
 
 /// <summary>
-/// The handover of an agent that was asked to stop. It is a standby that ends: the node stays a member for as long as resources are being
-/// stopped, and gives up on anything else after <see cref="Patience"/>.
+/// The shutdown of an agent: a standby, followed by its exit. The node stays a member for as long as resources are being stopped, and
+/// waits for anything else for <see cref="Timeout"/>.
 /// </summary>
-internal sealed class Departure(NodeContext node, ViewAgreement views, LocalGroups groups, Coordinator coordinator)
+internal sealed class Departure(
+    StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, ViewAgreement views, LocalGroups groups,
+    GroupControl control, Coordinator coordinator)
 {
     /// <summary>For the order to stop, and for the start on another node.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    private Instant _patientUntil;
+    private Instant _waitsUntil;
     private Instant _giveUpAt = Instant.Never;
     private bool _wasBusy;
 
@@ -24,7 +28,7 @@ internal sealed class Departure(NodeContext node, ViewAgreement views, LocalGrou
 
     public bool Done { get; private set; }
 
-    public Instant NextDeadline => !UnderWay ? Instant.Never : _wasBusy ? _giveUpAt : Instant.Min(_patientUntil, _giveUpAt);
+    public Instant NextDeadline => !UnderWay ? Instant.Never : _wasBusy ? _giveUpAt : Instant.Min(_waitsUntil, _giveUpAt);
 
     private bool UnderWay => Begun && !Done;
 
@@ -32,30 +36,31 @@ internal sealed class Departure(NodeContext node, ViewAgreement views, LocalGrou
     {
         if (Begun)
             return;
-        node.Standby = true;
-        node.Changed = true;
-        _patientUntil = node.Now + Patience;
-        var resources = node.Topology.Groups.SelectMany(group => group.Resources).Union(groups.All.SelectMany(group => group.Resources));
-        _giveUpAt = node.Now + (Patience * 4) + TimeSpan.FromMilliseconds(resources.Sum(LongestMs));
-        groups.StopBlocked("agent-stopping");
-        if (!views.Installed || node.Maintenance)
-            groups.StopAll("agent-stopping");
+        self.Standby = true;
+        step.Changed = true;
+        _waitsUntil = step.Now + Timeout;
+        var resources = cluster.Topology.Groups.SelectMany(group => group.Resources)
+            .Union(groups.All.SelectMany(group => group.Resources));
+        _giveUpAt = step.Now + (Timeout * 4) + TimeSpan.FromMilliseconds(resources.Sum(LongestMs));
+        control.StopBlocked(StopReason.Shutdown);
+        if (!views.Installed || cluster.Maintenance)
+            control.StopAll(StopReason.Shutdown);
     }
 
-    public void Work()
+    public void Advance()
     {
         if (!UnderWay)
             return;
         if (_wasBusy)
-            _patientUntil = node.Now + Patience;
-        var impatient = node.Now >= _patientUntil;
-        if (impatient || !views.Installed || node.Maintenance)
-            groups.StopAll("agent-stopping");
+            _waitsUntil = step.Now + Timeout;
+        var timedOut = step.Now >= _waitsUntil;
+        if (timedOut || !views.Installed || cluster.Maintenance)
+            control.StopAll(StopReason.Shutdown);
         _wasBusy = groups.AnyInTransition || AnotherStops();
-        if (node.Now < _giveUpAt && (_wasBusy || (!impatient && (!groups.AllStopped || StartsElsewhere()))))
+        if (step.Now < _giveUpAt && (_wasBusy || (!timedOut && (!groups.AllStopped || coordinator.HasPendingStarts))))
             return;
         Done = true;
-        node.Changed = true;
+        step.Changed = true;
     }
 
     /// <summary>A start that is under way and then the stop, each with the status calls around it.</summary>
@@ -64,21 +69,18 @@ internal sealed class Departure(NodeContext node, ViewAgreement views, LocalGrou
             + (resource is VmResource { AllowMigrate: true } machine ? machine.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0);
 
     /// <summary>
-    /// What stops elsewhere may have to go before a group here. And a node that is handing over too may need this one's vote: without a
-    /// lease its watchdog would reset it in the middle of the stop.
+    /// A group that stops elsewhere may have to go before one here. And a peer that shuts down too may need this node's vote: without a
+    /// lease, its watchdog would reset it in the middle of the stop.
     /// </summary>
     private bool AnotherStops()
     {
-        foreach (var other in node.Up)
+        foreach (var other in peers.Up)
         {
-            var last = node.Peer(other).Last!;
-            if ((last.Standby || !groups.AllStopped) && last.Groups.Any(word => word.State == GroupState.Stopping))
+            var last = peers[other].Last!;
+            if ((last.Standby || !groups.AllStopped) && last.Groups.Any(report => report.State == GroupState.Stopping))
                 return true;
         }
 
         return false;
     }
-
-    private bool StartsElsewhere() => views.Coordinates && views.Installed
-        && coordinator.Placements.Any(placement => placement.Target is not null && placement.WaitingFor is not (null or "maintenance"));
 }

@@ -1,7 +1,9 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Shutdown;
@@ -10,7 +12,9 @@ namespace ClusterPortal.Agent.Core.Shutdown;
 /// A node that cannot store a higher term keeps its whole partition from installing a view. If the others can do without it, it leaves
 /// as an agent does that shuts down, and then stays silent. Only a new incarnation returns, because others rely on the shutdown notice.
 /// </summary>
-internal sealed class Withdrawal(NodeContext node, ViewAgreement views, LocalGroups groups, Departure departure)
+internal sealed class Withdrawal(
+    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, LocalGroups groups,
+    Departure departure)
 {
     private static readonly TimeSpan ClassDelay = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan RankDelay = TimeSpan.FromMilliseconds(250);
@@ -25,22 +29,22 @@ internal sealed class Withdrawal(NodeContext node, ViewAgreement views, LocalGro
     /// <summary>It has stopped what it could, and takes part in no view any more.</summary>
     public bool Done => _silentFrom != Instant.Never;
 
-    public bool Silent => node.Now >= _silentFrom;
+    public bool Silent => step.Now >= _silentFrom;
 
-    public Instant NextDeadline => !_begun && _dueAt > node.Now ? _dueAt : Instant.Never;
+    public Instant NextDeadline => !_begun && _dueAt > step.Now ? _dueAt : Instant.Never;
 
     /// <param name="standby">An operator wants nothing to run here.</param>
     public void Consider(NodeSet partition, bool standby)
     {
         if (departure.Begun)
             return;
-        _blockedSince = views.WaitsForDisk(partition) ? Instant.Min(_blockedSince, node.Now) : Instant.Never;
+        _blockedSince = views.WaitsForDisk(partition) ? Instant.Min(_blockedSince, step.Now) : Instant.Never;
         _dueAt = DiskFails && _blockedSince != Instant.Never ? _blockedSince + Delay(partition) : Instant.Never;
-        var others = partition.Without(node.Self);
-        if (node.Now < _dueAt || !node.Quorum.Quorate(others) || !groups.All.All(group => MayStop(group, others, standby)))
+        var others = partition.Without(cluster.Self);
+        if (step.Now < _dueAt || !quorum.Quorate(others) || !groups.All.All(group => MayStop(group, others, standby)))
             return;
         _begun = true;
-        node.Emit(EventKind.NodeWithdrawn, EventSeverity.Error);
+        step.Emit(EventKind.NodeWithdrawn, EventSeverity.Error);
         departure.Begin();
     }
 
@@ -49,7 +53,7 @@ internal sealed class Withdrawal(NodeContext node, ViewAgreement views, LocalGro
     {
         if (!_begun || !departure.Done || Done)
             return false;
-        _silentFrom = node.Now + (node.Keepalive * 2);
+        _silentFrom = step.Now + (cluster.Keepalive * 2);
         views.Resign();
         return true;
     }
@@ -61,7 +65,7 @@ internal sealed class Withdrawal(NodeContext node, ViewAgreement views, LocalGro
     private TimeSpan Delay(NodeSet partition)
     {
         var rank = 0;
-        for (var rest = partition; node.First(rest) != node.Self; rest = rest.Without(node.First(rest)))
+        for (var rest = partition; cluster.Best(rest) != cluster.Self; rest = rest.Without(cluster.Best(rest)))
             rank++;
         return views.Accepted.Id.IsNone && groups.Running == 0
             ? TimeSpan.Zero
@@ -70,18 +74,18 @@ internal sealed class Withdrawal(NodeContext node, ViewAgreement views, LocalGro
 
     private bool MayStop(LocalGroup group, NodeSet others, bool standby)
     {
-        if (group.Idle || node.Group(group.Name) is not { } declared)
+        if (group.Idle || cluster.Group(group.Name) is not { } declared)
             return true;
-        if (node.Maintenance || declared.Unmanaged == true || group.State == GroupState.Blocked)
+        if (cluster.Maintenance || declared.Unmanaged == true || group.State == GroupState.Blocked)
             return false; // it would not stop, and the others would have to fence this node
         if (standby || declared.OnEveryMember)
             return true;
         foreach (var other in others)
         {
-            var (peer, word) = (node.Peer(other), node.Peer(other).WordOf(group.Name) ?? default);
-            if (Obstacles.IsCandidate(node.Topology, declared, node.Name(other)) && !peer.Last!.Standby
-                && node.Declared(other) is { Standby: false, Maintenance: false }
-                && !word.Eligibility.RulesOut && word.FailCount < Math.Max(1, declared.MigrationThreshold))
+            var (peer, report) = (peers[other], peers[other].ReportOf(group.Name) ?? default);
+            if (Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(other)) && !peer.Last!.Standby
+                && cluster.Declared(other) is { Standby: false, Maintenance: false }
+                && !report.Eligibility.RulesOut && report.FailCount < Math.Max(1, declared.MigrationThreshold))
                 return true;
         }
 

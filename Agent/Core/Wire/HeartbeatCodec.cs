@@ -4,8 +4,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Wire;
 
 /// <summary>
-/// Heartbeats as bytes: docs/wire.md has the layout. Each packet has exactly one form for a given order of the sender's roster. Decoding
-/// never throws: what is not a packet is refused with a word.
+/// Encodes and decodes heartbeats; docs/wire.md has the layout. Each packet has exactly one form for a given order of the sender's roster.
+/// Decoding never throws: an invalid packet is refused with a reason.
 /// </summary>
 public static class HeartbeatCodec
 {
@@ -27,7 +27,7 @@ public static class HeartbeatCodec
     /// </summary>
     public const int MaxLength = 61_440;
 
-    /// <summary>Leases, promises and ages are not longer.</summary>
+    /// <summary>The limit for leases, grants and ages.</summary>
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(31);
 
     /// <summary>Ended in the middle.</summary>
@@ -54,14 +54,15 @@ public static class HeartbeatCodec
         ArgumentNullException.ThrowIfNull(roster);
         if (destination.Length < MaxLength)
             throw new ArgumentException($"A heartbeat may need {MaxLength} bytes, not {destination.Length}.", nameof(destination));
-        if (packet.Groups.Length > MaxGroups || packet.Orders.Length > MaxGroups || packet.Echoes.Length > MaxNodes || packet.OpenGrants.Length > MaxNodes)
+        if (packet.Groups.Length > MaxGroups || packet.Orders.Length > MaxGroups || packet.Echoes.Length > MaxNodes
+            || packet.OpenGrants.Length > MaxNodes)
             throw new ArgumentException($"A heartbeat speaks of at most {MaxNodes} nodes and {MaxGroups} groups.", nameof(packet));
         return new HeartbeatEncoder(packet, roster, destination).Encode();
     }
 
     /// <summary>
-    /// Null, and the reason: truncated, oversized, version, malformed, unknown-sender. Nodes unknown here are left out of sets and lists; a
-    /// view that names one is <see cref="View.None"/>: nobody agrees to what he does not understand.
+    /// Null, and the reason: truncated, oversized, version, malformed, unknown-sender. Unknown nodes are left out of sets and lists. A
+    /// view that names one becomes <see cref="View.None"/>, so that it cannot be accepted.
     /// </summary>
     public static Heartbeat? Decode(ReadOnlySpan<byte> bytes, Roster roster, out string? refusal)
     {

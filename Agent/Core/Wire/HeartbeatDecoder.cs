@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
@@ -10,40 +9,27 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
     private WireReader _reader = new(bytes);
-    private RosterTable _indexes;
-    private int _nodes;
-
-    /// <summary>Places of the table that something spoke of. All must be: a name for nothing has no place in a packet.</summary>
-    private ulong _used = 1;
-
-    private TimeSpan _longestPromise;
-    private List<MoveEntry>? _moves;
-    private List<FenceEntry>? _fenced;
-    private NodeSet _polls;
-    private uint _boot;
-    private ImmutableArray<ReplicaEntry> _replicas = [];
-    private int _release;
+    private NodeTableReader _nodes;
     private Range _sequence;
     private Range _fresh;
     private ulong _freshPlaces;
-    private List<string>? _strangers;
 
     /// <summary>Of the packet that was read.</summary>
-    public readonly PacketLayout Layout => new(_indexes, _nodes, _sequence, _fresh, _freshPlaces);
+    public readonly PacketLayout Layout => new(_nodes.Indexes, _nodes.Count, _sequence, _fresh, _freshPlaces);
 
     /// <summary>
-    /// The short way for a packet that has the bytes of an earlier one but for its sequence, echoes and promises; null when it is no such packet.
+    /// The fast path for a packet that differs from an earlier one only in its sequence, echoes and open grants; null for any other.
     /// </summary>
     public Heartbeat? DecodeLike(Heartbeat earlier, ReadOnlySpan<byte> earlierBytes, in PacketLayout layout)
     {
-        (_indexes, _nodes) = (layout.Indexes, layout.Nodes);
+        _nodes = new NodeTableReader(layout.Indexes, layout.Nodes);
         _reader.Expect(earlierBytes[..layout.Sequence.Start]);
         var sequence = Sequence();
         _reader.Expect(earlierBytes[layout.Sequence.End..layout.Fresh.Start]);
-        var (echoes, promises) = Fresh();
+        var (echoes, grants) = Fresh();
         _reader.Expect(earlierBytes[layout.Fresh.End..]);
         return _reader.Refusal is null && _reader.AtEnd && _freshPlaces == layout.FreshPlaces
-            ? earlier with { Sequence = sequence, Echoes = echoes, OpenGrants = promises }
+            ? earlier with { Sequence = sequence, Echoes = echoes, OpenGrants = grants }
             : null;
     }
 
@@ -51,146 +37,14 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     {
         if (_reader.Byte() != HeartbeatCodec.Version)
             _reader.Refuse(HeartbeatCodec.OtherVersion);
-        NodeTable();
+        _nodes.Read(ref _reader, _bytes, roster);
         var packet = _reader.Refusal is null ? Body() : null;
         if (!_reader.AtEnd)
             _reader.Refuse(HeartbeatCodec.Malformed);
-        if (_indexes[0] < 0)
+        if (_nodes[0] < 0)
             _reader.Refuse(HeartbeatCodec.UnknownSender);
         refusal = _reader.Refusal;
         return refusal is null ? packet : null;
-    }
-
-    /// <summary>What was added since the first version stands behind the rest, by tag in rising order, each with its length: unknown ones are passed over.</summary>
-    private void Additions(List<GroupEntry> groups)
-    {
-        var last = 0;
-        while (_reader.Refusal is null && !_reader.AtEnd)
-        {
-            var tag = _reader.Byte();
-            if (tag <= last)
-                _reader.Refuse(HeartbeatCodec.Malformed);
-            last = tag;
-            var length = (int)_reader.Number(HeartbeatCodec.MaxLength);
-            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes)
-                _reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
-            var end = _reader.Position + length;
-            switch (tag)
-            {
-                case HeartbeatAdditions.LongestGrant: _longestPromise = _reader.Duration(); break;
-                case HeartbeatAdditions.Moves: Moves(groups, end); break;
-                case HeartbeatAdditions.Fenced: Fenced(end); break;
-                case HeartbeatAdditions.Polls: _polls = Known(_reader.Mask(_nodes)); break;
-                case HeartbeatAdditions.Boot: _boot = (uint)_reader.Number(uint.MaxValue); break;
-                case HeartbeatAdditions.Release: _release = _reader.Below(ReleaseFlags.Known + 1); break;
-                case HeartbeatAdditions.Conditions: Conditions(groups, end); break;
-                case HeartbeatAdditions.Migrations: Migrations(groups, end); break;
-                case HeartbeatAdditions.Replicas: _replicas = ReplicaCodec.Read(ref _reader, end); break;
-                case HeartbeatAdditions.Probes: Probes(groups, end); break;
-                default: _reader.Take(length); break;
-            }
-
-            if (_reader.Position != end)
-                _reader.Refuse(HeartbeatCodec.Malformed);
-        }
-    }
-
-    private void Moves(List<GroupEntry> groups, int end)
-    {
-        _moves = [];
-        var seen = default(GroupSet);
-        while (_reader.Refusal is null && _reader.Position < end)
-        {
-            var group = _reader.Below(groups.Count);
-            if (!seen.Add(group))
-                _reader.Refuse(HeartbeatCodec.Malformed);
-            var number = _reader.Number();
-            if (Target(out var target) && _reader.Refusal is null)
-                _moves.Add(new MoveEntry(groups[group].Group, number, target));
-        }
-    }
-
-    private void Conditions(List<GroupEntry> groups, int end)
-    {
-        for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
-        {
-            var group = _reader.Below(groups.Count);
-            var state = (EligibilityState)_reader.Below((int)EligibilityState.Settling + 1);
-            var zigzag = (int)_reader.Number(2 * Eligibility.MostWeight);
-            var eligibility = new Eligibility(state, (zigzag >> 1) ^ -(zigzag & 1), (int)_reader.Number(Eligibility.MostCause));
-            if (group <= last || eligibility == default)
-                _reader.Refuse(HeartbeatCodec.Malformed);
-            if (_reader.Refusal is null)
-                groups[group] = groups[group] with { Eligibility = eligibility };
-            last = group;
-        }
-    }
-
-    private void Probes(List<GroupEntry> groups, int end)
-    {
-        for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
-        {
-            var group = _reader.Below(groups.Count);
-            var state = (ProbeState)_reader.Below((int)ProbeState.Pending + 1);
-            var probe = new ProbeEntry(state, (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(ProbeEntry.AllCopies));
-            if (group <= last || probe == default)
-                _reader.Refuse(HeartbeatCodec.Malformed);
-            if (_reader.Refusal is null)
-                groups[group] = groups[group] with { Probe = probe };
-            last = group;
-        }
-    }
-
-    private void Migrations(List<GroupEntry> groups, int end)
-    {
-        for (var last = -1; _reader.Refusal is null && _reader.Position < end;)
-        {
-            var group = _reader.Below(groups.Count);
-            var migration =
-                new MigrationEntry((MigrationState)_reader.Below((int)MigrationState.Failed + 1), (uint)_reader.Number(uint.MaxValue));
-            if (group <= last || migration.State == MigrationState.None)
-                _reader.Refuse(HeartbeatCodec.Malformed);
-            if (_reader.Refusal is null)
-                groups[group] = groups[group] with { Migration = migration };
-            last = group;
-        }
-    }
-
-    private void Fenced(int end)
-    {
-        _fenced = [];
-        ulong seen = 0;
-        while (_reader.Refusal is null && _reader.Position < end)
-        {
-            var word = new FenceEntry(NewPlace(ref seen), _reader.Fixed(), _reader.Below(2) == 1, _reader.Duration());
-            if (word.Node >= 0)
-                _fenced.Add(word);
-        }
-    }
-
-    private readonly ulong AllPlaces => _nodes == 64 ? ulong.MaxValue : (1UL << _nodes) - 1;
-
-    private void NodeTable()
-    {
-        var count = _reader.Byte();
-        if (count is 0 or > HeartbeatCodec.MaxNodes)
-            _reader.Refuse(HeartbeatCodec.Malformed);
-        Span<int> starts = stackalloc int[HeartbeatCodec.MaxNodes];
-        Span<int> lengths = stackalloc int[HeartbeatCodec.MaxNodes];
-        for (; _nodes < count && _reader.Refusal is null; _nodes++)
-        {
-            var name = _reader.Name();
-            (starts[_nodes], lengths[_nodes]) = (_reader.Position - name.Length, name.Length);
-            for (var i = 0; i < _nodes; i++)
-            {
-                if (_bytes.Slice(starts[i], lengths[i]).SequenceEqual(name))
-                    _reader.Refuse(HeartbeatCodec.Malformed);
-            }
-
-            _indexes[_nodes] = (sbyte)roster.IndexOf(name);
-            if (_indexes[_nodes] < 0)
-                (_strangers ??= []).Add(Encoding.UTF8.GetString(name));
-        }
     }
 
     private Heartbeat Body()
@@ -202,8 +56,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var revisionHash = _reader.Fixed();
         var lease = _reader.Duration();
         var highestTerm = _reader.Number();
-        var up = Known(_reader.Mask(_nodes));
-        var partition = Known(_reader.Mask(_nodes));
+        var up = _nodes.Nodes(ref _reader);
+        var partition = _nodes.Nodes(ref _reader);
         var pingScore = _reader.FixedShort();
         var watchdog = (flags & HeartbeatFlags.Watchdog) != 0 ? _reader.Duration() : TimeSpan.Zero;
         if ((flags & HeartbeatFlags.Watchdog) != 0 && watchdog == TimeSpan.Zero)
@@ -213,15 +67,15 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var proposed = (flags & HeartbeatFlags.SameView) != 0 ? accepted : ReadView();
         if ((flags & HeartbeatFlags.SameView) == 0 && proposed == accepted)
             _reader.Refuse(HeartbeatCodec.Malformed);
-        var (echoes, promises) = Fresh();
+        var (echoes, grants) = Fresh();
         var groups = Groups();
         var orders = Orders(groups);
-        if (_used != AllPlaces) // before the additions, which an older agent passes over
+        if (!_nodes.AllUsed) // before the additions, which an older agent passes over
             _reader.Refuse(HeartbeatCodec.Malformed);
-        Additions(groups);
+        var additions = AdditionsCodec.Read(ref _reader, ref _nodes, groups);
         return new Heartbeat
         {
-            Sender = _indexes[0],
+            Sender = _nodes[0],
             Incarnation = incarnation,
             Sequence = sequence,
             Revision = revision,
@@ -241,18 +95,18 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Votes = votes,
             PingScore = pingScore,
             Echoes = echoes,
-            OpenGrants = promises,
-            LeaseReleased = (_release & ReleaseFlags.Released) != 0,
-            AcceptsRelease = (_release & ReleaseFlags.Accepts) != 0,
+            OpenGrants = grants,
+            LeaseReleased = additions.LeaseReleased,
+            AcceptsRelease = additions.AcceptsRelease,
             Groups = [.. groups],
             Orders = [.. orders],
-            LongestGrant = _longestPromise,
-            Moves = _moves?.ToImmutableArray() ?? [],
-            Fenced = _fenced?.ToImmutableArray() ?? [],
-            Polls = _polls,
-            Boot = _boot,
-            Replicas = _replicas,
-            UnknownNodes = _strangers?.ToImmutableArray() ?? [],
+            LongestGrant = additions.LongestGrant,
+            Moves = additions.Moves,
+            Fenced = additions.Fenced,
+            Polls = additions.Polls,
+            Boot = additions.Boot,
+            Replicas = additions.Replicas,
+            UnknownNodes = _nodes.Unknown,
         };
     }
 
@@ -265,9 +119,9 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
 
     private (ImmutableArray<Echo> Echoes, ImmutableArray<OpenGrant> OpenGrants) Fresh()
     {
-        var (start, echoes, promises) = (_reader.Position, Echoes(), OpenGrants());
+        var (start, echoes, grants) = (_reader.Position, Echoes(), OpenGrants());
         _fresh = start.._reader.Position;
-        return (echoes, promises);
+        return (echoes, grants);
     }
 
     private VoteState Votes()
@@ -283,22 +137,21 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     {
         var revision = (long)_reader.Number(long.MaxValue);
         var traits = (QuorumTraits)_reader.Below(8);
-        var elsewhere = (int)_reader.Number(1_000_000);
-        var places = _reader.Mask(_nodes);
-        _used |= places;
-        var voters = new List<(int, int)>(_nodes);
-        foreach (var place in new NodeSet(places))
+        var unknownVotes = (int)_reader.Number(1_000_000);
+        var places = _nodes.Places(ref _reader);
+        var voters = new List<(int, int)>(_nodes.Count);
+        foreach (var place in places)
         {
             var votes = (int)_reader.Number(1_000);
             if (votes == 0)
                 _reader.Refuse(HeartbeatCodec.Malformed);
-            if (_indexes[place] >= 0)
-                voters.Add((_indexes[place], votes));
+            if (_nodes[place] >= 0)
+                voters.Add((_nodes[place], votes));
             else
-                elsewhere += votes;
+                unknownVotes += votes;
         }
 
-        return new QuorumRule(revision, traits, elsewhere, voters);
+        return new QuorumRule(revision, traits, unknownVotes, voters);
     }
 
     /// <summary>In places of the table.</summary>
@@ -307,46 +160,19 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var term = _reader.Number();
         if (term == 0)
             return View.None;
-        var proposer = _reader.Below(_nodes);
-        _used |= 1UL << proposer;
+        var proposer = _nodes.Place(ref _reader);
         var id = new ViewId(term, proposer, _reader.Fixed());
-        var members = _reader.Mask(_nodes);
-        _used |= members;
-        return new View(id, new NodeSet(members));
+        return new View(id, _nodes.Places(ref _reader));
     }
 
     private View Known(View places)
     {
         if (places.Id.IsNone)
             return View.None;
-        var members = Known(places.Members.Bits);
-        return _indexes[places.Id.Proposer] < 0 || members.Count != places.Members.Count
+        var members = _nodes.Known(places.Members);
+        return _nodes[places.Id.Proposer] < 0 || members.Count != places.Members.Count
             ? View.None
-            : new View(places.Id with { Proposer = _indexes[places.Id.Proposer] }, members);
-    }
-
-    private NodeSet Known(ulong places)
-    {
-        _used |= places;
-        var set = NodeSet.None;
-        foreach (var place in new NodeSet(places))
-        {
-            if (_indexes[place] >= 0)
-                set = set.With(_indexes[place]);
-        }
-
-        return set;
-    }
-
-    /// <summary>A node of the table that this list has not named yet.</summary>
-    private int NewPlace(ref ulong seen)
-    {
-        var place = _reader.Below(_nodes);
-        if ((seen >> place & 1) != 0)
-            _reader.Refuse(HeartbeatCodec.Malformed);
-        seen |= 1UL << place;
-        _used |= 1UL << place;
-        return _indexes[place];
+            : new View(places.Id with { Proposer = _nodes[places.Id.Proposer] }, members);
     }
 
     private ImmutableArray<Echo> Echoes()
@@ -357,7 +183,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         ulong seen = 0;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
-            var peer = NewPlace(ref seen);
+            var peer = _nodes.DistinctNode(ref _reader, ref seen);
             var echo = new Echo(peer, _reader.Fixed(), _reader.Number(), _reader.Below(2) == 1, _reader.Duration(), _reader.Byte());
             if (peer >= 0)
                 echoes[known++] = echo;
@@ -370,18 +196,18 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
     private ImmutableArray<OpenGrant> OpenGrants()
     {
         var count = _reader.Below(HeartbeatCodec.MaxNodes + 1);
-        Span<OpenGrant> promises = stackalloc OpenGrant[count];
+        Span<OpenGrant> grants = stackalloc OpenGrant[count];
         var known = 0;
         ulong seen = 0;
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
-            var promise = new OpenGrant(NewPlace(ref seen), _reader.Duration());
-            if (promise.Node >= 0)
-                promises[known++] = promise;
+            var grant = new OpenGrant(_nodes.DistinctNode(ref _reader, ref seen), _reader.Duration());
+            if (grant.Node >= 0)
+                grants[known++] = grant;
         }
 
         _freshPlaces |= seen;
-        return ImmutableArray.Create(promises[..known]);
+        return ImmutableArray.Create(grants[..known]);
     }
 
     private List<GroupEntry> Groups()
@@ -396,7 +222,8 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             if (!ascending && Names(groups, name))
                 _reader.Refuse(HeartbeatCodec.Malformed);
             var state = (GroupState)_reader.Below((int)GroupState.Blocked + 1);
-            groups.Add(new GroupEntry(name, state, _reader.Number(), (uint)_reader.Number(uint.MaxValue), (int)_reader.Number(int.MaxValue))
+            groups.Add(new GroupEntry(name, state, _reader.Number(), (uint)_reader.Number(uint.MaxValue),
+                (int)_reader.Number(int.MaxValue))
             {
                 Hash = (uint)_reader.Number(uint.MaxValue),
             });
@@ -414,17 +241,17 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         for (var i = 0; i < count && _reader.Refusal is null; i++)
         {
             var place = _reader.Below(groups.Count + 1);
-            var worded = place < groups.Count;
-            var group = worded ? groups[place].Group : Encoding.UTF8.GetString(_reader.Name());
-            if (worded ? !seen.Add(place) : others.Contains(group) || Names(groups, group))
+            var listed = place < groups.Count;
+            var group = listed ? groups[place].Group : Encoding.UTF8.GetString(_reader.Name());
+            if (listed ? !seen.Add(place) : others.Contains(group) || Names(groups, group))
                 _reader.Refuse(HeartbeatCodec.Malformed);
-            if (!worded)
+            if (!listed)
                 others.Add(group);
             var number = (uint)_reader.Number(uint.MaxValue);
-            var known = Target(out var target);
-            var holds = (uint)_reader.Number(uint.MaxValue);
+            var known = _nodes.Target(ref _reader, out var target);
+            var hash = (uint)_reader.Number(uint.MaxValue);
             if (known)
-                orders.Add(new Order(group, number, target) { Hash = holds });
+                orders.Add(new Order(group, number, target) { Hash = hash });
         }
 
         return orders;
@@ -432,30 +259,12 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
 
     private static bool Names(List<GroupEntry> groups, string name)
     {
-        foreach (var word in groups)
+        foreach (var report in groups)
         {
-            if (word.Group == name)
+            if (report.Group == name)
                 return true;
         }
 
         return false;
-    }
-
-    /// <summary>False when it is a node unknown here.</summary>
-    private bool Target(out int target)
-    {
-        target = -1;
-        var place = _reader.Byte();
-        if (place == HeartbeatFlags.Nowhere)
-            return true;
-        if (place >= _nodes)
-        {
-            _reader.Refuse(HeartbeatCodec.Malformed);
-            return false;
-        }
-
-        _used |= 1UL << place;
-        target = _indexes[place];
-        return target >= 0;
     }
 }

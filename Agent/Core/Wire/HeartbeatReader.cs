@@ -3,8 +3,8 @@ using ClusterPortal.Agent.Core.Model;
 namespace ClusterPortal.Agent.Core.Wire;
 
 /// <summary>
-/// Answers as <see cref="HeartbeatCodec.Decode"/> does, at less cost: it remembers each sender's last packet, so a copy by another path is not read at all,
-/// and of a packet without news only sequence, echoes and promises. Not thread-safe.
+/// Decodes as <see cref="HeartbeatCodec.Decode"/> does, but faster. It keeps each sender's last packet, so it does not read a copy from
+/// another path at all, and of an unchanged packet only the sequence, echoes and open grants. Not thread-safe.
 /// </summary>
 public sealed class HeartbeatReader(Roster roster)
 {
@@ -20,7 +20,7 @@ public sealed class HeartbeatReader(Roster roster)
             return HeartbeatCodec.Decode(bytes, roster, out refusal);
         refusal = null;
         var last = _last[sender] ??= new Reading();
-        if (last.Packet is { UnknownNodes.IsEmpty: true } earlier) // a stranger may be known by now
+        if (last.Packet is { UnknownNodes.IsEmpty: true } earlier) // an unknown node may be known by now
         {
             if (bytes.SequenceEqual(last.Bytes))
                 return earlier;

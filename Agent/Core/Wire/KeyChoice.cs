@@ -3,37 +3,40 @@ using ClusterPortal.Agent.Core.Model;
 namespace ClusterPortal.Agent.Core.Wire;
 
 /// <summary>
-/// Which keys of a ring a packet is sealed with: the one to send with, and any that somebody still speaks with. So a key is rotated without a moment at
-/// which two members do not understand each other (docs/wire.md, "Two keys").
+/// Chooses the keys that seal a packet: the one to send with, and any that a peer still uses. So all members can authenticate each other
+/// throughout a rotation (docs/wire.md, "Two keys").
 /// </summary>
 public sealed class KeyChoice
 {
-    /// <summary>How long a member that has fallen silent is still spoken to with its key.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(1);
+    /// <summary>How long a silent member's key is still used.</summary>
+    private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
-    private readonly (uint Key, Instant Until)[] _spoken = new (uint, Instant)[Roster.Capacity];
+    private readonly (uint Key, Instant Until)[] _lastUsed = new (uint, Instant)[Roster.Capacity];
 
-    public void Received(int sender, uint key, Instant now) => _spoken[sender] = (key, now + Remembered);
+    public void Received(int sender, uint key, Instant now) => _lastUsed[sender] = (key, now + Retention);
 
-    /// <summary>Fills <paramref name="chosen"/> with places in the ring. The one to send with is last: who has both keys answers with it alone from then on.</summary>
+    /// <summary>
+    /// Fills <paramref name="chosen"/> with places in the ring. The key to send with is last, so that a peer with both answers with that
+    /// one.
+    /// </summary>
     public void Choose(ReadOnlySpan<SealKey> ring, int sendWith, Instant now, List<int> chosen)
     {
         ArgumentNullException.ThrowIfNull(chosen);
         chosen.Clear();
         for (var i = 0; i < ring.Length; i++)
         {
-            if (i != sendWith && SomebodySpeaksWith(ring[i].Id, now))
+            if (i != sendWith && IsUsedByPeer(ring[i].Id, now))
                 chosen.Add(i);
         }
 
         chosen.Add(sendWith);
     }
 
-    private bool SomebodySpeaksWith(uint key, Instant now)
+    private bool IsUsedByPeer(uint key, Instant now)
     {
-        foreach (var (spoken, until) in _spoken)
+        foreach (var (used, until) in _lastUsed)
         {
-            if (spoken == key && until > now)
+            if (used == key && until > now)
                 return true;
         }
 

@@ -92,7 +92,8 @@ public static class PacketSeal
     /// <summary>Checks everything and opens. The tag is compared in constant time.</summary>
     /// <param name="keys">The ring: any key on it is good for opening.</param>
     /// <param name="refusal">When false: truncated, oversized, version, other-cluster, unknown-key, bad-tag.</param>
-    public static bool Open(ReadOnlySpan<byte> datagram, Guid cluster, ReadOnlySpan<SealKey> keys, out OpenedPacket opened, out string? refusal)
+    public static bool Open(
+        ReadOnlySpan<byte> datagram, Guid cluster, ReadOnlySpan<SealKey> keys, out OpenedPacket opened, out string? refusal)
     {
         opened = default;
         refusal = Check(datagram, cluster, keys);

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 
 namespace ClusterPortal.Agent.Core.Wire;
@@ -40,7 +39,7 @@ internal static class ReplicaCodec
         for (var last = ""; reader.Refusal is null && reader.Position < end;)
         {
             var disk = Encoding.UTF8.GetString(reader.Name());
-            if (string.CompareOrdinal(disk, last) <= 0 || entries.Count == ReplicatedDisk.Most)
+            if (string.CompareOrdinal(disk, last) <= 0 || entries.Count == ReplicaEntry.Most)
                 reader.Refuse(HeartbeatCodec.Malformed);
             entries.Add(Entry(ref reader, last = disk, names));
         }

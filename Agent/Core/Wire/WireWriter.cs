@@ -53,7 +53,9 @@ internal ref struct WireWriter(Span<byte> destination)
         Name(behindLength[..Encoding.UTF8.GetBytes(value, behindLength)]);
     }
 
-    /// <summary>Makes all that was written since a place one addition to the packet: its tag, its length, itself. Nothing written, no addition.</summary>
+    /// <summary>
+    /// Makes all that was written since a place one addition to the packet: its tag, its length, itself. Nothing written, no addition.
+    /// </summary>
     public void Wrap(byte tag, int since)
     {
         var length = Written - since;

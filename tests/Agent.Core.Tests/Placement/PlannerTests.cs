@@ -56,8 +56,9 @@ public sealed class PlannerTests
     [Fact]
     public void Every_node_has_its_reason() => Each(picture => Planner.Plan(picture).All(placement =>
         placement.Candidates.Count == picture.Nodes.Count
-        && placement.Candidates.All(candidate => candidate.Reason.Length > 0 && (candidate.Verdict == "ruled-out") == (candidate.Obstacles.Count > 0))
-        && placement.Candidates.Count(candidate => candidate.Verdict == "chosen") == (placement.Target < 0 ? 0 : 1)));
+        && placement.Candidates.All(candidate => Enum.IsDefined(candidate.Reason)
+            && (candidate.Verdict == CandidateVerdict.RuledOut) == (candidate.Obstacles.Count > 0))
+        && placement.Candidates.Count(candidate => candidate.Verdict == CandidateVerdict.Chosen) == (placement.Target < 0 ? 0 : 1)));
 
     private static bool LeftAlone(PlacementInput picture, GroupFacts group) => group.Owner >= 0 && picture.Nodes[group.Owner].Maintenance;
 

@@ -8,6 +8,8 @@ public sealed class LayerTests
     [Theory]
     [InlineData("Server")]
     [InlineData("Agent/Host")]
+    [InlineData("Agent/Core")]
+    [InlineData("Shared")]
     public void Dependencies_point_down_in_the_diagram(string project)
     {
         var (folders, rows) = (Read(project), Rows(project));
@@ -15,7 +17,8 @@ public sealed class LayerTests
         Assert.Empty(folders.Misplaced);
         var uses = folders.Uses().ToList();
         Assert.NotEmpty(uses);
-        var upwards = uses.Where(u => rows[u.To] <= rows[u.From]).Select(u => $"{project}/{u.Path} uses {u.To}").ToList();
+        var upwards = uses.Where(u => rows[u.To].Row <= rows[u.From].Row && rows[u.To] != rows[u.From])
+            .Select(u => $"{project}/{u.Path} uses {u.To}").ToList();
         Assert.True(upwards.Count == 0,
             "Move what both folders need to a lower row of docs/architecture.md:\n" + string.Join('\n', upwards));
     }
@@ -23,6 +26,11 @@ public sealed class LayerTests
     [Fact]
     public void Only_the_host_of_the_dashboard_imports_Client() =>
         Assert.Equal(["Pages"], Read("Server").Importing("Client").Select(f => f.Folder).Distinct());
+
+    /// <summary>The drivers run it on their own side of the effects, so it may know nothing of the decisions.</summary>
+    [Fact]
+    public void Execution_uses_only_the_model() =>
+        Assert.Equal(["Model"], Read("Agent/Core").Uses().Where(u => u.From == "Execution").Select(u => u.To).Distinct());
 
     [Fact]
     public void No_format_uses_another_format()
@@ -50,11 +58,15 @@ public sealed class LayerTests
     private static SourceFolders Read(string project) =>
         SourceFolders.Read(Path.Combine(Repository(), project), "ClusterPortal." + project.Replace('/', '.'));
 
-    /// <summary>The first code block below the project's heading: a line for each row, from the top.</summary>
-    private static Dictionary<string, int> Rows(string project) => File.ReadLines(Path.Combine(Repository(), "docs", "architecture.md"))
+    /// <summary>
+    /// The first code block below the project's heading: a line for each row, from the top. Folders joined by + are one unit.
+    /// </summary>
+    private static Dictionary<string, (int Row, string Unit)> Rows(string project) =>
+        File.ReadLines(Path.Combine(Repository(), "docs", "architecture.md"))
         .SkipWhile(line => line != "## " + project).SkipWhile(line => line != "```text").Skip(1).TakeWhile(line => line != "```")
-        .SelectMany((line, row) => line.Split([' ', '│', '▼'], StringSplitOptions.RemoveEmptyEntries).Select(folder => (folder, row)))
-        .ToDictionary(f => f.folder, f => f.row);
+        .SelectMany((line, row) => line.Split([' ', '│', '▼'], StringSplitOptions.RemoveEmptyEntries).Select(unit => (row, unit)))
+        .SelectMany(place => place.unit.Split('+').Select(folder => (folder, place)))
+        .ToDictionary(f => f.folder, f => f.place);
 
     private static string Repository([CallerFilePath] string here = "") => Path.GetDirectoryName(here) + "/../../..";
 }

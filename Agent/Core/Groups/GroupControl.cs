@@ -1,0 +1,109 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Wire;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>
+/// Starts, restarts and stops this node's groups: each transition of <see cref="LocalGroup"/> with its effect and event.
+/// </summary>
+internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupProbes probes)
+{
+    /// <summary>False while another group here holds one of its resources, or the heartbeat has no room for it.</summary>
+    public bool TryStart(LocalGroup group, Group declared, Instant leaseEnd)
+    {
+        if (groups.Conflicts(declared) || (group.Idle && groups.Running >= HeartbeatCodec.MaxGroups))
+            return false;
+        var keeps = group.State == GroupState.Started ? group.Resources.Count : 0;
+        probes.AdoptCopies(group);
+        group.BeginStart(declared.Resources, step.Now);
+        groups.Acquired(group);
+        step.Changed = true;
+        step.Emit(EventKind.GroupStarting, EventSeverity.Info, ("group", group.Name));
+        step.Effects.Add(new StartGroup(group.Name, group.Attempt, leaseEnd, declared.Resources) { Keeps = keeps });
+        return true;
+    }
+
+    /// <summary>Stops the resources from this one on, and starts them again.</summary>
+    /// <param name="kept">Not null: these stay, and nothing starts again.</param>
+    public void Restart(LocalGroup group, string resource, IReadOnlyList<Resource>? kept = null)
+    {
+        group.BeginRestart(kept, step.Now);
+        step.Changed = true;
+        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource) { TrimsTo = kept?.Count });
+    }
+
+    /// <summary>Also interrupts a start, and retries a blocked stop. The groups here that need this one stop first.</summary>
+    public void Stop(LocalGroup group, StopReason reason)
+    {
+        if (group.State == GroupState.Stopping)
+            return;
+        if (group.Migration.State == MigrationState.Awaiting)
+        {
+            CancelMigration(group);
+            return;
+        }
+
+        group.BeginStop(reason, step.Now);
+        step.Changed = true;
+        step.Emit(EventKind.GroupStopping, reason == StopReason.Ordered ? EventSeverity.Info : EventSeverity.Warning,
+            ("group", group.Name), ("reason", reason.Code()));
+        foreach (var other in group.OutlivesLease ? groups.All : [])
+        {
+            if (!other.Idle && groups.Needs(other, group))
+                Stop(other, reason);
+        }
+
+        IssueStops();
+    }
+
+    /// <summary>False if there was nothing to stop.</summary>
+    public bool StopAll(StopReason reason)
+    {
+        var any = false;
+        foreach (var group in groups.All)
+        {
+            if ((group.State is not (GroupState.Starting or GroupState.Started) && !group.StillRuns) || groups.IsLeftAlone(group))
+                continue;
+            Stop(group, reason);
+            any = true;
+        }
+
+        return any;
+    }
+
+    /// <summary>One more try, by an agent that will not be there for a cleanup. A group that waits for fencing keeps waiting.</summary>
+    public void StopBlocked(StopReason reason)
+    {
+        foreach (var group in groups.All)
+        {
+            if (group is { State: GroupState.Blocked, Failures.FenceMe: false } && !groups.IsLeftAlone(group))
+                Stop(group, reason);
+        }
+    }
+
+    /// <summary>On the target of a migration: destroys the paused copy.</summary>
+    public void CancelMigration(LocalGroup group)
+    {
+        step.Effects.Add(group.Migration.Discard());
+        step.Changed = true;
+        group.CancelMigration();
+        groups.InvalidateConflicts();
+        groups.RemoveIfUndeclared(group);
+        IssueStops();
+    }
+
+    /// <summary>Hands the driver each deferred stop whose dependents have stopped or are blocked.</summary>
+    public void IssueStops()
+    {
+        foreach (var group in groups.All)
+        {
+            if (group.DeferredStop is not { } reason
+                || groups.All.Any(other => !other.Idle && other.State != GroupState.Blocked && groups.Needs(other, group)))
+                continue;
+            group.IssueStop();
+            step.Effects.Add(new StopGroup(group.Name, group.Attempt, reason.Code()));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>Takes the driver's results of starts and stops.</summary>
+internal sealed class GroupResults(
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupFailures failures)
+{
+    public void Take(GroupResult result)
+    {
+        if (groups.Find(result.Group) is not { State: GroupState.Starting or GroupState.Stopping } group
+            || group.Attempt != result.Attempt)
+            return;
+        groups.InvalidateConflicts();
+        var took = EventField.Ms(step.Now - group.Since);
+        step.Changed = true;
+        switch (result.State)
+        {
+            case GroupState.Started when group.State == GroupState.Starting:
+                group.CompleteStart();
+                step.Emit(EventKind.GroupStarted, EventSeverity.Info, ("group", group.Name), ("tookMs", took));
+                break;
+            case GroupState.Stopped:
+                group.CompleteStop();
+                step.Emit(EventKind.GroupStopped, EventSeverity.Info, ("group", group.Name), ("tookMs", took));
+                groups.RemoveIfUndeclared(group);
+                break;
+            case GroupState.Failed when group.State == GroupState.Starting:
+                group.FailStart();
+                failures.CountFailedStart(group, result.Resource ?? "", result.Error ?? "");
+                break;
+            default:
+                group.FailStop(result.Error);
+                group.Failures.FenceMe = cluster.CanBeFenced(cluster.Self) && !groups.IsUnmanaged(group) && !group.Foreign;
+                step.Emit(EventKind.GroupBlocked, EventSeverity.Error,
+                    ("group", group.Name), ("resource", result.Resource ?? ""), ("reason", result.Error ?? ""));
+                break;
+        }
+
+        control.IssueStops();
+    }
+
+    /// <summary>The resource that blocked the group has stopped after all, so the stop continues.</summary>
+    public void Take(ResourceEnded ended)
+    {
+        if (groups.Find(ended.Group) is not { State: GroupState.Blocked } group || group.Attempt != ended.Attempt)
+            return;
+        group.Failures.FenceMe = false;
+        if (group.Failures.Count == 0)
+            group.Failures.Error = null;
+        control.Stop(group, StopReason.Unblocked);
+    }
+}

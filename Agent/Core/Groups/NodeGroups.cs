@@ -1,0 +1,82 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>Composes the parts that run this node's groups, and routes the inputs for them.</summary>
+internal sealed class NodeGroups
+{
+    private readonly GroupRestarts _restarts;
+    private readonly GroupFailures _failures;
+    private readonly GroupResults _results;
+    private readonly GroupEligibility _eligibility;
+
+    public NodeGroups(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, NodeHandover? handover)
+    {
+        Table = new LocalGroups(cluster, self);
+        Probes = new GroupProbes(step, cluster, peers, Table);
+        Control = new GroupControl(step, Table, Probes);
+        _restarts = new GroupRestarts(step, peers, Table, Control, Probes);
+        _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
+        _results = new GroupResults(step, cluster, Table, Control, _failures);
+        _eligibility = new GroupEligibility(step, Table, _failures);
+        Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);
+        Migrations = new GroupMigrations(step, cluster, self, peers, Table, Control);
+        Orders = new OrderFollower(step, cluster, Table, Control, Migrations);
+        Inherited = new InheritedGroups(step, cluster, Table, Control);
+        Clones = new Clones(step, cluster, self, peers, Table, Control);
+        Notifications = new Notifications(step, cluster, Table, _eligibility, handover);
+    }
+
+    public LocalGroups Table { get; }
+
+    public GroupProbes Probes { get; }
+
+    public GroupControl Control { get; }
+
+    public GroupRevisions Revisions { get; }
+
+    public GroupMigrations Migrations { get; }
+
+    public OrderFollower Orders { get; }
+
+    public InheritedGroups Inherited { get; }
+
+    public Clones Clones { get; }
+
+    public Notifications Notifications { get; }
+
+    public Instant NextDeadline =>
+        Instant.Min(Instant.Min(_failures.NextDeadline, Probes.NextDeadline), Instant.Min(_restarts.NextDeadline, Clones.NextDeadline));
+
+    /// <summary>Ignores the inputs of other parts.</summary>
+    public void Take(NodeInput input)
+    {
+        switch (input)
+        {
+            case GroupResult result: _results.Take(result); break;
+            case ResourceEnded ended: _results.Take(ended); break;
+            case GroupFailure failure: _failures.Take(failure); break;
+            case FailuresKnown known: _failures.Take(known); break;
+            case CleanupRequested cleanup: _failures.Cleanup(cleanup.Group); break;
+            case RestartRequested restart: _restarts.Take(restart); break;
+            case ProbeResult probe: Probes.Take(probe); break;
+            case MigrationResult migration: Migrations.Take(migration); break;
+            case ConditionsChanged conditions: _eligibility.Take(conditions); break;
+            default: break;
+        }
+    }
+
+    /// <summary>What needs neither an order nor a lease.</summary>
+    public void Advance()
+    {
+        Inherited.StopUnknown();
+        _failures.ClearExpired();
+        foreach (var group in Table.All)
+        {
+            Probes.Advance(group);
+            _restarts.Advance(group);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>
+/// Obeys the coordinator of the accepted view. An order counts only if its term and number are above those of the last one obeyed, and a
+/// start needs a lease that rests on grants given in that view.
+/// </summary>
+internal sealed class OrderFollower(
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupMigrations migrations)
+{
+    /// <summary>False if an order cannot be obeyed yet. The next evaluation tries again.</summary>
+    public bool Obey(ImmutableArray<Order> orders, ulong term, Instant leaseEnd, Instant leaseEndInView)
+    {
+        var all = true;
+        foreach (var order in orders)
+        {
+            if (groups.Find(order.Group) is not { } group || !IsNewer(term, order.Number, group.Obeyed))
+                continue;
+            if (migrations.Obey(group, order, leaseEnd)
+                ?? (order.Target == cluster.Self ? TryRun(group, order.Hash, leaseEnd, leaseEndInView) : Stop(group)))
+            {
+                group.Obeyed = (term, order.Number);
+                step.Changed = true;
+            }
+            else
+            {
+                all = false;
+            }
+        }
+
+        return all;
+    }
+
+    /// <summary>
+    /// A coordinator of 0.1.0 never orders appended resources. It orders the group kept, and expects the node to have stopped it for the
+    /// revision.
+    /// </summary>
+    public void RestartUnextended(ImmutableArray<Order> orders)
+    {
+        foreach (var order in orders)
+        {
+            if (order.Target == cluster.Self && order.Hash == 0 && groups.Find(order.Group) is { } group && groups.IsIncomplete(group))
+                control.Stop(group, StopReason.Revision);
+        }
+    }
+
+    private static bool IsNewer(ulong term, uint number, (ulong Term, uint Number) obeyed) =>
+        term > obeyed.Term || (term == obeyed.Term && number > obeyed.Number);
+
+    private bool TryRun(LocalGroup group, uint hash, Instant leaseEnd, Instant leaseEndInView)
+    {
+        var hasLease = leaseEndInView > step.Now && leaseEnd > step.Now;
+        switch (group.State)
+        {
+            case GroupState.Started when hash != 0 && groups.IsIncomplete(group) && cluster.Group(group.Name) is { } longer
+                && hash == GroupHash.Of(longer.Resources):
+                return hasLease && control.TryStart(group, longer, leaseEnd);
+            case GroupState.Started:
+                step.Effects.Add(new AnnounceGroup(group.Name));
+                return true;
+            case GroupState.Starting when !group.LeftRunning:
+                return true;
+            case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
+                // In the coordinator's revision, the same name may stand for other resources.
+                return GroupHash.Of(declared.Resources) == hash && control.TryStart(group, declared, leaseEnd);
+            default:
+                return false;
+        }
+    }
+
+    private bool Stop(LocalGroup group)
+    {
+        if (!group.Idle)
+            control.Stop(group, StopReason.Ordered);
+        return true;
+    }
+}

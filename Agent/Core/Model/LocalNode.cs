@@ -1,0 +1,19 @@
+namespace ClusterPortal.Agent.Core.Model;
+
+/// <summary>This incarnation, and what its heartbeats report about the node itself.</summary>
+internal sealed class LocalNode(NodeStart start, Instant started)
+{
+    public ulong Incarnation { get; } = start.Incarnation;
+
+    public Instant Started { get; } = started;
+
+    public bool HasWatchdog { get; } = start.Watchdog > TimeSpan.Zero;
+
+    /// <summary>Set by an operator, by <c>onFail: standby</c> or by a shutdown. The topology has a flag of its own.</summary>
+    public bool Standby { get; set; } = start.Standby;
+
+    public short PingScore { get; set; }
+
+    /// <summary>The ping group of the quorum policy answers here.</summary>
+    public bool ReachesPing { get; set; } = true;
+}

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Wire;
+
+/// <summary>
+/// The optional additions behind a heartbeat's body, in rising order of their tags. Each has a length, so an older agent skips those that
+/// it does not know. They name only nodes and groups that the body lists, because that agent checks that the body uses its whole table.
+/// </summary>
+internal static class AdditionsCodec
+{
+    private const int Released = 1;
+    private const int AcceptsRelease = 2;
+
+    public static void Write(ref WireWriter writer, in NodeTableWriter nodes, Heartbeat packet)
+    {
+        var start = writer.Written;
+        if (packet.LongestGrant > TimeSpan.Zero)
+            writer.Duration(packet.LongestGrant);
+        writer.Wrap(HeartbeatAdditions.LongestGrant, start);
+        MoveCodec.Write(ref writer, nodes, packet);
+        FenceCodec.Write(ref writer, nodes, packet.Fenced);
+
+        start = writer.Written;
+        if ((packet.Polls & nodes.Named) is { IsEmpty: false } polled)
+            nodes.Nodes(ref writer, polled);
+        writer.Wrap(HeartbeatAdditions.Polls, start);
+
+        start = writer.Written;
+        if (packet.Boot != 0)
+            writer.Number(packet.Boot);
+        writer.Wrap(HeartbeatAdditions.Boot, start);
+        GroupDetailsCodec.WriteConditions(ref writer, packet.Groups);
+        GroupDetailsCodec.WriteMigrations(ref writer, packet.Groups);
+        ReplicaCodec.Write(ref writer, packet.Replicas);
+        GroupDetailsCodec.WriteProbes(ref writer, packet.Groups);
+
+        start = writer.Written;
+        if (packet.LeaseReleased || packet.AcceptsRelease)
+            writer.Byte((byte)((packet.LeaseReleased ? Released : 0) | (packet.AcceptsRelease ? AcceptsRelease : 0)));
+        writer.Wrap(HeartbeatAdditions.Release, start);
+    }
+
+    /// <summary>Reads to the end of the packet.</summary>
+    /// <param name="groups">Those of the body. Their conditions, migrations and probes are filled in.</param>
+    public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
+    {
+        var read = new Additions { Moves = [], Fenced = [], Replicas = [] };
+        for (var last = 0; reader.Refusal is null && !reader.AtEnd;)
+        {
+            var tag = reader.Byte();
+            if (tag <= last)
+                reader.Refuse(HeartbeatCodec.Malformed);
+            last = tag;
+            var length = (int)reader.Number(HeartbeatCodec.MaxLength);
+            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes)
+                reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
+            var end = reader.Position + length;
+            switch (tag)
+            {
+                case HeartbeatAdditions.LongestGrant: read.LongestGrant = reader.Duration(); break;
+                case HeartbeatAdditions.Moves: read.Moves = MoveCodec.Read(ref reader, ref nodes, groups, end); break;
+                case HeartbeatAdditions.Fenced: read.Fenced = FenceCodec.Read(ref reader, ref nodes, end); break;
+                case HeartbeatAdditions.Polls: read.Polls = nodes.Nodes(ref reader); break;
+                case HeartbeatAdditions.Boot: read.Boot = (uint)reader.Number(uint.MaxValue); break;
+                case HeartbeatAdditions.Conditions: GroupDetailsCodec.ReadConditions(ref reader, groups, end); break;
+                case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
+                case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
+                case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
+                case HeartbeatAdditions.Release:
+                    var bits = reader.Below((Released | AcceptsRelease) + 1);
+                    (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
+                    break;
+                default: reader.Take(length); break;
+            }
+
+            if (reader.Position != end)
+                reader.Refuse(HeartbeatCodec.Malformed);
+        }
+
+        return read;
+    }
+}
+
+/// <summary>The fields of a <see cref="Heartbeat"/> that come from its additions.</summary>
+internal record struct Additions(
+    TimeSpan LongestGrant, ImmutableArray<MoveEntry> Moves, ImmutableArray<FenceEntry> Fenced, NodeSet Polls, uint Boot,
+    ImmutableArray<ReplicaEntry> Replicas, bool LeaseReleased, bool AcceptsRelease);
+
+/// <summary>The tags. A number is never used again.</summary>
+internal static class HeartbeatAdditions
+{
+    public const byte LongestGrant = 1;
+    public const byte Moves = 2;
+    public const byte Fenced = 3;
+    public const byte Polls = 4;
+    public const byte Boot = 5;
+    public const byte Conditions = 6;
+    public const byte Migrations = 7;
+    public const byte Replicas = 8;
+    public const byte Probes = 9;
+    public const byte Release = 10;
+}
