@@ -72,8 +72,14 @@ internal sealed class RevisionHistory
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),
         _ => JsonSerializer.Serialize(
-            resource with { StartTimeoutMs = 0, StopTimeoutMs = 0, MonitorIntervalMs = 0, MonitorTimeoutMs = 0,
-                OnFail = FailureAction.Restart },
+            resource with
+            {
+                StartTimeoutMs = 0,
+                StopTimeoutMs = 0,
+                MonitorIntervalMs = 0,
+                MonitorTimeoutMs = 0,
+                OnFail = FailureAction.Restart,
+            },
             ContractJson.Default.Resource),
     };
 }

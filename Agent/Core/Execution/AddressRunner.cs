@@ -9,7 +9,8 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// </summary>
 /// <param name="onLoop">Runs something on the loop's thread later.</param>
 /// <param name="lost">A VIP of a running group is gone and cannot be restored.</param>
-internal sealed class AddressRunner(VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, string> lost)
+internal sealed class AddressRunner(
+    VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, string> lost)
 {
     private readonly Steps _starts = new();
     private readonly Steps _stops = new();

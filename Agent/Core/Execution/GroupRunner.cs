@@ -14,7 +14,8 @@ public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer
 /// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
 /// the loop's own thread, addresses on the keeper's, programs on a thread for each group. Used by the loop's thread alone.
 /// </summary>
-public sealed class GroupRunner(ILease lease, VipFilterControl vipFilter, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
+public sealed class GroupRunner(
+    ILease lease, VipFilterControl vipFilter, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
     private readonly HashSet<(string Group, string Interface)> _withoutCarrier = [];

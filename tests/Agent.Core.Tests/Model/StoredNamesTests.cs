@@ -1,0 +1,38 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Tests.Model;
+
+/// <summary>Agents of other releases read these records as JSON, so renaming a property must not change its name there.</summary>
+public sealed class StoredNamesTests
+{
+    [Fact]
+    public void An_absent_node_keeps_its_names() => Assert.Equal(
+        ["node", "incarnation", "farewell", "fenced", "watchdog"],
+        Names(Json(new AbsentNode("a", 1, ShutDown: true, Fenced: false, TimeSpan.Zero))));
+
+    [Fact]
+    public void A_handover_keeps_its_names()
+    {
+        var json = Json(new NodeHandover
+        {
+            LeaseEnd = default,
+            LongestLeaseEnd = default,
+            HighestTerm = 1,
+            OpenGrants = new Dictionary<string, Instant>(StringComparer.Ordinal),
+            Peers = [new PeerHandover("b", [], default, default)],
+            Groups = [new GroupHandover("web", default, 0, 0, 0, 0, default, Error: null)],
+            Moves = new Dictionary<string, string>(StringComparer.Ordinal),
+        });
+        Assert.Equal(["leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "promises", "peers", "groups", "wishes"],
+            Names(json));
+        Assert.Equal(["node", "packet", "heardAt", "echoedSentAt"], Names(json["peers"]![0]!));
+        Assert.Equal(["group", "state", "attempt", "obeyedTerm", "obeyedNumber", "failCount", "failedAt", "error", "eligibility"],
+            Names(json["groups"]![0]!));
+    }
+
+    private static JsonNode Json<T>(T value) => JsonSerializer.SerializeToNode(value, JsonSerializerOptions.Web)!;
+
+    private static IEnumerable<string> Names(JsonNode json) => json.AsObject().Select(field => field.Key);
+}
