@@ -68,7 +68,8 @@ internal sealed class IpvsadmBuilder(List<IpvsadmOption> options, IpvsadmValues 
             Key = key,
             Scheduler = scheduler,
             Flags = values.SchedulerFlags(Option("sched-flags"), scheduler)
-                | (persistent ? IpvsServiceFlags.Persistent : 0) | (Has("ops") ? IpvsServiceFlags.OnePacket : 0),
+                | (persistent ? IpvsServiceFlags.Persistent : IpvsServiceFlags.None)
+                | (Has("ops") ? IpvsServiceFlags.OnePacket : IpvsServiceFlags.None),
             PersistenceTimeout = persistent ? Number("persistent") ?? IpvsadmArguments.DefaultPersistence : 0,
             Netmask = Option("netmask") is { } mask ? values.Netmask(mask, key.Ipv6) : key.Ipv6 ? 128 : uint.MaxValue,
             PersistenceEngine = values.Name(Option("pe")),

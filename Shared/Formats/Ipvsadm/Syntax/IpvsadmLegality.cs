@@ -15,7 +15,8 @@ internal static class IpvsadmLegality
     {
         foreach (var option in options.Where(o => o != command))
         {
-            if (option.IsOperand ? command.Spec.Verb is not IpvsadmVerb.SetTimeouts : !command.Spec.Allows.Contains(option.Spec.Slot))
+            if (option.IsOperand ? command.Spec.Verb is not IpvsadmVerb.SetTimeouts
+                : !command.Spec.Allows.Contains(option.Spec.Slot, StringComparer.Ordinal))
                 faults.Add(new(option.IsOperand ? FaultKind.Stray : FaultKind.NotAllowed, option, option.Spec.Slot));
         }
 
