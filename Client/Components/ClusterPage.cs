@@ -2,6 +2,7 @@ using ClusterPortal.Client.Components.Operations;
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Components;
@@ -28,6 +29,9 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
 
     /// <summary>The newest snapshot, or that of the past; null until it is there, and when there is none.</summary>
     public ClusterStatus? Status { get; private set; }
+
+    /// <summary>What the snapshot means now. Only while there is one.</summary>
+    public ClusterView View => ClusterView.Of(Status!, Now);
 
     /// <summary>The moment that is looked at; null: now.</summary>
     public DateTimeOffset? Past { get; private set; }

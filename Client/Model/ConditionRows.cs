@@ -20,9 +20,8 @@ public sealed record ConditionRow(string Node, ConditionReport Condition)
 public static class ConditionRows
 {
     /// <summary>By group, from the nodes whose reports are current.</summary>
-    public static ILookup<string, ConditionRow> Of(ClusterStatus status, DateTimeOffset now) => status.Nodes
-        .Where(node => Freshness.IsFresh(node, now))
-        .SelectMany(node => node.Report!.Conditions.Select(condition => new ConditionRow(node.Name, condition)))
+    public static ILookup<string, ConditionRow> Of(ClusterStatus status, DateTimeOffset now) => ClusterView.Of(status, now).Reports
+        .SelectMany(report => report.Conditions.Select(condition => new ConditionRow(report.Node, condition)))
         .OrderBy(row => row.Condition.Name, StringComparer.Ordinal)
         .ToLookup(row => row.Condition.Group, StringComparer.Ordinal);
 }

@@ -8,21 +8,25 @@ public static class Consequences
 {
     /// <summary>Nodes that answer for an address.</summary>
     public static IReadOnlyList<string> Holders(ClusterStatus status, DateTimeOffset now) =>
-        [.. status.Nodes.Where(n => Held(n, now).Any()).Select(n => n.Name)];
+        [.. ClusterView.Of(status, now).Reports.Where(r => r.HeldAddresses().Any()).Select(r => r.Node)];
 
     /// <summary>The addresses that leave the node, and the active connections in its table.</summary>
     public static (IReadOnlyList<string> Addresses, long Connections) OfLosing(ClusterStatus status, string node, DateTimeOffset now)
     {
-        var held = status.Nodes.Where(n => n.Name == node).SelectMany(n => Held(n, now)).ToList();
-        var table = status.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.Table;
-        var connections = held.Count == 0 ? 0 : table?.Services.Sum(s => s.Destinations.Sum(d => (long)d.ActiveConnections)) ?? 0;
-        return (held, connections);
+        var report = ClusterView.Of(status, now).ReportOf(node);
+        List<string> held = [.. report?.HeldAddresses() ?? []];
+        return (held, held.Count == 0 ? 0 : report!.Table.Services.Sum(s => s.Destinations.Sum(d => (long)d.ActiveConnections)));
     }
 
-    /// <summary>The node that says it runs the group; null: nobody we hear.</summary>
-    public static string? OwnerOf(ClusterStatus status, string group, DateTimeOffset now) =>
-        status.Nodes.FirstOrDefault(n => Freshness.IsFresh(n, now) && n.Report!.Groups.Any(g => g.Group == group && g.State == GroupState.Started))?.Name;
+    /// <summary>The groups that are not idle on the node. Without a current report: by the plan, or else by its last report.</summary>
+    public static IReadOnlyList<string> GroupsOn(ClusterStatus status, string node, DateTimeOffset now)
+    {
+        var view = ClusterView.Of(status, now);
+        var last = status.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.Groups ?? [];
+        return [.. view.Groups.Where(IsThere).Select(group => group.Name)];
 
-    private static IEnumerable<string> Held(NodeStatus node, DateTimeOffset now) =>
-        Freshness.IsFresh(node, now) ? node.Report!.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => a.Address) : [];
+        bool IsThere(GroupView group) => !view.IsReporting(node) && group.Plan is { Target: { } target, WaitingFor: null }
+            ? target == node
+            : last.Any(g => g.Group == group.Name && !g.State.IsIdle());
+    }
 }

@@ -12,7 +12,8 @@ public sealed record DriftRow(string Node, string Kind, string Detail, DateTimeO
 public static class DriftRows
 {
     public static IReadOnlyList<DriftRow> Of(ClusterStatus status, DateTimeOffset now) =>
-        [.. status.Nodes.Where(n => n.Report is not null).SelectMany(n => Found(status, n.Report!).Select(f => new DriftRow(n.Name, f.Kind, f.Detail, n.ReportedAt, Freshness.IsFresh(n, now))))];
+        [.. status.Nodes.Where(n => n.Report is not null).SelectMany(n => Found(status, n.Report!)
+            .Select(f => new DriftRow(n.Name, f.Kind, f.Detail, n.ReportedAt, ClusterView.Of(status, now).IsReporting(n.Name))))];
 
     private static IEnumerable<(string Kind, string Detail)> Found(ClusterStatus status, NodeReport report)
     {

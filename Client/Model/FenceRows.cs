@@ -22,6 +22,7 @@ public sealed record FenceRow(FenceDevice Device, IReadOnlyList<(string Node, Fe
     [
         .. status.Topology.FenceDevices
             .Where(d => node is null || d.Nodes.Contains(node, StringComparer.Ordinal))
-            .Select(d => new FenceRow(d, [.. status.Nodes.Where(n => Freshness.IsFresh(n, now)).SelectMany(n => n.Report!.FenceDevices.Where(f => f.Device == d.Name).Select(f => (n.Name, f)))])),
+            .Select(d => new FenceRow(d, [.. ClusterView.Of(status, now).Reports
+                .SelectMany(r => r.FenceDevices.Where(f => f.Device == d.Name).Select(f => (r.Node, f)))])),
     ];
 }

@@ -12,6 +12,13 @@ public static class Grades
         _ => "plain",
     };
 
+    public static string Of(ProblemSeverity severity) => severity switch
+    {
+        ProblemSeverity.Critical => "bad",
+        ProblemSeverity.Warning => "warn",
+        _ => "plain",
+    };
+
     public static string Word(EventSeverity severity) => severity switch
     {
         EventSeverity.Error => "error",

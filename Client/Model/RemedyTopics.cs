@@ -1,5 +1,4 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model;
 
@@ -8,20 +7,25 @@ public static class RemedyTopics
 {
     public static string OfWarning(string warning) => (warning ?? "").Split(' ')[0];
 
-    public static string OfAlert(string kind) => kind == "cluster-silent" ? "agent-away" : kind;
-
     public static string OfVerdict(Verdict verdict)
     {
         ArgumentNullException.ThrowIfNull(verdict);
-        return (verdict.Word == "degraded" ? verdict.Data.GetValueOrDefault("reason", "") : verdict.Word) switch
-        {
-            "blind" or "behind" => "agent-away",
-            "address-nowhere" or "group-nowhere" => "group-down",
-            "service-dead" or "server-lost" => "server-down",
-            "split" => "node-lost",
-            "not-balanced" => NodeWarning.NoIpvs,
-            NodeFaults.Reason => verdict.Data.GetValueOrDefault("fault", ""),
-            var word => word,
-        };
+        var word = verdict.Word == "degraded" ? verdict.Data.GetValueOrDefault("reason", "") : verdict.Word;
+        return word == "node-fault" ? verdict.Data.GetValueOrDefault("fault", "") : OfCode(word);
     }
+
+    /// <summary>For a problem's code, an alert's kind or a verdict's word.</summary>
+    public static string OfCode(string code) => code switch
+    {
+        "blind" or "behind" or ProblemCode.ClusterSilent or ProblemCode.RevisionBehind => "agent-away",
+        "group-nowhere" or ProblemCode.AddressNowhere or ProblemCode.CloneIncomplete => "group-down",
+        ProblemCode.ServiceDead or ProblemCode.ServerLost => "server-down",
+        "split" or ProblemCode.NodePartitioned => "node-lost",
+        ProblemCode.GroupTwice or ProblemCode.QuorumTwice => "address-twice",
+        ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",
+        ProblemCode.ConditionFailed => "condition",
+        ProblemCode.GroupPinned => "on-standby",
+        ProblemCode.NotBalanced => NodeWarning.NoIpvs,
+        _ => code,
+    };
 }

@@ -20,7 +20,7 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
     /// <summary>In the order in which they start; one row for each node that has the resource.</summary>
     public static IReadOnlyList<ResourceRow> Of(Group group, ClusterStatus status, DateTimeOffset now)
     {
-        var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).ToList();
+        var fresh = status.Nodes.Where(n => ClusterView.Of(status, now).IsReporting(n.Name)).ToList();
         return [.. group.Resources.SelectMany(resource => Rows(group, resource, fresh, status.Cluster.Revision))];
     }
 

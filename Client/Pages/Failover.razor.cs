@@ -23,6 +23,10 @@ public sealed partial class Failover
     /// <summary>The failover that this one is compared with.</summary>
     private FailoverStory? Other => Status!.Failovers.FirstOrDefault(s => s.Id == _other && s.Id != Story?.Id);
 
+    /// <summary>A fault belongs to the node that the group left, and a failback or move to the node that it went to.</summary>
+    private static string? NodeOf(FailoverStory story) =>
+        story.Cause is "failback" or "move" ? story.To ?? story.From : story.From ?? story.To;
+
     private string Failback()
     {
         var rule = Status!.Topology.Groups.FirstOrDefault(g => g.Name == Story!.Group)?.Failback ?? Status.Topology.Failback;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using Microsoft.Extensions.Localization;
 
 namespace ClusterPortal.Client.Text;
@@ -44,11 +45,15 @@ public static class Sentences
     }
 
     /// <summary>What moved, from where to where.</summary>
-    public static string Move(this IStringLocalizer localizer, FailoverStory story, DateTimeOffset now)
+    public static string Move(
+        this IStringLocalizer localizer, FailoverStory story, DateTimeOffset now, IEnumerable<ClusterProblem> problems)
     {
+        var isStuck = problems.Any(p => p.Code == ProblemCode.NoQuorum || (p.Subject == story.Group
+            && p.Data.GetValueOrDefault("waiting") is var wait && (wait == WaitReasons.NoCandidate || WaitReasons.NeedsOperator(wait))));
         var what = story.Addresses.Count is > 0 and <= 16 ? string.Join(", ", story.Addresses) : story.Group;
         var key = (story.Finished, story.From, story.To) switch
         {
+            (false, _, _) when isStuck => "Move_Stalled",
             (false, _, null) when now - story.StartedAt > LongestMove => "Move_Stalled",
             (false, _, _) => "Move_Running",
             (_, null, not null) => "Move_Came",

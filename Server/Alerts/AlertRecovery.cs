@@ -13,40 +13,36 @@ public static class AlertRecovery
     {
         ArgumentNullException.ThrowIfNull(alert);
         ArgumentNullException.ThrowIfNull(status);
-        if (alert.Kind == AlertConditions.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled))
+        if (alert.Kind == ProblemCode.RevisionUnknown || !status.Nodes.Any(n => n.Enrolled))
             return true;
-        var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).Select(n => n.Report!).ToList();
-        if (fresh.Count == 0)
+        var view = ClusterView.Of(status, now);
+        if (view.Reports.Count == 0)
             return false;
-        if (fresh.TrueForAll(r => r.CutOver is { Observing: true }))
+        if (view.Problems.Any(p => p.Code == ProblemCode.Observing))
             return true; // handed back to the predecessor
 
-        var subject = alert.Subject;
-        var plan = fresh.Where(r => r.Membership.Quorate).SelectMany(r => r.Placement).FirstOrDefault(p => p.Group == subject);
-        var runs = fresh.Exists(r => r.Groups.Any(g => g.Group == subject && g.State == GroupState.Started));
+        var (subject, group) = (alert.Subject, view.Group(alert.Subject));
+        var isGone = !status.Nodes.Any(n => n.Enrolled && n.Name == subject);
         return alert.Kind switch
         {
-            "group-down" or "group-blocked" or "no-standby" when AlertConditions.Watched(status).All(g => g.Name != subject) => true,
-            "group-down" => runs,
-            "group-blocked" => runs || plan is not null,
-            "no-standby" => plan is not null && HasStandbyOrWantsNone(plan),
-            Coordination.Missing => fresh.Exists(r => r.Membership is { Quorate: true, Coordinator: not null }),
-            "node-lost" => !status.Nodes.Any(n => n.Enrolled && n.Name == subject)
-                || fresh.Exists(r => r.Membership.Quorate && r.Membership.Partition.Contains(subject, StringComparer.Ordinal)),
-            "path-down" => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, status, fresh),
-            var kind when NodeFaults.IsFault(kind) =>
-                !status.Nodes.Any(n => n.Enrolled && n.Name == subject) || fresh.Exists(r => r.Node == subject),
-            _ => true,
+            ProblemCode.ClusterSilent => true,
+            ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.NoStandby when group is not { IsWanted: true } => true,
+            ProblemCode.GroupDown => group!.Owners.Count > 0,
+            ProblemCode.GroupBlocked => group!.Owners.Count > 0 || (view.HasQuorum && group.Plan is not null),
+            ProblemCode.NoStandby => view.HasQuorum && HasStandbyOrWantsNone(group!),
+            ProblemCode.NoCoordinator => view.HasQuorum && view.Deciding.Any(r => r.Membership.Coordinator is not null),
+            ProblemCode.NodeLost => isGone || view.Members.Contains(subject),
+            ProblemCode.PathDown => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, view),
+            _ => isGone || view.IsReporting(subject), // a node's warning
         };
     }
 
-    private static bool HasStandbyOrWantsNone(PlacementReport plan) =>
-        plan.Candidates.Count(c => c.Verdict != "ruled-out") > 1
-        || (plan.Candidates.Count > 0 && !plan.Candidates.Any(c => AlertConditions.IsUnfit(c) || c.Reason is "not-member" or "retry"));
+    private static bool HasStandbyOrWantsNone(GroupView group) => group.EligibleNodes > 1
+        || (group.Plan?.Candidates is [_, ..] candidates && !candidates.Any(c => c.IsUnfit() || c.Reason is "not-member" or "retry"));
 
     /// <summary>Every node that complained hears a peer on it again.</summary>
-    private static bool PathWorks(ClusterAlert alert, ClusterStatus status, List<NodeReport> fresh) => status.Nodes.Count == 1
-        || alert.Data.GetValueOrDefault("nodes", "").Split(", ").Where(node => status.Nodes.Any(n => n.Enrolled && n.Name == node))
-            .All(node => fresh.Where(r => r.Node == node).SelectMany(r => r.Peers).SelectMany(p => p.Paths)
+    private static bool PathWorks(ClusterAlert alert, ClusterView view) => view.Status.Nodes.Count == 1
+        || alert.Data.GetValueOrDefault("nodes", "").Split(", ").Where(node => view.Status.Nodes.Any(n => n.Enrolled && n.Name == node))
+            .All(node => (view.ReportOf(node)?.Peers ?? []).SelectMany(p => p.Paths)
                 .Any(p => p.Path == alert.Subject && p.State == PathState.Up));
 }

@@ -42,5 +42,5 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);
 
     private int SecondsFor(ClusterAlert alert, bool open) =>
-        !open ? Math.Min(holdSeconds, MostSecondsToResolve) : alert.Kind == AlertConditions.Silent ? silenceSeconds : holdSeconds;
+        !open ? Math.Min(holdSeconds, MostSecondsToResolve) : alert.Kind == ProblemCode.ClusterSilent ? silenceSeconds : holdSeconds;
 }

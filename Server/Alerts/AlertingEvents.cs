@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -34,13 +35,11 @@ public static class AlertingEvents
     /// <summary>Whether it takes the node's clock to decide: by the portal's, the event does not look new.</summary>
     public static bool IsInDoubt(NodeEvent e) => IsWorthTelling(e) && (DateTimeOffset.UtcNow - e.At).Duration() >= Oldest;
 
-    public static bool NeedsOperator(string? waitingFor) => waitingFor is "cleanup" or "fencing" or "maintenance" or "copy";
-
     /// <summary>A retry that fails again is no news. A group that waits is, where only an operator can end the wait.</summary>
     private static bool IsWorthTelling(NodeEvent e) => e.Kind switch
     {
         EventKind.GroupFailed => !e.Data.ContainsKey("retry"),
-        EventKind.GroupWaiting => NeedsOperator(e.Data.GetValueOrDefault("reason")),
+        EventKind.GroupWaiting => WaitReasons.NeedsOperator(e.Data.GetValueOrDefault("reason")),
         _ => Kinds.Contains(e.Kind),
     };
 }

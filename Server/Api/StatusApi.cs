@@ -11,7 +11,8 @@ public static class StatusApi
     {
         var cluster = api.MapGroup("/clusters/{cluster}").WithTags("Status");
         cluster.MapGet("/status", Status).WithSummary("Get a cluster's status").RequireAuthorization(Roles.Viewer)
-            .WithDescription("Each part names the node that reported it and the time of the report. Use at for the status at a past time.");
+            .WithDescription("The verdict, the problems with their root causes first, and each node's last report with its time. "
+                + "Use at for the status at a past time.");
         cluster.MapGet("/ipvs", Tables).WithSummary("Get the directors' IPVS tables with counters and rates").RequireAuthorization(Roles.Viewer)
             .WithDescription("Use at for the tables at a past time.");
         cluster.MapGet("/drift", Drift).WithSummary("List differences from the topology").RequireAuthorization(Roles.Viewer)

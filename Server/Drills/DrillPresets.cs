@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Drills;
@@ -27,5 +28,5 @@ public static class DrillPresets
     }
 
     private static bool Runs(ClusterStatus status, Node node) =>
-        status.Nodes.FirstOrDefault(n => n.Name == node.Name)?.Report?.Groups.Any(g => g.State == GroupState.Started) == true;
+        ClusterView.Of(status).Groups.Any(group => group.Owners.Contains(node.Name, StringComparer.Ordinal));
 }

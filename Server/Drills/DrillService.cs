@@ -4,6 +4,7 @@ using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Drills;
 
@@ -77,7 +78,7 @@ public sealed class DrillService(
     private static void Compare(OperationRun run, LiveCluster cluster, int step)
     {
         var now = cluster.Snapshots.Now;
-        var happened = Outcomes.Of([.. now.Nodes.Where(n => n is { Connected: true, Report: not null }).Select(n => n.Report!)], now.Topology.Groups.Select(g => g.Name));
+        var happened = Outcomes.Of(ClusterView.Of(now).Reports, now.Topology.Groups.Select(g => g.Name));
         run.Tell(o => o with
         {
             Drill = [.. o.Drill.Select((d, i) => i == step ? d with { Happened = happened, AsPredicted = Outcomes.Same(d.Predicted, happened) } : d)],

@@ -142,22 +142,25 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
 
     private ClusterPicture Told(DateTimeOffset now)
     {
-        var stories = FailoverStories.Tell(History.Events, Head.Topology, Microseconds.Since1970(now))
-            .Where(s => !HasStayed(s)).Take(ShownStories).ToList();
+        var stories = Failovers(History.Events, Head.Topology, [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))], now);
         if (stories.Count == 0 && Stories.Count == 0)
             return this;
         return this with { Stories = [.. stories.Select((s, i) => s with { Candidates = Known(s) ?? (stories.FindIndex(o => o.Group == s.Group) == i ? Reasons(s) : []) })] };
     }
 
-    /// <summary>Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.</summary>
-    private bool HasStayed(FailoverStory story) =>
-        story is { Finished: false, To: null, From: { } owner } && Reports.TryGetValue(owner, out var heard)
-        && Confirmations.Of(owner) - story.StartedAt - SlowestClock()
-            > TimeSpan.FromMilliseconds(Head.Topology.Timing.DeadtimeMs) + Freshness.ReportBound
-        && heard.Report.Groups.Any(g => g.Group == story.Group && g.State == GroupState.Started);
+    /// <summary>The newest failovers that the events show and the nodes' reports do not contradict.</summary>
+    internal static List<FailoverStory> Failovers(
+        IReadOnlyList<ClusterEvent> events, ClusterTopology topology, IReadOnlyList<NodeStatus> nodes, DateTimeOffset now)
+    {
+        // Events carry a node's time, and confirmations the portal's.
+        var slowestClock = nodes.Select(n => (n.CountersAt ?? n.ReportedAt) - n.Report?.At).Append(TimeSpan.Zero).Max();
+        var longest = TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs) + Freshness.ReportBound + slowestClock;
+        return [.. FailoverStories.Tell(events, topology, Microseconds.Since1970(now)).Where(s => !HasStayed(s)).Take(ShownStories)];
 
-    /// <summary>Events carry a node's time, and confirmations the portal's.</summary>
-    private TimeSpan SlowestClock() => Reports.Values.Select(heard => heard.ArrivedAt - heard.Report.At).Append(TimeSpan.Zero).Max();
+        // Events alone cannot show that nothing followed a sign of trouble, such as a minority that declared the owner dead.
+        bool HasStayed(FailoverStory story) => story is { Finished: false, To: null }
+            && nodes.Any(n => n.Name == story.From && n.ReportedAt - story.StartedAt > longest && n.Report?.Runs(story.Group) == true);
+    }
 
     private bool IsConnected(string node) => ConnectedNodes.Contains(node) || ConnectedElsewhere.Contains(node);
 

@@ -26,6 +26,7 @@ public sealed class LiveCluster : IDisposable
     private volatile ClusterPicture _picture;
     private volatile Redactor _redactor;
     private ClusterPicture _shown;
+    private long _shownFresh;
     private bool _hasUnshownConfirmation;
     private volatile bool _isLedHere = true;
     private long _askedAt;
@@ -40,7 +41,7 @@ public sealed class LiveCluster : IDisposable
         (_picture, _shown, _time, _all, _throttle) = (first, first, time, all, new(time));
         _confirmed = first.Confirmations;
         _redactor = Redactor.Of(first.Head.Topology);
-        _snapshots = new(first.Snapshot(version: 1, time.GetUtcNow()));
+        _snapshots = new(ClusterView.Judged(first.Snapshot(version: 1, time.GetUtcNow()), earlier: null));
         _later = time.CreateTimer(_ => PublishDelayed(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -222,11 +223,14 @@ public sealed class LiveCluster : IDisposable
 
     private void Publish()
     {
-        if (_ended || (ReferenceEquals(_shown, _picture) && !_hasUnshownConfirmation))
+        // A report that grows too old changes the problems, although nothing has arrived.
+        var now = _time.GetUtcNow();
+        var fresh = _confirmed.FreshAt(now);
+        if (_ended || (ReferenceEquals(_shown, _picture) && !_hasUnshownConfirmation && fresh == _shownFresh))
             return;
         if (_shown.News != _picture.News)
             _throttle.Turn(AtMostEvery);
-        (_shown, _hasUnshownConfirmation) = (_picture, false);
-        _snapshots.Publish(_shown.Snapshot(_snapshots.Now.Version + 1, _time.GetUtcNow()));
+        (_shown, _shownFresh, _hasUnshownConfirmation) = (_picture, fresh, false);
+        _snapshots.Publish(ClusterView.Judged(_shown.Snapshot(_snapshots.Now.Version + 1, now), _snapshots.Now.Problems));
     }
 }

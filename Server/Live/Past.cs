@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Live;
 
@@ -27,13 +27,22 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         if (await pictures.FindAsync(cluster.Head.Id, at - LongestGap, at, cancellationToken) is not { } picture)
             return null;
         var history = (await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken)).Events;
-        return picture with
+        var past = picture with
         {
             Topology = cluster.Head.Hide(picture.Topology, picture.Cluster.Revision), // less may have counted as secret then
             RecentEvents = [.. history.Take(ClusterPicture.ShownEvents)],
-            Failovers = [.. FailoverStories.Tell([.. history.Reverse()], picture.Topology, Microseconds.Since1970(at)).Take(ClusterPicture.ShownStories)],
+            Failovers = ClusterPicture.Failovers([.. history.Reverse()], picture.Topology, ConfirmedUntil(picture, at), at),
         };
+        return ClusterView.Judged(past, picture.Problems);
     }
+
+    /// <summary>Any change would have caused a newer picture, so the current reports of this one still held at that time.</summary>
+    private static List<NodeStatus> ConfirmedUntil(ClusterStatus picture, DateTimeOffset at) =>
+    [
+        .. picture.Nodes.Select(node => ClusterView.Of(picture).IsReporting(node.Name)
+            ? node with { CountersAt = node.CountersAt ?? node.ReportedAt, ReportedAt = at }
+            : node),
+    ];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -83,7 +92,8 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
     private static string LookOf(ClusterStatus status) => string.Join('\n', status.Nodes.Select(n => n.Report is not { } r ? $"{n.Name} {n.Connected}" :
         $"{n.Name} {n.Connected} {r.RevisionNumber} {r.Membership.Quorate} {r.Membership.Coordinator} {r.Membership.Standby} {string.Join(' ', r.Membership.Partition)} "
         + $"{string.Join(' ', r.Groups.Select(g => $"{g.Group}:{g.State}"))} {string.Join(' ', r.Addresses.Select(a => $"{a.Address}:{a.GateOpen}"))} {string.Join(' ', r.Checks.Where(c => c.State != CheckState.Up).Select(c => $"{c.Service}:{c.RealServer}:{c.State}"))}"))
-        + $"\n{status.Cluster.Revision} {string.Join(' ', status.Operations.Select(o => $"{o.Id}:{o.State}"))}";
+        + $"\n{status.Cluster.Revision} {string.Join(' ', status.Operations.Select(o => $"{o.Id}:{o.State}"))}"
+        + $"\n{string.Join(' ', (status.Problems ?? []).Select(p => p.Key))}";
 
     [LoggerMessage(LogLevel.Debug, "Could not store a status snapshot: {Reason}")]
     private static partial void NotTaken(ILogger log, string reason);

@@ -18,6 +18,7 @@ public static class Summaries
         && a.Verdict.Word == b.Verdict.Word
         && a.Verdict.Data.OrderBy(d => d.Key, StringComparer.Ordinal).SequenceEqual(b.Verdict.Data.OrderBy(d => d.Key, StringComparer.Ordinal))
         && (a.NodesTotal, a.NodesUp, a.AgentsConnected, a.AgentsOnRevision) == (b.NodesTotal, b.NodesUp, b.AgentsConnected, b.AgentsOnRevision)
+        && a.Problems.Select(p => (p.Key, p.Severity, p.Message)).SequenceEqual(b.Problems.Select(p => (p.Key, p.Severity, p.Message)))
         && a.Addresses.SequenceEqual(b.Addresses)
         && a.OpenAlerts.SequenceEqual(b.OpenAlerts)
         && ReferenceEquals(a.Readiness, b.Readiness)

@@ -1,7 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Monitoring;
 
@@ -13,6 +12,8 @@ public static class ClusterMetrics
         new("clusterportal_healthy", "1 when the verdict is good", c => [Sample.Of(c.Summary.Verdict.Grade == "good")]),
         new("clusterportal_verdict", "1 for the verdict",
             c => [new(1, ("grade", c.Summary.Verdict.Grade), ("verdict", c.Summary.Verdict.Word))]),
+        new("clusterportal_problems", "Problems by code and severity", c => c.View.Problems.CountBy(p => (p.Code, p.Severity))
+            .Select(k => new Sample(k.Value, ("code", k.Key.Code), ("severity", k.Key.Severity.ToString().ToLowerInvariant())))),
         new("clusterportal_nodes", "Nodes in the topology", c => [new(c.Summary.NodesTotal)]),
         new("clusterportal_nodes_up", "Nodes in a partition with quorum", c => [new(c.Summary.NodesUp)]),
         new("clusterportal_agents_connected", "Agents of nodes that are connected", c => [new(c.Summary.AgentsConnected)]),
@@ -22,7 +23,7 @@ public static class ClusterMetrics
             c => c.Summary.Addresses.Where(a => a.Node is not null).Select(a => new Sample(1, ("vip", a.Address), ("node", a.Node!)))),
         new(NodeMetrics.GroupEnabled.Name, NodeMetrics.GroupEnabled.Help, c => NodeMetrics.GroupEnabled.Read(c.Status.Topology)),
         OfNodes("clusterportal_node_up", "1 if the node is in a partition with quorum", IsUp),
-        OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => Freshness.IsFresh(n, c.Now) ? 1 : 0),
+        OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => c.View.IsReporting(n.Name) ? 1 : 0),
         OfNodes("clusterportal_node_report_age_seconds", "Time since the node's last report",
             (c, n) => n.ReportedAt is { } at ? Math.Round(Math.Max(0, (c.Now - at).TotalSeconds), 3) : null),
         new("clusterportal_failovers_total", "Times that groups moved to another node", c => [new(c.Failovers)]),
@@ -58,9 +59,8 @@ public static class ClusterMetrics
             : []);
 
     /// <summary>Unknown while the portal hears no node.</summary>
-    private static double? IsUp(ScrapedCluster cluster, NodeStatus node) => cluster.Reporting.Count == 0 ? null
-        : cluster.Reporting.Any(n => n.Report.Membership is { Quorate: true } m && m.Partition.Contains(node.Name, StringComparer.Ordinal))
-            ? 1 : 0;
+    private static double? IsUp(ScrapedCluster cluster, NodeStatus node) =>
+        cluster.View.Reports.Count == 0 ? null : cluster.View.Members.Contains(node.Name) ? 1 : 0;
 
     private static IEnumerable<Sample> Buckets(NodeStatus node)
     {

@@ -9,9 +9,11 @@ namespace ClusterPortal.Server.Monitoring;
 /// <param name="Undelivered">Null: the database did not answer.</param>
 public sealed record ScrapedCluster(ClusterStatus Status, DateTimeOffset Now, long Failovers, UndeliveredAlerts? Undelivered)
 {
+    public ClusterView View { get; } = ClusterView.Of(Status, Now);
+
     public ClusterSummary Summary { get; } = ClusterJudge.Summary(Status, Now);
 
     /// <value>An old report is left out: its series would say that a dead node still runs its groups.</value>
     public IReadOnlyList<ReportedNode> Reporting { get; } =
-        [.. Status.Nodes.Where(n => Freshness.IsFresh(n, Now)).Select(n => new ReportedNode(Status.Cluster.Name, n.Name, n.Report!))];
+        [.. ClusterView.Of(Status, Now).Reports.Select(report => new ReportedNode(Status.Cluster.Name, report.Node, report))];
 }

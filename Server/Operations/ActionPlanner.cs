@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Operations;
@@ -56,7 +57,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         Command = new(default, request.Kind),
         WaitsFor = now => Report(now, node) is not { } report ? (Sentence)$"{node} is not reporting"
             : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
-            : isStandby && report.Groups.FirstOrDefault(g => g.State is not (GroupState.Stopped or GroupState.Failed)) is { } group ? (Sentence)$"{group.Group} still runs on {node}"
+            : isStandby && report.Groups.FirstOrDefault(g => !g.State.IsIdle()) is { } group ? (Sentence)$"{group.Group} still runs on {node}"
             : null,
         ThroughWithin = MovesWithin(status.Topology.Groups.Where(group => Runs(status, group.Name, node))),
     };

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Planning;
@@ -164,7 +165,7 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
         return status.Nodes.FirstOrDefault(n => n.Name == node) is not { Connected: true } now ? "away" : TrialWaves.RunsGroups(now, before) ? "owner" : "idle";
     }
 
-    private string? RunnerOf(string group) => status.Nodes.FirstOrDefault(n => n.Connected && n.Report?.Groups.Any(g => g.Group == group && g.State == GroupState.Started) == true)?.Name;
+    private string? RunnerOf(string group) => ClusterView.Of(status).OwnerOf(group);
 
     private bool HasSync(string group) => after.Groups.FirstOrDefault(g => g.Name == group)?.Resources.OfType<DirectorResource>().Any(d => d.SyncDaemon is not null) == true;
 

@@ -8,17 +8,17 @@ namespace ClusterPortal.Server.Planning;
 internal sealed class RemovalReview
 {
     private readonly ClusterStatus _status;
-    private readonly List<NodeReport> _fresh;
+    private readonly ClusterView _view;
     private readonly List<(string Node, string Group)> _waiting;
 
     public RemovalReview(ClusterStatus status, ClusterTopology before, ClusterTopology after, DateTimeOffset now)
     {
         _status = status;
-        _fresh = [.. status.Nodes.Where(node => Freshness.IsFresh(node, now)).Select(node => node.Report!)];
+        _view = ClusterView.Of(status, now);
         _waiting =
         [
             .. from node in status.Nodes
-               where after.Nodes.All(kept => kept.Name != node.Name) && !Freshness.IsFresh(node, now)
+               where after.Nodes.All(kept => kept.Name != node.Name) && !_view.IsReporting(node.Name)
                from declared in before.Groups
                where NeedsProof(before, after.Groups.FirstOrDefault(g => g.Name == declared.Name) ?? declared)
                    && MayRun(node, declared.Name)
@@ -49,11 +49,11 @@ internal sealed class RemovalReview
 
     private bool MayRun(NodeStatus node, string group)
     {
-        if (_fresh.Exists(report => report.Groups.Any(g => g.Group == group && g.State == GroupState.Started)))
+        if (_view.OwnerOf(group) is not null)
             return false;
-        var plan = _fresh.SelectMany(report => report.Placement).FirstOrDefault(placement => placement.Group == group);
         return node.Report is { } last
-            ? last.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed))
-            : plan is { WaitingFor: "fencing" or "watchdog" or "maintenance" } && plan.WaitingOn == node.Name;
+            ? last.Groups.Any(g => g.Group == group && !g.State.IsIdle())
+            : _view.Group(group)?.Plan is { WaitingFor: WaitReasons.Fencing or WaitReasons.Watchdog or WaitReasons.Maintenance } plan
+                && plan.WaitingOn == node.Name;
     }
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Trials;
@@ -36,15 +37,17 @@ public sealed record TrialBaseline
         ArgumentNullException.ThrowIfNull(after);
         var stays = after.Nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         var nodes = status.Nodes.Where(n => n is { Connected: true, Report: not null } && stays.Contains(n.Name)).ToList();
-        var running = nodes.SelectMany(n => n.Report!.Groups).Where(g => g.State == GroupState.Started).Select(g => g.Group).ToHashSet(StringComparer.Ordinal);
-        var served = nodes.SelectMany(n => n.Report!.Checks).Where(c => c.State == CheckState.Up).Select(c => c.Service).ToHashSet(StringComparer.Ordinal);
+        var view = ClusterView.Of(status);
+        var served = view.Reports.Where(r => stays.Contains(r.Node)).SelectMany(r => r.Checks).Where(c => c.State == CheckState.Up)
+            .Select(c => c.Service).ToHashSet(StringComparer.Ordinal);
         var deadtime = Math.Max(status.Topology.Timing.DeadtimeMs, after.Timing.DeadtimeMs);
         return new()
         {
             Revision = revision,
             Peers = nodes.ToDictionary(n => n.Name, n => (IReadOnlyList<string>)[.. n.Report!.Peers.Where(p => p.Up && stays.Contains(p.Node)).Select(p => p.Node)], StringComparer.Ordinal),
             Quorate = [.. nodes.Where(n => n.Report!.Membership.Quorate).Select(n => n.Name)],
-            Running = [.. after.Groups.Where(g => !g.Disabled && running.Contains(g.Name)).Select(g => g.Name)],
+            Running = [.. EnabledResources.Of(after).Groups
+                .Where(g => !g.Disabled && view.Group(g.Name)?.Owners.Any(stays.Contains) == true).Select(g => g.Name)],
             Served = [.. after.VirtualServices.Where(s => served.Contains(s.Name)).Select(s => s.Name)],
             Watch = TimeSpan.FromMilliseconds((2 * deadtime) + 1_500),
         };

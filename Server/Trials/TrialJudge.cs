@@ -1,14 +1,12 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Trials;
 
 /// <summary>Says what a revision on trial has done harm to, by one picture of the cluster. Whether it lasts is for the caller to see.</summary>
 public static class TrialJudge
 {
-    /// <summary>An agent reports once a second: one that says nothing for so long may have been cut off without a word.</summary>
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
-
     /// <summary>The worst thing that was well before and is not now, in words; null: none.</summary>
     /// <param name="at">The time now: the picture may be older, when nobody says anything.</param>
     public static Sentence? Harm(TrialBaseline before, ClusterStatus now, IReadOnlySet<string> released, DateTimeOffset at)
@@ -17,10 +15,10 @@ public static class TrialJudge
         ArgumentNullException.ThrowIfNull(now);
         var there = now.Nodes.Where(n => released.Contains(n.Name) && before.Peers.ContainsKey(n.Name)).ToList();
         return there.Select(n => Refusal(before, now, n.Name)).FirstOrDefault(r => r is not null)
-            ?? there.Where(n => !n.Connected || n.Report is null || at - n.ReportedAt > Silence)
+            ?? there.Where(n => !Freshness.IsFresh(n, at))
             .Select(n => (Sentence)$"{n.Name} disconnected from the portal").FirstOrDefault()
             ?? there.Select(n => OfNode(before, n)).FirstOrDefault(h => h is not null)
-            ?? OfCluster(before, now, there);
+            ?? OfCluster(before, ClusterView.Of(now, at), there);
     }
 
     /// <summary>Every released node has reported since then.</summary>
@@ -58,10 +56,9 @@ public static class TrialJudge
             : null;
     }
 
-    private static Sentence? OfCluster(TrialBaseline before, ClusterStatus now, List<NodeStatus> there)
+    private static Sentence? OfCluster(TrialBaseline before, ClusterView view, List<NodeStatus> there)
     {
-        var running = now.Nodes.Where(n => n.Connected && n.Report is not null).SelectMany(n => n.Report!.Groups).Where(g => g.State == GroupState.Started).Select(g => g.Group).ToHashSet(StringComparer.Ordinal);
-        if (before.Running.FirstOrDefault(g => !running.Contains(g)) is { } stopped)
+        if (before.Running.FirstOrDefault(group => view.OwnerOf(group) is null) is { } stopped)
             return NotRunning(stopped, there);
         var checks = there.SelectMany(n => n.Report!.Checks).ToLookup(c => c.Service, c => c.State, StringComparer.Ordinal);
         return before.Served.FirstOrDefault(s => checks.Contains(s) && !checks[s].Contains(CheckState.Up)) is { } dark ? (Sentence)$"no real server of {dark} answers" : null;

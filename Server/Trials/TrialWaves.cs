@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Trials;
@@ -41,7 +42,7 @@ public static class TrialWaves
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(topology);
         var everywhere = topology.Groups.Where(g => g.Resources.Count > 0 && g.Resources.All(r => r.OnEveryMember)).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
-        return node.Report?.Groups.Any(g => g.State is not (GroupState.Stopped or GroupState.Failed) && !everywhere.Contains(g.Group)) == true;
+        return node.Report?.Groups.Any(g => !g.State.IsIdle() && !everywhere.Contains(g.Group)) == true;
     }
 
     /// <summary>As many as the majority can spare of those that are there; at least one.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -10,7 +11,7 @@ internal static class DraftStatus
     public static ClusterStatus Of(
         ClusterStatus status, ClusterTopology before, ClusterTopology draft, IReadOnlyList<PredictedGroup> groups)
     {
-        var anyReport = status.Nodes.Any(n => n is { Connected: true, Report: not null });
+        var anyReport = ClusterView.Of(status).Reports.Count > 0;
         var samePaths = draft.Paths.Where(p => before.Paths.Contains(p) && SameAddresses(before, draft, p.Name))
             .Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
         var devices = Secrets.Hide(before).FenceDevices.Select(Text).ToHashSet(StringComparer.Ordinal);
@@ -21,7 +22,7 @@ internal static class DraftStatus
             Topology = draft,
             Nodes = [.. draft.Nodes.Select(node => status.Nodes.FirstOrDefault(n => n.Name == node.Name) is { } known
                 ? known with { Report = known.Report is { } report ? Changed(report) : null }
-                : new NodeStatus { Name = node.Name, Connected = anyReport, Report = Joined(node.Name, status.At) })],
+                : new() { Name = node.Name, Connected = anyReport, ReportedAt = status.At, Report = Joined(node.Name, status.At) })],
         };
 
         NodeReport Changed(NodeReport report) => report with

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -12,7 +13,7 @@ internal static class LastServers
         if (topology.VirtualServices.Count == 0)
             yield break;
         var nodes = new ServerNodes(topology);
-        var down = status.Nodes.Where(n => n.Connected).SelectMany(n => n.Report?.Checks ?? [])
+        var down = ClusterView.Of(status).Deciding.SelectMany(report => report.Checks)
             .Where(c => c.State == CheckState.Down).Select(c => (c.Service, c.RealServer)).ToHashSet();
         foreach (var service in topology.VirtualServices.Where(s => !topology.Groups.Any(g => g.Name == s.Group && g.Disabled)))
         {

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.WhatIf;
 
@@ -11,7 +12,7 @@ public static class Outcomes
         ArgumentNullException.ThrowIfNull(groups);
         return new(
             Partitions(reports),
-            [.. groups.Select(group => new GroupOwner(group, reports.FirstOrDefault(r => r.Membership.MayRun && r.Groups.Any(g => g.Group == group && g.State == GroupState.Started))?.Node))]);
+            [.. groups.Select(group => new GroupOwner(group, reports.FirstOrDefault(r => r.Membership.MayRun && r.Runs(group))?.Node))]);
     }
 
     /// <summary>Each set of nodes that take each other for a partition, the one with quorum first.</summary>

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -17,7 +18,7 @@ internal static class PathLoss
         var cuts = new List<LinkCut>();
         foreach (var listener in topology.Nodes)
         {
-            var peers = status.Nodes.FirstOrDefault(n => n.Name == listener.Name && n.Connected)?.Report?.Peers ?? [];
+            var peers = ClusterView.Of(status).ReportOf(listener.Name)?.Peers ?? [];
             foreach (var speaker in topology.Nodes.Where(n => n.Name != listener.Name))
             {
                 var peer = peers.FirstOrDefault(p => p.Node == speaker.Name);

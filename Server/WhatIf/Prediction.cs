@@ -197,10 +197,10 @@ public sealed class Prediction
                 : $"{group} runs on {owner}, but the placement rules put it on no node. The prediction starts from that placement.");
     }
 
-    private NodeReport? ReportOf(string node) => _status.Nodes.FirstOrDefault(n => n.Name == node && n.Connected)?.Report;
+    private NodeReport? ReportOf(string node) => ClusterView.Of(_status).ReportOf(node);
 
     private string? RunnerOf(string group) =>
-        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name) is { } r && r.Groups.Any(g => g.Group == group && g.State == GroupState.Started))?.Name;
+        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name)?.Runs(group) == true)?.Name;
 
     /// <summary>It reports, or others hear it. Where nobody reports, every node is taken to be on.</summary>
     private bool IsOn(Node node)

@@ -32,8 +32,9 @@ public sealed class ReadinessCheck
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
         // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
-        var allReport = status.Nodes.All(n => n is { Connected: true, Report: not null });
-        return new ReadinessCheck(status, topology, mostSteps).Run(g => allReport && !status.Nodes.Any(n => Runs(n, g)), cancellationToken);
+        var view = ClusterView.Of(status);
+        var allReport = view.Reports.Count == status.Nodes.Count;
+        return new ReadinessCheck(status, topology, mostSteps).Run(g => allReport && view.OwnerOf(g.Name) is null, cancellationToken);
     }
 
     /// <summary>For the cluster as it would be after a change.</summary>
@@ -47,18 +48,16 @@ public sealed class ReadinessCheck
         return new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, MostSteps / 3).Run(_ => false, cancellationToken);
     }
 
-    private static bool Runs(NodeStatus node, Group group) =>
-        node is { Connected: true, Report: { } report } && report.Groups.Any(g => g.Group == group.Name && g.State == GroupState.Started);
-
     private FailoverReadiness Run(Func<Group, bool> isStopped, CancellationToken cancellationToken)
     {
         var failures = _topology.Nodes.Count + (_topology.Nodes.Count > 1 ? _topology.Paths.Count : 0);
-        var blind = !_status.Nodes.Any(n => n is { Connected: true, Report: not null });
+        var view = ClusterView.Of(_status);
+        var blind = view.Reports.Count == 0;
         if (_groups.Count == 0)
             return new(FailoverReadiness.NoGroups, failures, 0, []) { FromTopologyOnly = blind };
         var done = 0;
         // The likeliest risks come first, in case the steps run out.
-        foreach (var node in _status.Nodes.OrderByDescending(n => _groups.Count(g => Runs(n, g))))
+        foreach (var node in _status.Nodes.OrderByDescending(n => _groups.Count(g => view.ReportOf(n.Name)?.Runs(g.Name) == true)))
             done += LoseNode(node.Name, cancellationToken) ? 1 : 0;
         foreach (var path in _topology.Paths.Where(_ => _topology.Nodes.Count > 1))
             done += LosePath(path, cancellationToken) ? 1 : 0;

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -12,12 +13,8 @@ public static class ReadinessInputs
         ArgumentNullException.ThrowIfNull(topology);
         var hash = new HashCode();
         hash.Add((status.Cluster.Revision, status.RevisionHash));
-        foreach (var node in status.Nodes)
-        {
-            if (node is { Connected: true, Report: { } report })
-                Add(ref hash, report);
-        }
-
+        foreach (var report in ClusterView.Of(status).Reports)
+            Add(ref hash, report);
         foreach (var last in LastServers.Of(status, topology))
             hash.Add(last);
         return hash.ToHashCode();

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
@@ -153,5 +154,5 @@ internal sealed class VirtualCluster
     private bool IsQuiet(Func<PlacementReport, bool> isStuck) => Reports().All(r =>
         (r.Membership.ViewInstalled || !r.Membership.Quorate)
         && r.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping))
-        && r.Placement.All(p => p.WaitingFor is null or "no-candidate" || isStuck(p)));
+        && r.Placement.All(p => p.WaitingFor is null or WaitReasons.NoCandidate || isStuck(p)));
 }

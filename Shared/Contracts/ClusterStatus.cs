@@ -14,6 +14,15 @@ public sealed record ClusterStatus
 
     public required ClusterInfo Cluster { get; init; }
 
+    /// <value>As of <see cref="At"/>; null in snapshots of earlier releases.</value>
+    public Verdict? Verdict { get; init; }
+
+    /// <value>As of <see cref="At"/>, root causes first, at most 200; null in snapshots of earlier releases.</value>
+    public IReadOnlyList<ClusterProblem>? Problems { get; init; }
+
+    /// <value>How many more problems there are; null: none.</value>
+    public int? ProblemsOmitted { get; init; }
+
     /// <value>The newest revision's hash; null in snapshots of the first release.</value>
     public string? RevisionHash { get; init; }
 
@@ -87,6 +96,9 @@ public sealed record ClusterSummary(
     FailoverStory? LastFailover)
 {
     public IReadOnlyList<ClusterAlert> OpenAlerts { get; init; } = [];
+
+    /// <value>The first ten of <see cref="ClusterStatus.Problems"/>.</value>
+    public IReadOnlyList<ClusterProblem> Problems { get; init; } = [];
 
     /// <value>Null: not checked yet.</value>
     public FailoverReadiness? Readiness { get; init; }

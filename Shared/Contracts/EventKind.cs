@@ -67,7 +67,7 @@ public static class EventKind
     /// <summary>They have (peer, waitedMs).</summary>
     public const string PromiseExpired = "promise-expired";
 
-    /// <summary>The coordinator decides (group, target, reason, from; cause: an <see cref="OrderCause"/>, if any).</summary>
+    /// <summary>The coordinator decides; the causes are those of OrderCause (group, target, reason, from, cause).</summary>
     public const string OrderGiven = "order-given";
 
     /// <summary>(group)</summary>

@@ -14,7 +14,7 @@ public sealed record FailoverStory
 
     public string? To { get; init; }
 
-    /// <value>node-dead, standby, failback, lease-lost, group-failed, condition, move, start.</value>
+    /// <value>An <see cref="OrderCause"/>, or lease-lost, quorum-lost or restart.</value>
     public required string Cause { get; init; }
 
     public required DateTimeOffset StartedAt { get; init; }
@@ -42,7 +42,10 @@ public sealed record FailoverPhase(string Phase, ClusterEvent Event, IReadOnlyLi
 /// <param name="Name">The node, the address; empty for the others.</param>
 public sealed record FailoverLane(string Kind, string Name, IReadOnlyList<FailoverSpan> Spans);
 
-/// <param name="State">node: up, silent; heartbeats: missed (a point); coordinator: held; address: held, may-hold (silent, and not proven to have stopped); clients: gap.</param>
+/// <param name="State">
+/// node: up, silent; heartbeats: missed (a point); coordinator: held, no-quorum; address: held, may-hold (silent, and not proven to
+/// have stopped); clients: gap.
+/// </param>
 /// <param name="Label">What is written on it: a node's name, a view, a gap.</param>
 /// <param name="ToMs">Null: still going on.</param>
 public sealed record FailoverSpan(string State, string Label, double FromMs, double? ToMs);

@@ -41,5 +41,5 @@ public static class Balancing
         }
     }
 
-    private static bool IsActive(NodeReport report) => report.Addresses.Any(a => a is { Set: true, GateOpen: true });
+    private static bool IsActive(NodeReport report) => report.HeldAddresses().Any();
 }

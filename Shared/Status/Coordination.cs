@@ -4,19 +4,15 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>A quorum whose members do not agree on a view has no coordinator. What runs goes on, but nothing is started or moved.</summary>
-public static class Coordination
+internal static class Coordination
 {
-    /// <summary>The <c>reason</c> of the verdict, and the kind of the alert.</summary>
-    public const string Missing = "no-coordinator";
-
     /// <summary>The nodes that most likely hold the view up; none if there is a coordinator, or no quorum.</summary>
     public static IReadOnlyList<string> HeldUpBy(ClusterTopology topology, IEnumerable<NodeReport> fresh)
     {
-        ArgumentNullException.ThrowIfNull(topology);
         var quorate = fresh.Where(r => r.Membership.Quorate).ToList();
         if (quorate.Count == 0 || quorate.Exists(r => r.Membership.Coordinator is not null))
             return [];
-        if (Named(r => Warns(r, NodeWarning.StateUnwritable) || Warns(r, NodeWarning.DiskRefuses)) is [_, ..] unable)
+        if (Named(r => r.Warns(NodeWarning.StateUnwritable) || r.Warns(NodeWarning.DiskRefuses)) is [_, ..] unable)
             return unable;
         if (quorate.TrueForAll(r => r.Membership is { ViewTerm: 0, ViewMembers.Count: 0 }))
             return []; // all have just started, and nothing runs yet
@@ -37,8 +33,6 @@ public static class Coordination
     }
 
     /// <summary>It has left the cluster because it cannot store its state; no partition has cut it off.</summary>
-    internal static bool HasWithdrawn(NodeReport report) =>
-        report.Membership is { Quorate: false, Standby: true } && Warns(report, NodeWarning.StateUnwritable);
-
-    private static bool Warns(NodeReport report, string code) => report.Warnings.Any(warning => warning.Split(' ', 2)[0] == code);
+    public static bool HasWithdrawn(NodeReport report) =>
+        report.Membership is { Quorate: false, Standby: true } && report.Warns(NodeWarning.StateUnwritable);
 }

@@ -14,4 +14,26 @@ public static class Freshness
     /// <summary>The node's own word, heard lately over a connection that stands.</summary>
     public static bool IsFresh(NodeStatus node, DateTimeOffset now) =>
         node is { Connected: true, Report: not null, ReportedAt: { } at } && now - at <= ReportBound;
+
+    /// <summary>
+    /// The nodes whose reports count. A node that loses power leaves its connection open, and its groups start elsewhere long before
+    /// <see cref="ReportBound"/> has passed. Its last report would show a split-brain, so it ends when the node is declared dead.
+    /// </summary>
+    internal static List<NodeStatus> Current(ClusterStatus status, DateTimeOffset now)
+    {
+        var fresh = status.Nodes.Where(node => IsFresh(node, now)).ToList();
+        var deadtime = status.Topology.Timing.DeadtimeMs;
+        return fresh.FindAll(node => !fresh.Exists(peer => HasOutlived(peer, node, deadtime)));
+    }
+
+    /// <summary>The portal's time so long before the node made its report; null if that is before all time.</summary>
+    internal static DateTimeOffset? Before(NodeStatus node, TimeSpan age) =>
+        (node.CountersAt ?? node.ReportedAt) is { } arrived && age < arrived - DateTimeOffset.MinValue ? arrived - age : null;
+
+    /// <summary>The peer has declared the node dead or fenced since its last report, and that report still has the peer up.</summary>
+    private static bool HasOutlived(NodeStatus peer, NodeStatus node, int deadtimeMs) =>
+        peer.Report!.Peers.FirstOrDefault(p => p.Node == node.Name) is { Up: false, LastHeardMs: { } silence }
+        && ((peer.CountersAt ?? peer.ReportedAt) - node.ReportedAt)?.TotalMilliseconds > Math.Max(0, silence - deadtimeMs)
+        && !peer.Report.Membership.Partition.Contains(node.Name, StringComparer.Ordinal)
+        && node.Report!.Peers.Any(p => p.Node == peer.Name && p.Up);
 }

@@ -16,13 +16,18 @@ public sealed class PerSnapshot<T>(Func<ClusterStatus, DateTimeOffset, T> tell)
     public T Of(ClusterStatus status, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(status);
-        var fresh = status.Nodes.Count(n => Freshness.IsFresh(n, now)); // within one snapshot reports only grow old
+        var fresh = FreshCount(status, now);
         if (_told.TryGetValue(status, out var known) && known.Fresh == fresh)
             return known.Value;
         var told = tell(status, now);
         _told.AddOrUpdate(status, new Answer(fresh, told));
         return told;
     }
+
+    internal void Set(ClusterStatus status, DateTimeOffset now, T value) => _told.AddOrUpdate(status, new(FreshCount(status, now), value));
+
+    /// <summary>Within one snapshot reports only grow old, so their number says which are fresh.</summary>
+    private static int FreshCount(ClusterStatus status, DateTimeOffset now) => status.Nodes.Count(n => Freshness.IsFresh(n, now));
 
     private sealed record Answer(int Fresh, T Value);
 }

@@ -12,22 +12,22 @@ public static class PlacementWords
         var on = plan.WaitingOn;
         return plan.WaitingFor switch
         {
-            "quorum" => "there is no quorum",
-            "no-candidate" => "no node may run it",
-            "cleanup" => $"it is blocked on {on} and may still run there",
-            "fencing" => $"it may still run on {on}, which is not fenced yet",
-            "copy" => $"a copy that the cluster did not start runs on {on}",
-            "watchdog" => $"the watchdog of {on} has not reset it yet",
-            "promises" => $"the lease of {on} has not expired yet",
-            "maintenance" => $"{on} is in maintenance",
-            "reports" => $"{on} has not reported what it runs",
-            "revision" => $"{on} has another revision",
-            "conditions" => $"a condition on {on} has not passed yet",
-            "start" => $"it is starting on {on}",
-            "stop-elsewhere" => $"it is stopping on {on}",
-            "migration" => $"it is migrating to {on}",
-            "dependency" => $"{on} must start first",
-            "dependents" or "apart" => $"{on} must stop first",
+            WaitReasons.Quorum => Sentence.Text($"there is no quorum"),
+            WaitReasons.NoCandidate => Sentence.Text($"no node may run it"),
+            WaitReasons.Cleanup => Sentence.Text($"it is blocked on {on} and may still run there"),
+            WaitReasons.Fencing => Sentence.Text($"it may still run on {on}, which is not fenced yet"),
+            WaitReasons.Copy => Sentence.Text($"a copy that the cluster did not start runs on {on}"),
+            WaitReasons.Watchdog => Sentence.Text($"the watchdog of {on} has not reset it yet"),
+            WaitReasons.LeaseGrants => Sentence.Text($"the lease of {on} has not expired yet"),
+            WaitReasons.Maintenance => Sentence.Text($"{on} is in maintenance"),
+            WaitReasons.Reports => Sentence.Text($"{on} has not reported what it runs"),
+            WaitReasons.Revision => Sentence.Text($"{on} has another revision"),
+            WaitReasons.Conditions => Sentence.Text($"a condition on {on} has not passed yet"),
+            WaitReasons.Start => Sentence.Text($"it is starting on {on}"),
+            WaitReasons.StopElsewhere => Sentence.Text($"it is stopping on {on}"),
+            WaitReasons.Migration => Sentence.Text($"it is migrating to {on}"),
+            WaitReasons.Dependency => Sentence.Text($"{on} must start first"),
+            WaitReasons.Dependents or WaitReasons.Apart => Sentence.Text($"{on} must stop first"),
             var other => other,
         };
     }
@@ -67,7 +67,7 @@ public static class PlacementWords
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(remedy);
         var (node, program) = (remedy.Node, throughPortal ? "clusterportal" : "clusterportal-agent");
-        var isRetried = plan.WaitingFor == "no-candidate" && plan.Candidates.Any(c => c.Reason == "failed");
+        var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
         return remedy.Action switch
         {
             "cleanup" when isRetried => $"fix the cause on {node}; the cluster tries again by itself",

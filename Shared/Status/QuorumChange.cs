@@ -16,19 +16,20 @@ public sealed record QuorumChange(IReadOnlyList<string> WaitingFor, int Needed, 
     public bool RisksSplitBrain => Needed * 2 <= Total;
 
     /// <summary>Null if the rule of <paramref name="topology"/> is in force, or is about to be.</summary>
-    public static QuorumChange? Pending(ClusterStatus status, ClusterTopology topology)
+    public static QuorumChange? Pending(ClusterStatus status, ClusterTopology topology) => Pending(ClusterView.Of(status), topology);
+
+    internal static QuorumChange? Pending(ClusterView view, ClusterTopology topology)
     {
-        ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
         if (topology.Quorum is { Policy: QuorumPolicy.TwoNode or QuorumPolicy.Ping } or { NoQuorum: NoQuorumPolicy.Ignore })
             return null;
-        var reports = status.Nodes.Where(n => n.Connected).Select(n => n.Report).OfType<NodeReport>().ToList();
-        if (reports.Find(r => r.Membership.Quorate && r.RevisionNumber == status.Cluster.Revision)?.Membership is not { } counted)
+        var revision = view.Status.Cluster.Revision;
+        if (view.Reports.FirstOrDefault(r => r.Membership.Quorate && r.RevisionNumber == revision)?.Membership is not { } counted)
             return null;
         // A node that reaches the portal may still have its heartbeats blocked, and that must not hide a risk of split-brain.
         var anyVote = counted.VotesNeeded * 2 <= counted.VotesTotal;
         var missing = topology.Nodes.Where(n => !counted.Partition.Contains(n.Name, StringComparer.Ordinal))
-            .Where(n => anyVote || !reports.Exists(r => r.Node == n.Name)).ToList();
+            .Where(n => anyVote || !view.IsReporting(n.Name)).ToList();
         var change = new QuorumChange([.. missing.Select(n => n.Name)], counted.VotesNeeded, counted.VotesTotal);
         var lacksQuorum = missing.Sum(n => n.Votes) * 2 >= topology.Nodes.Sum(n => n.Votes);
         return missing.Count > 0 && (change.RisksSplitBrain || lacksQuorum) ? change : null;

@@ -78,6 +78,8 @@ public sealed class Network
         _trace.Write("network", $"everything is connected");
     }
 
+    public bool Open(int from, int to, int path) => !_cut[Place(from, to, path)];
+
     /// <summary>On any path.</summary>
     public bool Open(int from, int to)
     {

@@ -18,7 +18,7 @@ public sealed class ClusterJudgeTests
     [Fact]
     public void A_failing_condition_is_named_also_on_a_standby()
     {
-        var failing = new ConditionReport { Group = "vip", Name = "haproxy", Kind = "script", State = ConditionState.Failing };
+        var failing = new ConditionReport { Group = "lvs", Name = "haproxy", Kind = "script", State = ConditionState.Failing };
         var status = With(Calm(), n => n.Name == "lvs-backup" ? n with { Report = n.Report! with { Conditions = [failing] } } : n);
         var verdict = ClusterJudge.Verdict(status, Samples.Now);
         Assert.Equal(("warn", "condition", "haproxy", "lvs-backup"),
@@ -35,7 +35,7 @@ public sealed class ClusterJudgeTests
 
     [Theory]
     [InlineData(50, "degraded")]
-    [InlineData(1, "on-standby")]
+    [InlineData(1, "node-lost")]
     public void A_server_on_a_lost_node_counts_as_serving_only_after_a_newer_check(int checkAgeSeconds, string word)
     {
         const string server = "192.168.2.250:80"; // on lvs-master, last heard 41 s ago
@@ -66,10 +66,10 @@ public sealed class ClusterJudgeTests
     }
 
     [Fact]
-    public void The_standby_holding_the_address_is_told_from_the_preferred_node()
+    public void A_lost_preferred_node_is_named()
     {
         var verdict = ClusterJudge.Verdict(Samples.FailedOver(), Samples.Now);
-        Assert.Equal(("on-standby", "lvs-backup", "lvs-master"), (verdict.Word, verdict.Data["node"], verdict.Data["preferred"]));
+        Assert.Equal(("node-lost", "lvs-master"), (verdict.Word, verdict.Data["nodes"]));
     }
 
     [Fact]

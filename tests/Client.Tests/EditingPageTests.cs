@@ -36,6 +36,10 @@ public sealed class EditingPageTests : Circuit
         Assert.Equal(["plan web-pair", $"apply web-pair \"12\" more for web1 {Other}"], Portal.Calls);
         Assert.Contains("Revision 13 is being rolled out", page.Markup);
         Assert.Empty(page.FindAll(".unsaved"));
+
+        Portal.Push(Portal.Status! with { Version = 9, Operations = [Portal.LastApply! with { State = OperationState.Done }] });
+        page.WaitForAssertion(() => Assert.Contains("Revision 13 has been rolled out", page.Markup));
+        Assert.DoesNotContain("is being rolled out", page.Markup);
     }
 
     [Fact]

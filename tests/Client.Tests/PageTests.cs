@@ -8,8 +8,8 @@ namespace ClusterPortal.Client.Tests;
 public sealed class PageTests : Circuit
 {
     [Theory]
-    [InlineData("en", "Running on a backup node", "partition")]
-    [InlineData("zh-Hans", "正在备节点上运行", "分区")]
+    [InlineData("en", "A node is lost", "partition")]
+    [InlineData("zh-Hans", "有节点失联", "分区")]
     public void The_map_opens_with_the_verdict(string culture, string verdict, string partition)
     {
         Use(culture);
@@ -76,7 +76,7 @@ public sealed class PageTests : Circuit
         Portal.Status = Samples.FailedOver();
         var page = Render<Overview>();
         Assert.Equal("clusters/web-pair/map", page.Find("h2 a").GetAttribute("href"));
-        Assert.Contains("its preferred node is lvs-master", page.Markup);
+        Assert.Contains("Outside the partition: lvs-master", page.Markup);
     }
 
     [Fact]

@@ -5,7 +5,6 @@ using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Tests;
 
@@ -16,8 +15,8 @@ public sealed class RemedyTests : Circuit
     {
         const string alert = "Event_alert-opened_";
         var keys = new TextBook<Strings>().GetAllStrings(includeParentCultures: true).Select(text => text.Name).ToList();
-        var alerts = keys.Where(k => k.StartsWith(alert, StringComparison.Ordinal) && k != alert + NodeFaults.Reason)
-            .Select(k => RemedyTopics.OfAlert(k[alert.Length..]));
+        var alerts = keys.Where(k => k.StartsWith(alert, StringComparison.Ordinal) && k != alert + "node-fault")
+            .Select(k => RemedyTopics.OfCode(k[alert.Length..]));
         var warnings = typeof(NodeWarning).GetFields().Select(f => RemedyTopics.OfWarning($"{f.GetRawConstantValue()} details"));
         Assert.All(alerts.Concat(warnings), topic =>
         {

@@ -71,7 +71,7 @@ public sealed partial class SentenceTests : Circuit
     public void A_move_is_one_sentence(string culture, string told)
     {
         Use(culture);
-        Assert.Equal(told, L.Move(Samples.Story(), Samples.Now));
+        Assert.Equal(told, L.Move(Samples.Story(), Samples.Now, []));
     }
 
     /// <summary>Kinds and their particulars as the catalogue's comments name them.</summary>

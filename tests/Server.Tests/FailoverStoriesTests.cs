@@ -238,6 +238,81 @@ public sealed class FailoverStoriesTests
         Assert.Equal("preferred", Assert.Single(Reasons(moved.WithReport(Plan("lb2", "preferred", 1), At(20_000)))));
     }
 
+    [Theory]
+    [InlineData(EventKind.OperatorAction, "cleanup", 7_199_000)]
+    [InlineData(EventKind.OperatorAction, "restart", 7_199_000)]
+    [InlineData(EventKind.OperatorAction, "move", 5_000)] // it pinned the group where it ran
+    [InlineData(EventKind.StandbySet, "", 5_000)]
+    [InlineData(EventKind.GroupFailed, "", 5_000)]
+    public void An_earlier_action_or_failure_is_not_the_cause_of_a_failover(string kind, string verb, long at)
+    {
+        Runs("lb1", at: 0);
+        Say("lb1", at, kind, ("verb", verb), ("group", "vip"));
+        Say("lb1", 7_200_000, EventKind.GroupFailed, ("group", "vip"));
+        Say("lb1", 7_200_001, EventKind.GroupStopping, ("group", "vip"));
+        Runs("lb2", at: 7_200_030);
+        Assert.Equal(("group-failed", At(7_200_000)), Tell(7_300_000).Select(s => (s.Cause, s.StartedAt)).First());
+    }
+
+    [Theory]
+    [InlineData(OrderCause.Constraint, "constraint", 10_000)]
+    [InlineData(OrderCause.Topology, "topology", 10_000)]
+    [InlineData(OrderCause.Failback, "failback", 10_000)]
+    [InlineData(OrderCause.ResourceFailed, "group-failed", 9_000)]
+    [InlineData(OrderCause.Move, "move", 8_000)]
+    [InlineData(OrderCause.FirstStart, "move", 8_000)] // a restarted coordinator knows no cause, so the events decide
+    public void The_coordinator_names_the_cause_and_the_events_date_it(string named, string cause, long began)
+    {
+        Runs("lb1", at: 0);
+        Say("portal", 8_000, EventKind.OperatorAction, ("verb", "move"), ("group", "vip"));
+        Say("lb1", 9_000, EventKind.GroupFailed, ("group", "vip"));
+        Say("lb1", 10_000, EventKind.OrderGiven, ("group", "vip"), ("reason", "stop"), ("cause", named));
+        Runs("lb2", at: 10_030);
+        Assert.Equal((cause, At(began)), Tell(30_000).Select(s => (s.Cause, s.StartedAt)).First());
+    }
+
+    [Fact]
+    public void An_outage_without_quorum_says_so_and_shows_the_node_that_failed_before_it()
+    {
+        Runs("lb1", at: 0);
+        PowerLoss();
+        Say("lb2", 60_000, EventKind.LeaseLost, ("groups", "vip"));
+        Say("lb2", 60_010, EventKind.NodeDead, ("peer", "web2"), ("sinceMs", "2000"));
+        Say("lb2", 60_011, EventKind.QuorumLost);
+        Say("lb2", 84_000, EventKind.NodeUp, ("peer", "web2"));
+        Say("lb2", 84_010, EventKind.ViewInstalled, ("term", "3"), ("members", "lb2, web1, web2"), ("coordinator", "lb2"));
+        Runs("lb2", at: 84_020);
+        var story = Tell(99_000)[0];
+        Assert.Equal([new FailoverSpan("silent", "lb1", 0, null)], story.Lanes.Single(l => l.Name == "lb1").Spans);
+        Assert.Equal([new("held", "lb2", 0, 11), new("no-quorum", "", 11, 24_010), new FailoverSpan("held", "lb2", 24_010, null)],
+            story.Lanes.Single(l => l.Kind == "coordinator").Spans);
+        Assert.Equal("quorum-lost", story.Cause);
+    }
+
+    [Fact]
+    public void What_a_partitioned_owner_reports_makes_no_other_node_silent_and_takes_no_quorum()
+    {
+        Runs("lb1", at: 0);
+        PowerLoss();
+        foreach (var peer in (string[])["lb2", "web1", "web2"])
+            Say("lb1", 11_255, EventKind.NodeDead, ("peer", peer), ("sinceMs", "2000"));
+        Say("web2", 11_256, EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Say("lb1", 11_257, EventKind.QuorumLost);
+        var lanes = Tell(20_000)[0].Lanes;
+        Assert.Equal(["lb1"], lanes.Where(l => l.Kind == "node" && l.Spans.Any(s => s.State == "silent")).Select(l => l.Name));
+        Assert.All(lanes.Single(l => l.Kind == "coordinator").Spans, span => Assert.Equal("held", span.State));
+    }
+
+    [Fact]
+    public void A_VIP_that_was_added_later_did_not_move()
+    {
+        Runs("lb1", at: 0);
+        PowerLoss();
+        var (topology, added) = (Samples.Topology("c"), new IpResource { Name = "second", Address = "192.0.2.101" });
+        topology = topology with { Groups = [topology.Groups[0] with { Resources = [.. topology.Groups[0].Resources, added] }] };
+        Assert.Equal(["192.0.2.100"], FailoverStories.Tell(_events, topology, 90_000 * Ms)[0].Addresses);
+    }
+
     private static IEnumerable<string?> Reasons(ClusterPicture picture) =>
         picture.Snapshot(1, At(30_000)).Failovers.First(s => s.Cause == "node-dead").Candidates.Select(c => c.Reason);
 

@@ -33,6 +33,34 @@ public sealed class PastTests(PortalFixture portal)
     }
 
     [Fact]
+    public async Task The_past_shows_no_failover_of_a_group_that_stayed()
+    {
+        var topology = Samples.Topology(_cluster);
+        await portal.CreateAsync(topology);
+        var (cluster, now) = (portal.Live.Find(_cluster)!, DateTimeOffset.UtcNow.AddMinutes(-5));
+        await using var agent = await TestAgent.ConnectAsync(portal, _cluster, "lb1");
+        await agent.EventsAsync(Event(1, EventKind.GroupStarted, "group", "vip"), Event(2, EventKind.NodeDead, "peer", "lb1"));
+        await portal.UntilAsync(_cluster, s => s.RecentEvents.Any(e => e.Kind == EventKind.NodeDead));
+        var nodes = Pictures.Healthy(topology, "lb1").Nodes.Select(n => n with { ReportedAt = now, Report = n.Report! with { At = now } });
+        var picture = cluster.Snapshots.Now with { At = now, Nodes = [.. nodes] };
+        await portal.Services.GetRequiredService<PictureStore>().AddAsync([(cluster.Head.Id, picture)], CancellationToken.None);
+
+        using var admin = portal.Admin();
+        var past = await admin.GetFromJsonAsync<ClusterStatus>(Url(now.AddSeconds(50)));
+        Assert.Equal(["start"], past!.Failovers.Select(story => story.Cause));
+        Assert.Equal("address-nowhere:vip", past.Problems![0].Key); // the sample's reports have no addresses
+
+        NodeEvent Event(long sequence, string kind, string name, string value) => new()
+        {
+            Sequence = sequence,
+            Order = Microseconds.Since1970(now.AddSeconds(sequence)),
+            At = now.AddSeconds(sequence),
+            Kind = kind,
+            Data = new Dictionary<string, string> { [name] = value },
+        };
+    }
+
+    [Fact]
     public async Task A_portal_that_leads_a_cluster_again_takes_a_picture_even_if_it_sees_no_change()
     {
         var (time, second) = (new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), TimeSpan.FromSeconds(1));

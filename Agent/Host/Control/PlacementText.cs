@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Host.Control;
 /// <summary>The lines of <c>status</c> that say why groups are where they are, and what to do when one waits.</summary>
 internal static class PlacementText
 {
-    public static IEnumerable<(string Name, string Value)> Of(NodeReport report, PeerReports peers)
+    public static IEnumerable<(string Name, string Value)> Of(NodeReport report, PeerReports peers, ClusterView? view)
     {
         foreach (var condition in report.Conditions)
         {
@@ -17,17 +17,13 @@ internal static class PlacementText
                 $"{condition.Group} {condition.Name} {condition.State.ToString().ToLowerInvariant()}{effect}{detail}");
         }
 
-        foreach (var group in report.Groups.Where(group => group.State == GroupState.Blocked))
-            yield return ("remedy",
-                $"{group.Group} may still run here. Fix the cause, then run: clusterportal-agent cleanup {group.Group}");
         foreach (var line in peers.Reports.SelectMany(Elsewhere))
             yield return ("elsewhere", line);
         foreach (var node in peers.Silent)
             yield return ("elsewhere", $"{node} does not answer (an older agent, or no UDP path): run status there");
-        var coordinator = peers.Reports.FirstOrDefault(peer => peer.Node == report.Membership.Coordinator) ?? report;
-        foreach (var plan in coordinator.Placement)
+        foreach (var plan in view?.Groups.Select(group => group.Plan).OfType<PlacementReport>() ?? [])
         {
-            if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == "no-candidate")
+            if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == WaitReasons.NoCandidate)
                 yield return ("placement", $"{plan.Group}: {string.Join("; ", plan.Candidates.Select(Candidate))}");
             if (PlacementWords.Failback(plan, [report, .. peers.Reports]) is { } failback)
                 yield return ("failback", failback);

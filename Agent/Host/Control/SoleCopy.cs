@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -34,6 +35,6 @@ internal static class SoleCopy
 
         // A group is failed only after a proven stop.
         bool HasCopy(NodeReport report) =>
-            report.Groups.Any(g => g.Group == group && g.State is not (GroupState.Stopped or GroupState.Failed));
+            report.Groups.Any(g => g.Group == group && !g.State.IsIdle());
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -9,7 +10,8 @@ internal static class StatusText
 {
     private const int MostChecks = 200;
 
-    public static string Of(NodeReport report, PeerReports peers, string cluster, string portal)
+    /// <param name="topology">Null: the node has no revision yet.</param>
+    public static string Of(NodeReport report, PeerReports peers, ClusterTopology? topology, string cluster, string portal)
     {
         var text = new StringBuilder();
         var membership = report.Membership;
@@ -25,7 +27,8 @@ internal static class StatusText
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
             Line(text, "group", $"{group.Group} {group.State.ToString().ToLowerInvariant()}{(group.Error is { } error ? ": " + error : "")}");
-        foreach (var (name, value) in PlacementText.Of(report, peers))
+        var view = topology is null ? null : ProblemText.View(topology, report, peers);
+        foreach (var (name, value) in PlacementText.Of(report, peers, view).Concat(view is null ? [] : ProblemText.Of(view)))
             Line(text, name, value);
         foreach (var address in report.Addresses)
             Line(text, "address", $"{address.Address} on {address.Interface ?? "?"}: {(address.Set ? "set" : "not set")}, gate {(address.GateOpen ? "open" : "closed")}");

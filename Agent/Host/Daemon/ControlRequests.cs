@@ -20,7 +20,7 @@ internal sealed class ControlRequests(
     public ControlResponse Status(bool askPeers, string portal)
     {
         var peers = askPeers ? cluster.Survey(status.Report()) : PeerReports.None;
-        return new ControlResponse(true, StatusText.Of(status.Report(), peers, identity.Cluster, portal));
+        return new ControlResponse(true, StatusText.Of(status.Report(), peers, status.Topology, identity.Cluster, portal));
     }
 
     public ControlResponse Report() => new(true, JsonSerializer.Serialize(status.Report(), ContractJson.Default.NodeReport) + "\n");

@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
@@ -169,7 +170,7 @@ internal sealed class CutOverCommands(
         // Until the loop's first report, what was adopted is starting.
         var groups = latest?.Groups
             ?? [.. observer.Adoption?.Groups.Select(g => new GroupReport { Group = g, State = GroupState.Starting }) ?? []];
-        var active = groups.Where(g => single.Contains(g.Group) && g.State is not (GroupState.Stopped or GroupState.Failed))
+        var active = groups.Where(g => single.Contains(g.Group) && !g.State.IsIdle())
             .ToLookup(g => g.State == GroupState.Started && latest!.Membership.MayRun, g => g.Group);
         return new CutOverAnswer(report.Observing ? report
             : report with { Groups = [.. active[true]], PartialGroups = [.. active[false]] })

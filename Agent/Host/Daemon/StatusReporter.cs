@@ -26,6 +26,8 @@ internal sealed class StatusReporter(
 {
     private long _reports;
 
+    public ClusterTopology? Topology => memory.Topology;
+
     public AgentHello Hello() =>
         new(AgentVersion.Text, incarnation, memory.Revision?.Number ?? 0, memory.Revision?.Hash ?? "", memory.Revision?.OnTrial ?? false);
 

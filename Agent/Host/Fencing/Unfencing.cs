@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Fencing;
@@ -204,7 +205,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     }
 
     // A group that the topology no longer names may hold anything.
-    private bool IsIdle() => !HasLeftOvers() && _latest!.Groups.All(g => g.State is GroupState.Stopped or GroupState.Failed
+    private bool IsIdle() => !HasLeftOvers() && _latest!.Groups.All(g => g.State.IsIdle()
         || _waitingGroups.ContainsKey(g.Group)
         || _topology!.Groups.FirstOrDefault(declared => declared.Name == g.Group)?.Resources.Any(MayWrite) == false);
 

@@ -10,6 +10,7 @@ using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -283,7 +284,7 @@ public sealed partial class AgentLoop : IDisposable
 
     private void LeavePathsOnceStopped(NodeReport report, Instant now)
     {
-        if (report.Groups.Any(group => group.State is not (GroupState.Stopped or GroupState.Failed)))
+        if (report.Groups.Any(group => !group.State.IsIdle()))
         {
             _keepsPathsUntil = now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) + ReportInterval;
         }

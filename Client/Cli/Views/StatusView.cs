@@ -12,34 +12,34 @@ internal sealed class StatusView
     private const int MostRows = 10;
 
     private readonly ClusterStatus _status;
-    private readonly List<NodeReport> _fresh;
+    private readonly ClusterView _view;
 
     public StatusView(PortalAnswer answer)
     {
         _status = CliJson.Read<ClusterStatus>(answer.Json);
         var now = answer.Date > _status.At ? answer.Date.Value : _status.At;
-        _fresh = [.. _status.Nodes.Where(n => Freshness.IsFresh(n, now)).Select(n => n.Report!)];
-        Verdict = ClusterJudge.Verdict(_status, now);
+        _view = ClusterView.Of(_status, now);
     }
 
-    public Verdict Verdict { get; }
+    public Verdict Verdict => _view.Verdict;
+
+    public IReadOnlyList<ClusterProblem> Problems => _view.Problems;
 
     public JsonArray Nodes() => new([.. _status.Nodes.Select(NodeRow)]);
 
-    public JsonArray Groups() => new([.. _status.Topology.Groups.Select(GroupRow)]);
+    public JsonArray Groups() => new([.. _view.Groups.Select(GroupRow)]);
 
     public JsonArray Services()
     {
-        var checks = _fresh.SelectMany(r => r.Checks).ToLookup(c => c.Service, StringComparer.Ordinal);
+        var checks = _view.Deciding.SelectMany(r => r.Checks).ToLookup(c => c.Service, StringComparer.Ordinal);
         return new([.. _status.Topology.VirtualServices.Select(service => ServiceRow(service, checks[service.Name]))]);
     }
 
     public IEnumerable<string> Lines()
     {
-        var quorum = _fresh.Select(r => r.Membership).OrderByDescending(m => m.Quorate).ThenByDescending(m => m.Votes).FirstOrDefault();
         yield return $"Cluster {_status.Cluster.Name}, revision {_status.Cluster.Revision}: {Wording.Title(Verdict)}";
         yield return Wording.Sentence(Verdict);
-        if (quorum is not null)
+        if (_view.Quorum is { } quorum)
         {
             yield return $"Quorum: {(quorum.Quorate ? "yes" : "NO")} ({quorum.Votes} of {quorum.VotesTotal} votes, "
                 + $"{quorum.VotesNeeded} needed). Coordinator: {(quorum.Quorate ? quorum.Coordinator : null) ?? "none"}.";
@@ -50,8 +50,8 @@ internal sealed class StatusView
             Listing.Nodes.Lines(Nodes()),
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
-            Section("Problems:", [.. Problems()]),
-            Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _fresh)).OfType<string>()]),
+            Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
+            Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _view.Reports)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
             Section("Operations:", [.. _status.Operations.Where(o => o.EndedAt is null).Select(o => $"{o.Kind} {o.Subject} ({o.Id})")]),
         ];
@@ -64,24 +64,22 @@ internal sealed class StatusView
         : rows.Count <= MostRows ? listing.Lines(rows)
         : listing.Lines(rows.OrderBy(isWell).Take(MostRows)).Append($"and {rows.Count - MostRows} more: clusterportal get {kind}");
 
-    private static IEnumerable<string> Section(string title, List<string> lines) => lines.Count == 0 ? []
+    private static IEnumerable<string> Section(string title, List<string> lines, int mostLines = 2 * MostRows) => lines.Count == 0 ? []
     : [
-        title, .. lines.Take(2 * MostRows).Select(line => "  " + line),
-        .. lines.Count > 2 * MostRows
-            ? [$"  and {lines.Count - (2 * MostRows)} more: clusterportal status -o yaml"] : Array.Empty<string>(),
+        title, .. lines.Take(mostLines).Select(line => "  " + line),
+        .. lines.Count > mostLines ? [$"  and {lines.Count - mostLines} more: clusterportal status -o yaml"] : Array.Empty<string>(),
     ];
 
     private JsonObject NodeRow(NodeStatus node)
     {
-        var report = _fresh.Find(r => r.Node == node.Name);
-        var heard = _fresh.Exists(r => r.Peers.Any(p => p.Node == node.Name && p.Up));
+        var report = _view.ReportOf(node.Name);
         return new JsonObject
         {
             ["name"] = node.Name,
             ["state"] = report?.Membership switch
             {
                 null when !node.Enrolled => "not-enrolled",
-                null => heard ? "not-reporting" : _fresh.Count > 0 ? "offline" : "unknown",
+                null => _view.IsSeenByPeers(node.Name) ? "not-reporting" : _view.Reports.Count > 0 ? "offline" : "unknown",
                 { Quorate: false } => "no-quorum",
                 { Maintenance: true } => "maintenance",
                 { Standby: true } => "standby",
@@ -93,22 +91,20 @@ internal sealed class StatusView
         };
     }
 
-    private JsonObject GroupRow(Group group)
+    private JsonObject GroupRow(GroupView group)
     {
-        var active = _fresh.SelectMany(r => r.Groups.Where(g => g.Group == group.Name).Select(g => (r.Node, g.State)))
-            .Where(g => g.State is not (GroupState.Stopped or GroupState.Failed)).ToList();
-        var plan = Plans().FirstOrDefault(p => p.Group == group.Name);
+        var (active, plan) = (group.Reports.Where(r => !r.Report.State.IsIdle()).ToList(), group.Plan);
         var chosen = plan?.Candidates.FirstOrDefault(c => c.Node == plan.Target);
         return new JsonObject
         {
             ["name"] = group.Name,
-            ["state"] = active.Count > 0 ? Wording.Of(active.Max(g => g.State))
-                : EnabledResources.Of(group).Disabled ? "disabled"
-                : group.Unmanaged == true ? "unmanaged"
+            ["state"] = active.Count > 0 ? Wording.Of(group.Foremost!.Value.Report.State)
+                : group.Enabled.Disabled ? "disabled"
+                : group.Declared.Unmanaged == true ? "unmanaged"
                 : plan?.WaitingFor is not null ? "waiting"
-                : _fresh.Count == _status.Nodes.Count ? "stopped" : "unknown",
+                : _view.Reports.Count == _status.Nodes.Count ? "stopped" : "unknown",
             ["nodes"] = new JsonArray([.. active.Select(g => JsonValue.Create(g.Node))]),
-            ["addresses"] = new JsonArray([.. group.Resources.OfType<IpResource>().Select(ip => JsonValue.Create(ip.Address))]),
+            ["addresses"] = new JsonArray([.. group.Declared.Resources.OfType<IpResource>().Select(ip => JsonValue.Create(ip.Address))]),
             ["reason"] = (plan is null ? null : PlacementWords.Wait(plan)) ?? (chosen is null ? null : Wording.Reason(chosen.Reason)),
         };
     }
@@ -127,35 +123,30 @@ internal sealed class StatusView
         };
     }
 
-    // A partition without quorum has a plan too, which counts only if there is no better one.
-    private IEnumerable<PlacementReport> Plans() =>
-        _fresh.OrderByDescending(r => r.Membership.Quorate).SelectMany(r => r.Placement).DistinctBy(p => p.Group, StringComparer.Ordinal);
+    private IEnumerable<PlacementReport> Plans() => _view.Groups.Select(group => group.Plan).OfType<PlacementReport>();
 
-    private IEnumerable<string> Problems()
+    private IEnumerable<string> ProblemLines()
     {
-        var groups = _fresh.SelectMany(r => r.Groups.Where(g => g.Error is not null || g.FailCount > 0 || g.State == GroupState.Blocked)
-            .Select(g =>
-                $"{g.Group} {(g.State == GroupState.Blocked ? "is blocked" : "failed")} on {r.Node}: {g.Error}".TrimEnd(' ', ':')));
-        var conditions = _fresh.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing)
-            .Select(c => $"Condition {c.Name} of {c.Group} fails on {r.Node}: {c.Detail}"));
-        var checks = _fresh.SelectMany(r => r.Checks).Where(c => c.State == CheckState.Down).DistinctBy(c => (c.Service, c.RealServer))
-            .Select(c => $"Real server {c.RealServer} of {c.Service} is down: {c.Detail}");
-        var paths = _fresh.SelectMany(r => r.Peers.Where(p => p.Up).SelectMany(p => p.Paths.Where(path => path.State == PathState.Down)
-            .Select(path => $"{r.Node} receives no heartbeats from {p.Node} on path {path.Path}")));
-        return
-        [
-            .. _status.PortalTrouble is { } trouble ? ["The portal reports " + trouble] : Array.Empty<string>(),
-            .. Plans().Where(p => p.Remedies.Count > 0).SelectMany(Waiting),
-            .. groups, .. conditions, .. checks, .. paths,
-            .. _fresh.SelectMany(r => r.Warnings.Select(w => (r.Node, Text: Wording.Warning(w))))
-                .GroupBy(w => w.Text, w => w.Node, StringComparer.Ordinal).Select(w => $"{string.Join(", ", w)}: {w.Key}"),
-        ];
+        if (_status.PortalTrouble is { } trouble)
+            yield return "The portal reports " + trouble;
+        foreach (var problem in Problems)
+        {
+            var message = problem.Data.TryGetValue("warning", out var warning)
+                ? $"{problem.Subject}: {Wording.Warning(warning)}"
+                : problem.Message;
+            // Only the portal remembers a start time. An older one sends none, and a guess would change with every call.
+            var since = _status.Problems?.Any(p => p.Key == problem.Key) == true ? $", since {Wording.Time(problem.Since)}" : "";
+            yield return $"{ProblemWords.Severity(problem)}: {message} [{problem.Code}{since}]";
+            foreach (var line in ProblemWords.PlanOf(_view, problem) is { } plan ? WaysOut(plan) : [])
+                yield return line;
+            if (ProblemWords.PlanOf(_view, problem) is null && (warning is null || problem.Severity > ProblemSeverity.Info))
+                yield return "  remedy: " + ProblemWords.Remedy(problem, throughPortal: true);
+        }
     }
 
-    private static IEnumerable<string> Waiting(PlacementReport plan) =>
+    private static IEnumerable<string> WaysOut(PlacementReport plan) =>
     [
-        $"{plan.Group} waits: {PlacementWords.Wait(plan)}",
-        .. plan.Candidates.Where(_ => plan.WaitingFor == "no-candidate")
+        .. plan.Candidates.Where(_ => plan.WaitingFor == WaitReasons.NoCandidate)
             .Select(c => $"  {c.Node}: {Wording.Reason(c.Reason)} {c.Condition}".TrimEnd()),
         .. plan.Remedies.Select(remedy => "  remedy: " + PlacementWords.Remedy(plan, remedy, throughPortal: true)),
     ];

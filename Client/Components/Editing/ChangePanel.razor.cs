@@ -19,6 +19,9 @@ public sealed partial class ChangePanel
     [Parameter, EditorRequired]
     public TopologyDraft Draft { get; set; } = null!;
 
+    /// <summary>As the newest snapshot has it. The last state is kept, because a snapshot lists only the latest operations.</summary>
+    private ClusterOperation? Rollout() => _applied = Page.Status?.Operations.FirstOrDefault(o => o.Id == _applied?.Id) ?? _applied;
+
     private Task PlanAsync() => Busy(async () =>
     {
         _planned = Draft.Text;

@@ -16,9 +16,11 @@ public sealed partial class ActionDialog
     [Parameter, EditorRequired]
     public ClusterPage Page { get; set; } = null!;
 
-    private string Heading => _request is { } request ? L.Say("Ask_" + request.Kind, ("subject", _advice!.Subject)) : "";
+    private string? Kind => _request is null ? null : Adviser.IsRelease(_request) ? "release" : _request.Kind;
 
-    private string Verb => _request is { } request ? L.Say("Do_" + request.Kind, ("target", request.Target)).TrimEnd('…') : "";
+    private string Heading => Kind is null ? "" : L.Say("Ask_" + Kind, ("subject", _advice!.Subject));
+
+    private string Verb => Kind is null ? "" : L.Say("Do_" + Kind, ("target", _request!.Target)).TrimEnd('…');
 
     public async Task AskAsync(OperationRequest request)
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Client.Model.Services;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model.Actions;
 
@@ -24,10 +25,14 @@ public static class Adviser
         };
     }
 
+    /// <summary>A move without a target ends the pin of an earlier move.</summary>
+    public static bool IsRelease(OperationRequest request) => request is { Kind: OperationKind.Move, Target: null };
+
     public static Advice Of(ClusterStatus status, OperationRequest request, DateTimeOffset now) => request.Kind switch
     {
         OperationKind.Standby or OperationKind.Maintenance => OfNode(status, request, now, Grade.Told, quiet: request.Kind == OperationKind.Standby ? Grade.AtOnce : Grade.Told),
         OperationKind.Fence or OperationKind.ConfirmFenced => OfNode(status, request with { Node = request.Target }, now, Grade.Typed, Grade.Typed),
+        _ when IsRelease(request) => new Advice(Grade.Told, "release", request.Group ?? "", Data(("group", request.Group ?? ""))),
         OperationKind.Move or OperationKind.Restart => OfGroup(status, request, now),
         OperationKind.Drain => OfServer(status, request, now),
         OperationKind.RotateKeys or OperationKind.TakeOver or OperationKind.HandBack =>
@@ -39,19 +44,25 @@ public static class Adviser
     {
         var node = request.Node ?? "";
         var (addresses, connections) = Consequences.OfLosing(status, node, now);
-        return addresses.Count == 0
-            ? new Advice(quiet, request.Kind + "-quiet", node, Data(("node", node)))
-            : new Advice(holding, request.Kind, node, Data(("node", node), ("addresses", string.Join(", ", addresses)), ("connections", Number(connections))));
+        var groups = string.Join(", ", Consequences.GroupsOn(status, node, now));
+        var data = Data(("node", node), ("addresses", string.Join(", ", addresses)), ("connections", Number(connections)),
+            ("groups", groups));
+        return addresses.Count > 0 ? new Advice(holding, request.Kind, node, data)
+            : groups.Length > 0 ? new Advice(holding, request.Kind + "-groups", node, data)
+            : new Advice(quiet, request.Kind + "-quiet", node, data);
     }
 
     private static Advice OfGroup(ClusterStatus status, OperationRequest request, DateTimeOffset now)
     {
         var group = request.Group ?? "";
-        var owner = Consequences.OwnerOf(status, group, now);
+        var owner = ClusterView.Of(status, now).OwnerOf(group)
+            ?? status.Nodes.FirstOrDefault(n => Consequences.GroupsOn(status, n.Name, now).Contains(group, StringComparer.Ordinal))?.Name;
+        var hasVips = ClusterView.Of(status, now).Group(group)?.Addresses.Any() == true;
         var connections = owner is null ? 0 : Consequences.OfLosing(status, owner, now).Connections;
         return owner is null
             ? new Advice(Grade.AtOnce, request.Kind + "-quiet", group, Data(("group", group), ("target", request.Target ?? "")))
-            : new Advice(Grade.Told, request.Kind, group, Data(("group", group), ("node", owner), ("target", request.Target ?? ""), ("connections", Number(connections))));
+            : new Advice(Grade.Told, hasVips ? request.Kind : request.Kind + "-groups", group,
+                Data(("group", group), ("node", owner), ("target", request.Target ?? ""), ("connections", Number(connections))));
     }
 
     /// <summary>A server may go at once while others take its clients.</summary>

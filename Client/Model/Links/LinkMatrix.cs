@@ -9,12 +9,11 @@ public sealed record LinkMatrix(IReadOnlyList<string> Nodes, IReadOnlyList<LinkR
     public static LinkMatrix Of(ClusterStatus status, DateTimeOffset now)
     {
         var names = status.Nodes.Select(n => n.Name).ToList();
-        return new LinkMatrix(names, [.. status.Nodes.Select(n => Row(n, names, now))]);
+        return new LinkMatrix(names, [.. status.Nodes.Select(n => Row(n, names, ClusterView.Of(status, now).IsReporting(n.Name)))]);
     }
 
-    private static LinkRow Row(NodeStatus node, List<string> names, DateTimeOffset now)
+    private static LinkRow Row(NodeStatus node, List<string> names, bool fresh)
     {
-        var fresh = Freshness.IsFresh(node, now);
         var peers = (node.Report?.Peers ?? []).ToDictionary(p => p.Node, StringComparer.Ordinal);
         return new LinkRow(node.Name, node.ReportedAt, fresh, [.. names.Select(n => Cell(node.Name, n, fresh ? peers.GetValueOrDefault(n) : null))]);
     }

@@ -72,7 +72,7 @@ public static class MapLayout
     /// <summary>A node stands in the partition it computes itself; nodes whose word is old stand alone.</summary>
     private static IEnumerable<Field> Fields(ClusterStatus status, DateTimeOffset now)
     {
-        var fresh = status.Nodes.Where(n => Freshness.IsFresh(n, now)).ToList();
+        var fresh = status.Nodes.Where(n => ClusterView.Of(status, now).IsReporting(n.Name)).ToList();
         var partitions = fresh
             .GroupBy(n => string.Join('\n', n.Report!.Membership.Partition.Order(StringComparer.Ordinal)), StringComparer.Ordinal)
             .Select(g => new Field(g.First().Report!.Membership, [.. g]))
@@ -114,7 +114,8 @@ public static class MapLayout
 
     private static PlacedField Place(ClusterStatus status, Field field, bool alone, DateTimeOffset now)
     {
-        var coordinator = field.Nodes.Select(n => Freshness.IsFresh(n, now) ? n.Report!.Membership.Coordinator : null).FirstOrDefault(c => c is not null);
+        var coordinator = field.Nodes.Select(n => ClusterView.Of(status, now).ReportOf(n.Name)?.Membership.Coordinator)
+            .FirstOrDefault(c => c is not null);
         var columns = Columns(field.Nodes.Count, alone);
         var boxes = field.Nodes.Select(n => Node(status, n, coordinator, now)).ToList();
         var step = boxes.Max(b => b.Box.Height) + GapY;
@@ -131,9 +132,7 @@ public static class MapLayout
     private static MapNode Node(ClusterStatus status, NodeStatus node, string? coordinator, DateTimeOffset now)
     {
         var declared = status.Topology.Nodes.FirstOrDefault(n => n.Name == node.Name) ?? new Node { Name = node.Name };
-        var held = Freshness.IsFresh(node, now)
-            ? node.Report!.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => a.Address).ToList()
-            : [];
+        var held = ClusterView.Of(status, now).AddressesOn(node.Name).ToList();
         var (grade, word) = NodeStanding.Of(status, node, now);
         return new MapNode(
             new Box(0, 0, NodeWidth, NodeHeight + (held.Count * BadgeHeight)),

@@ -20,7 +20,7 @@ public static class MapLinks
 
     public static IReadOnlyList<MapLink> Of(ClusterStatus status, IReadOnlyList<MapNode> nodes, DateTimeOffset now)
     {
-        var words = status.Nodes.Where(n => Freshness.IsFresh(n, now)).ToDictionary(n => n.Name, n => n.Report!, StringComparer.Ordinal);
+        var words = ClusterView.Of(status, now).Reports.ToDictionary(report => report.Node, StringComparer.Ordinal);
         var paths = status.Topology.Paths.Select(p => p.Name).ToList();
         var pairs = new List<List<Drawn>>();
         for (var i = 0; i < nodes.Count; i++)

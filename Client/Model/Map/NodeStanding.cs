@@ -8,12 +8,12 @@ public static class NodeStanding
 {
     public static (string Grade, string Word) Of(ClusterStatus status, NodeStatus node, DateTimeOffset now)
     {
-        if (Freshness.IsFresh(node, now))
-            return OwnWord(node.Report!);
-        var others = status.Nodes.Where(n => n.Name != node.Name && Freshness.IsFresh(n, now)).Select(n => n.Report!).ToList();
-        if (others.Exists(r => r.Peers.Any(p => p.Node == node.Name && p.Up)))
+        var view = ClusterView.Of(status, now);
+        if (view.ReportOf(node.Name) is { } report)
+            return OwnWord(report);
+        if (view.IsSeenByPeers(node.Name))
             return ("warn", "agent-away");
-        if (others.Count > 0 && node.Report is not null)
+        if (view.Reports.Count > 0 && node.Report is not null)
             return ("bad", "silent");
         if (!node.Enrolled)
             return ("unknown", "not-enrolled");
@@ -23,7 +23,7 @@ public static class NodeStanding
     private static (string Grade, string Word) OwnWord(NodeReport report)
     {
         var membership = report.Membership;
-        if (report.CutOver is { Observing: true })
+        if (report.IsObserving())
             return ("warn", "observing");
         if (!membership.Quorate)
             return ("bad", "no-quorum");

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Services;
@@ -8,7 +9,7 @@ internal sealed class DirectorWord(NodeStatus node, bool fresh)
 {
     private readonly ILookup<string?, ServiceReport> _services = node.Report!.Table.Services.ToLookup(s => s.Name, StringComparer.Ordinal);
     private readonly ILookup<string, CheckReport> _checks = node.Report.Checks.ToLookup(c => c.Service, StringComparer.Ordinal);
-    private readonly HashSet<string> _addresses = node.Report.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => a.Address).ToHashSet(StringComparer.Ordinal);
+    private readonly HashSet<string> _addresses = node.Report.HeldAddresses().ToHashSet(StringComparer.Ordinal);
 
     public NodeStatus Node => node;
 

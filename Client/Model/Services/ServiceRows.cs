@@ -34,27 +34,34 @@ public static class ServiceRows
 
     private static List<ServiceRow> Tell(ClusterStatus status, DateTimeOffset now)
     {
+        var view = ClusterView.Of(status, now);
+        // While every member reports, an old table says nothing: a service that is in no current one has no director.
+        var seesAll = view.Reports.Count > 0 && view.Members.All(view.IsReporting);
         var directors = status.Nodes
-            .Where(n => n.Report is not null && n.Report.Table.Kind != TableKind.None)
-            .Select(n => new DirectorWord(n, Freshness.IsFresh(n, now)))
+            .Where(n => n.Report is not null && n.Report.Table.Kind != TableKind.None && (!seesAll || view.IsReporting(n.Name)))
+            .Select(n => new DirectorWord(n, view.IsReporting(n.Name)))
             .OrderByDescending(d => d.Fresh)
             .ThenByDescending(d => d.Node.ReportedAt)
             .ToList();
-        var rows = status.Topology.VirtualServices.Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null))).ToList();
-        foreach (var node in status.Nodes.Where(n => Freshness.IsFresh(n, now)))
+        var rows = status.Topology.VirtualServices
+            .Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null), seesAll))
+            .ToList();
+        foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
             rows.AddRange(node.Report!.Table.Services.Where(s => s.Name is null).Select(s => Foreign(node, s)));
         return rows;
     }
 
     /// <param name="director">Who holds the service's address; else whoever has the service in a table, the newest word first.</param>
-    private static ServiceRow Declared(VirtualService service, DirectorWord? director)
+    private static ServiceRow Declared(VirtualService service, DirectorWord? director, bool seesAll)
     {
-        var fresh = director is { Fresh: true };
+        var fresh = director?.Fresh ?? seesAll;
         var report = director?.Service(service);
         var checks = (director?.Checks(service) ?? []).ToLookup(c => c.RealServer, StringComparer.Ordinal);
         var lines = (report?.Destinations ?? []).ToLookup(d => d.Remote, StringComparer.Ordinal);
         var local = service.Fwmark?.ToString(CultureInfo.InvariantCulture) ?? Endpoint(service.Address ?? "", service.Port);
         var servers = service.RealServers.Select(s => Server(service, s, lines, checks, fresh)).ToList();
+        if (director is null && seesAll)
+            servers = servers.ConvertAll(server => server with { State = "out", Grade = "warn", Why = "no-director" });
         if (report is not null)
         {
             var declared = servers.Select(s => s.Remote).ToHashSet(StringComparer.Ordinal);
@@ -100,7 +107,8 @@ public static class ServiceRows
         var line = lines[remote].FirstOrDefault();
         var check = checks[remote].FirstOrDefault();
         var (state, grade, why) = Judge(server, line, check, fresh);
-        return new ServerRow(remote, line?.Forward ?? Forward(server.Forwarding), (int?)line?.Weight ?? server.Weight, line, check, state, grade, why);
+        var weight = (int?)line?.Weight ?? (server.Drain ? 0 : server.Weight);
+        return new(remote, line?.Forward ?? Forward(server.Forwarding), weight, line, check, state, grade, why) { Drain = server.Drain };
     }
 
     private static ServerRow Undeclared(DestinationReport line, bool fresh) =>
@@ -110,10 +118,12 @@ public static class ServiceRows
     {
         if (!fresh)
             return ("unknown", "unknown", "no-word");
+        if (server.Drain && line is null)
+            return ("drained", "warn", "drained");
         if (check?.State == CheckState.Down)
             return ("down", "bad", "check-down");
         if (server.Drain)
-            return ("draining", "warn", "drain");
+            return ("draining", "warn", line!.Weight > 0 ? "drain-pending" : "drain");
         if (line is null)
             return ("out", "warn", check is null or { State: CheckState.Unknown } ? "not-checked" : "not-in-table");
         if (line.Weight == 0)

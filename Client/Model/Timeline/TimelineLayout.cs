@@ -62,6 +62,7 @@ public static class TimelineLayout
             ("node", _) => "up",
             ("heartbeats", "missed") => "missed",
             ("heartbeats", _) => "heard",
+            ("coordinator", "no-quorum") => "silent",
             ("coordinator", _) => span.ToMs is null ? "held" : "was-held",
             ("address", "may-hold") => "may-hold",
             ("address", _) => "vip",

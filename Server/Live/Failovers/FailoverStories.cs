@@ -19,6 +19,7 @@ public static class FailoverStories
         ArgumentNullException.ThrowIfNull(events);
         ArgumentNullException.ThrowIfNull(topology);
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
+        var presence = new Lazy<Presence>(() => new(history, topology));
         var stories = new List<(long Order, FailoverStory Story)>();
         foreach (var group in topology.Groups.Where(g => !g.OnEveryMember))
         {
@@ -28,7 +29,8 @@ public static class FailoverStories
                 if (Trouble.Of(group.Name, moves[i], history, topology, now) is not { } trouble || IsNoMove(group, moves[i]))
                     continue;
                 var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Length;
-                stories.Add((history[trouble.At].Order, Tell(new Scene(group, moves[i], trouble, history, end, topology), now)));
+                var scene = new Scene(group, moves[i], trouble, history, end, topology) { Presence = presence.Value };
+                stories.Add((history[trouble.At].Order, Tell(scene, now)));
             }
         }
 

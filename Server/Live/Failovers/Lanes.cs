@@ -23,16 +23,19 @@ internal static class Lanes
     {
         var spans = new List<FailoverSpan>();
         double upSince = 0;
-        double? silentSince = null;
-        foreach (var e in scene.Since)
+        double? silentSince = scene.Presence.IsSilentBefore(node, scene.Trouble.At) ? 0 : null;
+        var missed = scene.Since.Where(e => IsItsSilence(scene, e, node)).Select(e => (Event: e, IsSilent: true));
+        var returned = scene.Since.Where(e => e.Is(EventKind.NodeUp, "peer", node)).Select(e => (Event: e, IsSilent: false));
+        foreach (var (e, isSilent) in missed.Concat(returned).Concat(scene.Presence.Changes(node, scene.Trouble.At, scene.End))
+            .OrderBy(change => (change.Event.Order, change.Event.Id)))
         {
-            if (silentSince is null && (e.Is(EventKind.NodeDead, "peer", node) || IsItsSilence(scene, e, node)))
+            if (silentSince is null && isSilent)
             {
                 silentSince = Math.Max(upSince, scene.Ms(e) - (e.Number("sinceMs") ?? 0));
                 if (silentSince > upSince)
                     spans.Add(new("up", node, upSince, silentSince));
             }
-            else if (silentSince is { } since && e.Is(EventKind.NodeUp, "peer", node))
+            else if (silentSince is { } since && !isSilent)
             {
                 upSince = scene.Ms(e);
                 spans.Add(new("silent", node, since, upSince));
@@ -50,27 +53,52 @@ internal static class Lanes
     private static FailoverLane Heartbeats(Scene scene) => new("heartbeats", "",
         [.. scene.Since.Where(e => e.Is(EventKind.HeartbeatMissed, "peer", scene.Move.From)).Select(e => new FailoverSpan("missed", e.Node, scene.Ms(e), scene.Ms(e)))]);
 
+    /// <summary>Each view names its coordinator. Between two views there may be a time without quorum, and so without one.</summary>
     private static FailoverLane Coordinator(Scene scene)
     {
-        var before = scene.History.Take(scene.Trouble.At).LastOrDefault(IsView)?.Said("coordinator");
+        var history = scene.History;
+        List<int> views = [.. Enumerable.Range(0, scene.End).Where(i => IsView(history[i], isEarlier: i < scene.Trouble.At))];
+        views.RemoveRange(0, Math.Max(0, views.FindLastIndex(i => i < scene.Trouble.At)));
         var spans = new List<FailoverSpan>();
-        double since = 0;
-        foreach (var e in scene.Since.Where(e => e.Kind == EventKind.ViewInstalled && e.Said("coordinator") is { Length: > 0 }))
+        foreach (var (n, at) in views.Index())
         {
-            var next = e.Said("coordinator")!;
-            if (next == before)
-                continue;
-            var at = scene.Ms(e);
-            if (before is { Length: > 0 })
-                spans.Add(new("held", before, since, at));
-            (before, since) = (next, at);
+            Begin("held", history[at].Said("coordinator")!, at);
+            if (QuorumLoss(scene, at, n + 1 < views.Count ? views[n + 1] : null) is { } lost)
+                Begin("no-quorum", "", lost);
         }
 
-        if (before is { Length: > 0 })
-            spans.Add(new("held", before, since, null));
         return new("coordinator", "", spans);
 
-        static bool IsView(ClusterEvent e) => e.Kind is EventKind.ViewInstalled or EventKind.ViewAccepted;
+        void Begin(string state, string label, int at)
+        {
+            var ms = at < scene.Trouble.At ? 0 : scene.Ms(history[at]);
+            if (spans is [.., var last] && (last.State, last.Label) == (state, label))
+                return;
+            if (spans.Count > 0)
+                spans[^1] = spans[^1] with { ToMs = ms };
+            spans.RemoveAll(span => span.ToMs <= span.FromMs);
+            spans.Add(new(state, label, ms, null));
+        }
+
+        static bool IsView(ClusterEvent e, bool isEarlier) =>
+            (e.Kind == EventKind.ViewInstalled || (isEarlier && e.Kind == EventKind.ViewAccepted))
+                && e.Said("coordinator") is { Length: > 0 };
+    }
+
+    /// <summary>Where a member of both views lost quorum. One that the next view leaves out was only in a minority.</summary>
+    private static int? QuorumLoss(Scene scene, int view, int? next)
+    {
+        for (var i = view; i < (next ?? scene.End); i++)
+        {
+            var node = scene.History[i].Node;
+            if (scene.History[i].Kind == EventKind.QuorumLost && IsMember(view, node)
+                && (next is { } later ? IsMember(later, node) : !scene.Presence.IsSilentBefore(node, scene.End)))
+                return i;
+        }
+
+        return null;
+
+        bool IsMember(int at, string node) => scene.History[at].List("members").Contains(node, StringComparer.Ordinal);
     }
 
     /// <summary>The one before holds it until its own word. Once it is silent it may still answer, until the proof that it must have stopped.</summary>

@@ -12,7 +12,9 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
 
     public ClusterEvent First => History[Trouble.At];
 
-    public IReadOnlyList<string> Addresses { get; } = [.. Group.Resources.OfType<IpResource>().Select(r => BareAddress.Of(r.Address))];
+    public required Presence Presence { get; init; }
+
+    public IReadOnlyList<string> Addresses { get; } = AddressesThen(Group, Move, History, End);
 
     /// <summary>From the first sign on.</summary>
     public IEnumerable<ClusterEvent> Since => Slice(Trouble.At, End);
@@ -42,6 +44,24 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
         var ofKind = events.Where(e => e.Kind == kind).ToList();
         var named = ofKind.FindAll(e => e.Said("address") is { } said && addresses.Contains(BareAddress.Of(said), StringComparer.Ordinal));
         return named.Count > 0 || addresses.Count == 0 ? named : ofKind.Where(e => e.Said("more") is not null).Take(1);
+    }
+
+    /// <summary>The topology is today's, so it may have addresses that the group got only after this start.</summary>
+    private static List<string> AddressesThen(Group group, Move move, IReadOnlyList<ClusterEvent> history, int end)
+    {
+        List<string> declared = [.. group.Resources.OfType<IpResource>().Select(r => BareAddress.Of(r.Address))];
+        if (move.Started is not { } started)
+            return declared;
+        var (then, later) = (Added(move.Begin..started), Added(started..end));
+        if (then.Count > 0 && then.TrueForAll(e => e.Said("more") is null))
+            return declared.FindAll(address => Names(then, address));
+        return declared.FindAll(address => !Names(later, address) || Names(then, address));
+
+        List<ClusterEvent> Added(Range range) => [.. history.Take(range)
+            .Where(e => e.Kind == EventKind.AddressAdded && e.Node == move.To)];
+
+        static bool Names(List<ClusterEvent> events, string address) =>
+            events.Exists(e => BareAddress.Of(e.Said("address") ?? "") == address);
     }
 
     private IEnumerable<ClusterEvent> Slice(int from, int to)

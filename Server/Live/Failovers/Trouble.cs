@@ -12,21 +12,73 @@ internal sealed record Trouble(string Cause, int At)
     /// <summary>One heartbeat that is late makes no story; two do.</summary>
     private const int MissedInARow = 2;
 
-    /// <summary>Null: nothing has happened (for a move that may be to come).</summary>
+    /// <summary>A command or failure that is older when the group leaves its node is not where that move began.</summary>
+    private const long LongestLeadMicroseconds = 60_000_000;
+
+    /// <summary>
+    /// The coordinator names the cause in its order. The other events only date it, except for the orders of agents before 0.3.0 and
+    /// for what the coordinator cannot know. Null: nothing has happened (for a move that may be to come).
+    /// </summary>
     public static Trouble? Of(string group, Move move, IReadOnlyList<ClusterEvent> history, ClusterTopology topology, long now)
     {
         var from = move.From;
         var before = Before(move, history);
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
         bool Counts(ClusterEvent e) => e.Node == move.To || topology.Nodes.Any(n => n.Name == e.Node);
-        return Dead(from, before, history, Counts)
-            ?? First("standby", before, history, e => (e.Kind == EventKind.StandbySet && e.Node == from) || (e.Is(EventKind.OperatorAction, "verb", "standby") && e.Said("target") == from))
-            ?? First("move", before, history, e => e.Is(EventKind.OperatorAction, "verb", "move") && e.Said("group") is null or "" || e.Is(EventKind.OperatorAction, "group", group))
-            ?? First("group-failed", before, history, e => e.Is(EventKind.GroupFailed, "group", group))
-            ?? First("lease-lost", before, history, e => e.Kind == EventKind.LeaseLost && e.Node == from && e.List("groups").Contains(group, StringComparer.Ordinal))
+        var left = Departure(group, from, before, history);
+        var lead = Lead(before.Start.Value, left, history, now);
+        Trouble? Sign(string cause) => cause switch
+        {
+            OrderCause.NodeLost => Dead(from, before, history, Counts),
+            OrderCause.Standby => First(cause, lead..left, history, e =>
+                (e.Kind == EventKind.StandbySet && e.Node == from) || (IsAction(e, OperationKind.Standby) && e.Said("target") == from)),
+            OrderCause.Move => First(cause, lead..left, history, e => IsAction(e, OperationKind.Move) && e.Said("group") == group),
+            OrderCause.ResourceFailed => First(cause, lead..before.End, history, e => e.Is(EventKind.GroupFailed, "group", group)),
+            _ => null,
+        };
+
+        if (Ordered(group, from, before, history) is { } ordered)
+            return Sign(ordered.Cause) ?? ordered with { At = Math.Min(ordered.At, left) };
+        return Sign(OrderCause.NodeLost) ?? Sign(OrderCause.Standby) ?? Sign(OrderCause.Move) ?? Sign(OrderCause.ResourceFailed)
+            ?? LeaseLost(group, from, lead..before.End, history)
+            ?? First(OperationKind.Restart, lead..left, history, e => IsAction(e, OperationKind.Restart) && e.Said("group") == group)
             ?? Planned(group, move, before, history, topology)
             ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, Counts, topology, now));
     }
+
+    private static bool IsAction(ClusterEvent e, string verb) => e.Is(EventKind.OperatorAction, "verb", verb);
+
+    /// <summary>A coordinator that has restarted knows of no previous owner, and none knows why an owner stopped by itself.</summary>
+    private static Trouble? Ordered(string group, string? from, Range range, IReadOnlyList<ClusterEvent> history) =>
+        First("", range, history, e => e.Is(EventKind.OrderGiven, "group", group) && e.Said("cause") is { Length: > 0 } cause
+            && cause != OrderCause.Duplicate) is { } order
+        && history[order.At].Said("cause") is { } named and not OrderCause.Stopped && (named != OrderCause.FirstStart || from is null)
+            ? order with { Cause = named }
+            : null;
+
+    /// <summary>The index at which the group began to leave its node; the range's end if it has not, or not visibly.</summary>
+    private static int Departure(string group, string? from, Range range, IReadOnlyList<ClusterEvent> history) =>
+        First("", range, history, e => IsLeaseLost(e, group, from)
+            || (e.Is(EventKind.OrderGiven, "group", group) && e.Said("reason") != "adopt")
+            || (e.Is(EventKind.GroupStopping, "group", group) && e.Node == from))?.At ?? range.End.Value;
+
+    /// <summary>The first index whose event is recent enough to have led to the departure.</summary>
+    private static int Lead(int floor, int departure, IReadOnlyList<ClusterEvent> history, long now)
+    {
+        var (first, oldest) = (departure, (departure < history.Count ? history[departure].Order : now) - LongestLeadMicroseconds);
+        while (first > floor && history[first - 1].Order >= oldest)
+            first--;
+        return first;
+    }
+
+    private static bool IsLeaseLost(ClusterEvent e, string group, string? node) =>
+        e.Kind == EventKind.LeaseLost && e.Node == node && e.List("groups").Contains(group, StringComparer.Ordinal);
+
+    /// <summary>The lease ends a moment before the node notices that it has lost quorum.</summary>
+    private static Trouble? LeaseLost(string group, string? from, Range range, IReadOnlyList<ClusterEvent> history) =>
+        First("lease-lost", range, history, e => IsLeaseLost(e, group, from)) is not { } lost ? null
+        : history.Take(range).Any(e => e.Kind == EventKind.QuorumLost && e.Node == from) ? lost with { Cause = "quorum-lost" }
+        : lost;
 
     /// <summary>A group that starts where it runs, without having stopped, has only gained a resource.</summary>
     private static Trouble? Unexplained(Move move) => move.From == move.To ? null : new(move.From is null ? "start" : "move", move.Begin);

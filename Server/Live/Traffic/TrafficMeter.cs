@@ -83,5 +83,5 @@ public sealed class TrafficMeter
     /// <summary>A service without a group is served wherever its address is, or by every director if no group holds that.</summary>
     private static bool Owns(ClusterTopology topology, NodeReport report, VirtualService service) =>
         TrafficMarks.GroupOf(topology, service) is not { } group
-        || report.Groups.Any(g => g.Group == group.Name && g.State == GroupState.Started);
+        || report.Runs(group.Name);
 }

@@ -16,6 +16,8 @@ public sealed class ScenarioTests
     internal static IEnumerable<(string Name, string Text)> Stories() =>
         Directory.EnumerateFiles(Folder, "*.txt", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(file => (Path.GetRelativePath(Folder, file), File.ReadAllText(file)));
 
+    internal static string Text(string file) => File.ReadAllText(Path.Combine(Folder, file));
+
     [Theory]
     [MemberData(nameof(Files))]
     public void It_happens_as_told(string file)

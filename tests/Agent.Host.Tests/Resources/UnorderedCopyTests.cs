@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
@@ -72,7 +71,11 @@ public sealed class UnorderedCopyTests : IDisposable
 
     private GroupState? State(int host) => _hosts.TryReport(host)?.Groups is [var group, ..] ? group.State : null;
 
-    private List<string> Faults(int host) => [.. NodeFaults.Of(_hosts.TryReport(host) is { } report ? [report] : []).Select(f => f.Code)];
+    private List<string> Faults(int host) => _hosts.TryReport(host) is not { } report ? [] :
+    [
+        .. Host.Control.ProblemText.View(Topology(), report, Host.Control.PeerReports.None).Problems
+            .Where(p => p.Severity > ProblemSeverity.Info && p.Data.ContainsKey("warning")).Select(p => p.Code),
+    ];
 
     private ClusterTopology Topology()
     {

@@ -12,6 +12,8 @@ public sealed class FakePortal : IPortal
     private readonly Channel<IReadOnlyList<ClusterSummary>> _clusters = Channel.CreateUnbounded<IReadOnlyList<ClusterSummary>>();
     private readonly Channel<ClusterStatus> _cluster = Channel.CreateUnbounded<ClusterStatus>();
 
+    public ClusterOperation? LastApply { get; private set; }
+
     public PortalUser? User { get; set; } = new("ada", Roles.Admin);
 
     public ClusterStatus Status { get; set; } = Samples.Healthy();
@@ -104,7 +106,7 @@ public sealed class FakePortal : IPortal
         Give($"rollback {cluster} {number}", new RevisionInfo(13, Now, "ada", $"rollback to {number}", new string('c', 64), 1));
 
     public Task<Answer<ClusterOperation>> Apply(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
-        Give($"apply {cluster} {etag} {why} {document}", Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
+        Give($"apply {cluster} {etag} {why} {document}", LastApply = Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
 
     public List<ExportedFile> Files { get; init; } = [new("topology.json", "{}")];
 
@@ -209,7 +211,7 @@ public sealed class FakePortal : IPortal
     public bool HasDownloads { get; set; }
 
     public Task<IReadOnlyList<AuditEntry>> Audit(int limit, CancellationToken cancellationToken = default) =>
-        Task.FromResult<IReadOnlyList<AuditEntry>>(
+        Task.FromResult<IReadOnlyList<AuditEntry>>(User?.Role is Roles.Operator or Roles.Viewer ? [] :
         [
             new(7, Now.AddMinutes(-12), "li", OperationKind.Drill, "web-pair", "firewall", "ok"),
             new(6, Now.AddMinutes(-41), "li", AuditAction.SignIn, null, "with a password", "refused") { Address = "198.51.100.7" },

@@ -32,7 +32,7 @@ public sealed class AlertConditionTests
     {
         var alone = Silent.WithNode("lb2", n => n with { Connected = true })
             .With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
-        Assert.Equal(["group-down vip", "node-lost lb1", "node-lost web1", "node-lost web2"], Faults(alone));
+        Assert.Equal(["node-lost lb1", "node-lost web1", "node-lost web2", "group-down vip"], Faults(alone));
     }
 
     [Theory]

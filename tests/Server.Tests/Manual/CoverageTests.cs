@@ -3,10 +3,11 @@ using ClusterPortal.Agent.Host.Monitoring;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Tests.Manual;
 
-/// <summary>The manual lists exactly the events, warnings and metrics that the product has.</summary>
+/// <summary>The manual lists exactly the events, warnings, problems and metrics that the product has.</summary>
 public sealed class CoverageTests
 {
     [Fact]
@@ -15,6 +16,19 @@ public sealed class CoverageTests
     [Fact]
     public void Every_warning_code_is_documented() =>
         AssertSame(Constants(typeof(NodeWarning)), new ManualPage("docs/troubleshooting.md").Entries("Node warnings"));
+
+    [Fact]
+    public void Every_problem_code_is_documented() =>
+        AssertSame(Constants(typeof(ProblemCode)), new ManualPage("docs/problems.md").Entries("Codes"));
+
+    [Fact]
+    public void Every_warning_that_changes_the_verdict_is_documented()
+    {
+        var status = Pictures.Healthy(Samples.Topology("web"), "lb1")
+            .With("lb2", r => r with { Warnings = [.. Constants(typeof(NodeWarning))] });
+        AssertSame(ClusterView.Of(status).Problems.Where(p => p.Subject == "lb2" && p.Severity > ProblemSeverity.Info).Select(p => p.Code),
+            new ManualPage("docs/problems.md").Entries("Node warnings"));
+    }
 
     [Fact]
     public void Every_metric_is_documented()

@@ -47,7 +47,8 @@ public sealed class ClonedAgentTests(TwoReplicas replicas) : IClassFixture<TwoRe
         {
             var status = await UntilAsync(portal, n => n.Report!.Warnings.Contains(Warning));
             Assert.Equal("original", status.Nodes[0].Report!.Incarnation);
-            Assert.Equal([NodeWarning.Cloned], NodeFaults.Of([status.Nodes[0].Report!]).Select(fault => fault.Code));
+            var problems = ClusterView.Of(status, status.Nodes[0].ReportedAt!.Value).Problems;
+            Assert.Equal(ProblemSeverity.Warning, Assert.Single(problems, p => p.Code == NodeWarning.Cloned).Severity);
         }
 
         Assert.False(_original.Closed.Task.IsCompleted);

@@ -44,6 +44,21 @@ public sealed class LiveClusterTests : IDisposable
     }
 
     [Fact]
+    public void A_problem_keeps_its_start_time_and_silence_becomes_one_without_any_news()
+    {
+        DateTimeOffset SinceOf(string code) => _cluster.Snapshots.Now.Problems!.Single(problem => problem.Code == code).Since;
+        _time.Advance(Second);
+        var seen = SinceOf(ProblemCode.AddressNowhere);
+        _time.Advance(Second);
+        Report(2);
+        Assert.Equal(seen, SinceOf(ProblemCode.AddressNowhere));
+        Assert.True(_cluster.Snapshots.Now.At > seen);
+
+        _time.Advance(10 * Second);
+        Assert.Equal(("blind", Pictures.Now + (2 * Second)), (_cluster.Snapshots.Now.Verdict!.Word, SinceOf(ProblemCode.ClusterSilent)));
+    }
+
+    [Fact]
     public void A_slow_read_from_the_database_does_not_revive_an_operation_that_has_ended()
     {
         var running = new ClusterOperation

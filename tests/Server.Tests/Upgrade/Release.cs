@@ -20,7 +20,7 @@ public sealed record Release(string Commit, string Version)
 
     public static void AssertNoneGone(IEnumerable<string> released, IEnumerable<string> today)
     {
-        var expected = released.ToList();
+        var expected = released.Where(line => !IsCorrected(line)).ToList();
         Assert.NotEmpty(expected);
         var gone = expected.Except(today, StringComparer.Ordinal).ToList();
         Assert.True(gone.Count == 0, $"{gone.Count} gone or changed since the release:\n{string.Join('\n', gone.Take(60))}");
@@ -35,6 +35,11 @@ public sealed record Release(string Commit, string Version)
         JsonArray items => items.SelectMany((item, i) => Lines(item, $"{path}/{i}")).Append($"{path} has {items.Count} items"),
         _ => [$"{path} = {node?.ToJsonString()}"],
     };
+
+    /// <summary>Both releases drew the nodes b and c as unresponsive in two timelines, because the partitioned node a said so.</summary>
+    private static bool IsCorrected(string line) => line.Contains("/web/status?at=", StringComparison.Ordinal)
+        && line.Split('/').SkipWhile(part => part != "failovers").ToList() is [_, "1" or "2", "lanes", "1" or "2", var spans, ..]
+        && spans.StartsWith("spans", StringComparison.Ordinal);
 
     private static string Folder([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Agent.Simulation.Scenarios;
 using ClusterPortal.Shared.Contracts;
@@ -29,7 +28,8 @@ internal sealed class SimulatedCluster(string scenario)
 
     public ClusterStatus Status => Pictures.Healthy(Topology, "") with
     {
-        Nodes = [.. Reports.Select(report => new NodeStatus { Name = report.Node, Enrolled = true, Connected = true, Report = report })],
+        Nodes = [.. Reports.Select(report =>
+            new NodeStatus { Name = report.Node, Enrolled = true, Connected = true, ReportedAt = Pictures.Now, Report = report })],
     };
 
     public void Do(string action)
@@ -58,17 +58,8 @@ internal sealed class SimulatedCluster(string scenario)
         _ => null,
     };
 
-    private NodeReport Report(Machine machine) => machine.Agent!.Core.Report(machine.Now) with
+    private NodeReport Report(Machine machine) => machine.Agent!.Report() with
     {
         Pings = [.. PingGroups.Select((group, i) => new PingReport(group, i <= _pingScores.GetValueOrDefault(machine.Name), null))],
-        Conditions = [.. machine.Conditions.Concat(machine.Agent.HostConditions).Select(condition => new ConditionReport
-        {
-            Group = condition.Key,
-            Name = "check",
-            Kind = condition.Value.State == EligibilityState.Unready ? ConditionReport.HostKind : "script",
-            State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
-            RulesOut = condition.Value.RulesOut,
-            Weight = condition.Value.Weight,
-        }), .. machine.PromotionReports],
     };
 }

@@ -1,0 +1,83 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
+
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>One difference between what the topology wants and what the nodes report.</summary>
+public sealed record ClusterProblem
+{
+    /// <value>Code and subject. It is unique within a cluster, and stays the same for as long as the problem lasts.</value>
+    public string Key => KeyOf(Code, Subject);
+
+    /// <value>One of <see cref="ProblemCode"/>, or of <see cref="NodeWarning"/>.</value>
+    public required string Code { get; init; }
+
+    public required ProblemSeverity Severity { get; init; }
+
+    /// <value>What <see cref="Subject"/> names.</value>
+    public required SubjectKind SubjectKind { get; init; }
+
+    /// <value>Empty for the whole cluster.</value>
+    public required string Subject { get; init; }
+
+    /// <value>By the portal's clock: when it began if a report shows that, otherwise when the portal first saw it.</value>
+    public DateTimeOffset Since { get; init; }
+
+    /// <value>In English.</value>
+    public required string Message { get; init; }
+
+    public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
+
+    public required ProblemRemedy Remedy { get; init; }
+
+    /// <value>The keys of the problems that this one follows from. They come earlier in the list.</value>
+    public IReadOnlyList<string> Causes { get; set; } = [];
+
+    /// <value>The nodes that are concerned.</value>
+    public IReadOnlyList<string> Nodes { get; set; } = [];
+
+    /// <value>Details by name, which depend on the code.</value>
+    public IReadOnlyDictionary<string, string> Data { get; set; } = ReadOnlyDictionary<string, string>.Empty;
+
+    public IReadOnlyDictionary<string, KeyedMessage>? KeyedData { get => KeyedText.Of(Data); set => Data = KeyedText.Link(Data, value); }
+
+    public static string KeyOf(string code, string subject) => string.IsNullOrEmpty(subject) ? code : code + ":" + subject;
+}
+
+/// <summary>What to do about a problem.</summary>
+/// <param name="Message">In English.</param>
+/// <param name="Action">The operation that does it; null if it has to be done on a host or in the topology.</param>
+public sealed record ProblemRemedy(string Message, OperationRequest? Action = null)
+{
+    public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<ProblemSeverity>))]
+public enum ProblemSeverity
+{
+    /// <summary>Worth knowing. The cluster is healthy all the same.</summary>
+    [JsonStringEnumMemberName("info")] Info,
+
+    /// <summary>Redundancy or capacity is reduced, or the portal cannot see part of the cluster.</summary>
+    [JsonStringEnumMemberName("warning")] Warning,
+
+    /// <summary>Clients or data are affected now, or the nodes do not act as one cluster.</summary>
+    [JsonStringEnumMemberName("critical")] Critical,
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<SubjectKind>))]
+public enum SubjectKind
+{
+    [JsonStringEnumMemberName("cluster")] Cluster,
+    [JsonStringEnumMemberName("node")] Node,
+    [JsonStringEnumMemberName("path")] Path,
+    [JsonStringEnumMemberName("fence-device")] FenceDevice,
+    [JsonStringEnumMemberName("group")] Group,
+
+    /// <summary>group/condition.</summary>
+    [JsonStringEnumMemberName("condition")] Condition,
+    [JsonStringEnumMemberName("service")] Service,
+
+    /// <summary>address:port.</summary>
+    [JsonStringEnumMemberName("real-server")] RealServer,
+}

@@ -1,0 +1,153 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status.Diagnosis;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>
+/// The one interpretation of a snapshot: which reports count, who is a member, what runs where, and what is wrong. Everything that
+/// shows or judges a cluster reads this, so that no two of them disagree. It is immutable, and computed once for each snapshot.
+/// </summary>
+public sealed class ClusterView
+{
+    /// <summary>A snapshot carries at most so many problems.</summary>
+    public const int MostProblems = 200;
+
+    private static readonly PerSnapshot<ClusterView> Views = new((status, now) => new(status, now));
+
+    private readonly Dictionary<string, NodeStatus> _current;
+    private readonly Dictionary<string, GroupView> _groups;
+    private readonly ILookup<string, string> _holders;
+    private IReadOnlyList<ServiceView>? _services;
+    private IReadOnlyList<ClusterProblem>? _problems;
+    private Verdict? _verdict;
+
+    private ClusterView(ClusterStatus status, DateTimeOffset now)
+    {
+        Status = status;
+        var current = Freshness.Current(status, now);
+        _current = current.ToDictionary(node => node.Name, StringComparer.Ordinal);
+        Reports = current.ConvertAll(node => node.Report!);
+        var quorate = Reports.Where(r => r.Membership.Quorate && !r.IsObserving()).ToList();
+        HasQuorum = quorate.Count > 0;
+        Deciding = HasQuorum ? quorate : Reports;
+        Quorum = Deciding.Select(r => r.Membership).MaxBy(m => (m.Votes, m.ViewTerm));
+        Members = quorate.SelectMany(r => r.Membership.Partition).ToHashSet(StringComparer.Ordinal);
+        _holders = Reports.SelectMany(r => r.HeldAddresses().Select(address => (Address: address, r.Node)))
+            .ToLookup(held => held.Address, held => held.Node, StringComparer.Ordinal);
+
+        var states = Reports.SelectMany(r => r.Groups.Select(g => (r.Node, Report: g)))
+            .ToLookup(g => g.Report.Group, StringComparer.Ordinal);
+        var plans = Deciding.OrderByDescending(r => (r.Membership.ViewTerm, r.Membership.Votes))
+            .SelectMany(r => r.Placement.Select(plan => (Plan: plan, r.Node))).ToLookup(p => p.Plan.Group, StringComparer.Ordinal);
+        Groups = [.. status.Topology.Groups.Select(group => plans[group.Name].FirstOrDefault() is ({ } plan, var node)
+            ? new GroupView(group, states[group.Name], plan, node)
+            : new GroupView(group, states[group.Name], plan: null, plannedBy: null))];
+        _groups = Groups.DistinctBy(group => group.Name, StringComparer.Ordinal).ToDictionary(group => group.Name, StringComparer.Ordinal);
+    }
+
+    public ClusterStatus Status { get; }
+
+    /// <value>The current reports, in the order of the topology. See <see cref="Freshness"/>.</value>
+    public IReadOnlyList<NodeReport> Reports { get; }
+
+    /// <value>A reporting node has quorum.</value>
+    public bool HasQuorum { get; }
+
+    /// <value>The reports of the nodes with quorum, or all if none has. A partitioned node sees failures that are only its own.</value>
+    public IReadOnlyList<NodeReport> Deciding { get; }
+
+    /// <value>Of the partition with quorum, or else of the one with the most votes; null if no node reports.</value>
+    public MembershipReport? Quorum { get; }
+
+    /// <value>The nodes in a partition with quorum, whether or not they report.</value>
+    public IReadOnlySet<string> Members { get; }
+
+    /// <value>In the order of the topology.</value>
+    public IReadOnlyList<GroupView> Groups { get; }
+
+    /// <value>Those that a wanted group directs, in the order of the topology.</value>
+    public IReadOnlyList<ServiceView> Services => _services ??= JoinServices();
+
+    /// <value>The most severe first, and each cause before its effects.</value>
+    public IReadOnlyList<ClusterProblem> Problems => _problems ??= ProblemList.Of(this);
+
+    public Verdict Verdict => _verdict ??= VerdictRules.Of(this);
+
+    public static ClusterView Of(ClusterStatus status, DateTimeOffset now) => Views.Of(status, now);
+
+    /// <summary>At the time of the snapshot. The portal publishes a new one whenever a report grows too old.</summary>
+    public static ClusterView Of(ClusterStatus status)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        return Of(status, status.At);
+    }
+
+    /// <summary>The snapshot with its verdict and problems.</summary>
+    /// <param name="earlier">The problems of the previous snapshot. Those that still exist keep their start time.</param>
+    public static ClusterStatus Judged(ClusterStatus status, IReadOnlyList<ClusterProblem>? earlier)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        var view = new ClusterView(status with { Problems = earlier }, status.At);
+        var judged = status with
+        {
+            Verdict = view.Verdict,
+            Problems = [.. view.Problems.Take(MostProblems)],
+            ProblemsOmitted = view.Problems.Count > MostProblems ? view.Problems.Count - MostProblems : null,
+        };
+        Views.Set(judged, status.At, view);
+        return judged;
+    }
+
+    public bool IsReporting(string node) => _current.ContainsKey(node);
+
+    /// <summary>Null: the node has no current report.</summary>
+    public NodeReport? ReportOf(string node) => _current.GetValueOrDefault(node)?.Report;
+
+    /// <summary>A reporting node exchanges heartbeats with it.</summary>
+    public bool IsSeenByPeers(string node) => Reports.Any(r => r.Peers.Any(peer => peer.Node == node && peer.Up));
+
+    /// <summary>Null: the topology has no such group.</summary>
+    public GroupView? Group(string name) => _groups.GetValueOrDefault(name);
+
+    /// <summary>The first node on which the group has started; null: no reporting node.</summary>
+    public string? OwnerOf(string group) => Group(group)?.Owners is [var owner, ..] ? owner : null;
+
+    /// <summary>The nodes that answer for a VIP.</summary>
+    public IEnumerable<string> HoldersOf(string address) => _holders[address];
+
+    /// <summary>The VIPs that a node answers for.</summary>
+    public IEnumerable<string> AddressesOn(string node) => ReportOf(node)?.HeldAddresses() ?? [];
+
+    /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
+    internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>
+        at is { } moment && moment != default && moment <= report.At && _current.TryGetValue(report.Node, out var node)
+            ? Freshness.Before(node, report.At - moment)
+            : null;
+
+    private List<ServiceView> JoinServices()
+    {
+        var tables = new Dictionary<string, (ILookup<string?, ServiceReport> Rows, ILookup<string, CheckReport> Checks)>(
+            StringComparer.Ordinal);
+        var directing = Groups.Where(group => group.IsWanted && group.Enabled.Resources.Any(resource => resource is DirectorResource))
+            .SelectMany(group => IpvsCompiler.ServicesOf(Status.Topology, group.Enabled).Select(s => (s.Name, Group: group.Name)))
+            .ToLookup(held => held.Name, held => held.Group, StringComparer.Ordinal);
+        return [.. Status.Topology.VirtualServices.Where(service => directing.Contains(service.Name)).Select(Join)];
+
+        ServiceView Join(VirtualService service)
+        {
+            var node = service.Address is { } address ? HoldersOf(address).FirstOrDefault()
+                : OwnerOf(service.Group ?? directing[service.Name].First());
+            if (node is null || ReportOf(node) is not { } director)
+                return new(service, Director: null, Row: null, []);
+            if (!tables.TryGetValue(node, out var table))
+            {
+                tables[node] = table = (director.Table.Services.ToLookup(s => s.Name, StringComparer.Ordinal),
+                    director.Checks.ToLookup(c => c.Service, StringComparer.Ordinal));
+            }
+
+            return new(service, director, table.Rows[service.Name].FirstOrDefault(), [.. table.Checks[service.Name]]);
+        }
+    }
+}

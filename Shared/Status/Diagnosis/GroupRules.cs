@@ -1,0 +1,136 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Groups and VIPs that are served twice, could not fail over, or have failed somewhere.</summary>
+internal static class GroupRules
+{
+    public static Sentence EndSplitBrain => $"Restore the link between the nodes, or put one of them in standby.";
+
+    public static IEnumerable<Finding> Of(ClusterView view)
+    {
+        var deciding = view.Deciding.Select(r => r.Node).ToHashSet(StringComparer.Ordinal);
+        var failing = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing).Select(c => (r, c)))
+            .ToLookup(found => found.c.Group, StringComparer.Ordinal);
+        foreach (var group in view.Groups)
+        {
+            List<Finding> faults = group.Enabled.Disabled ? []
+                : [.. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding)];
+            var outage = OutageRules.Of(view, group, faults);
+            Finding?[] others = group.IsWanted && outage is null or { Code: ProblemCode.AddressNowhere }
+                ? [Incomplete(group, faults), NoStandby(group, faults), Pinned(view, group)] : [];
+            foreach (var finding in faults.Append(Twice(view, group)).Append(outage).Concat(others).OfType<Finding>())
+                yield return finding;
+        }
+    }
+
+    /// <summary>The keys of the problems that would explain why the plan excludes nodes.</summary>
+    public static IEnumerable<string> Exclusions(GroupView group) => (group.Plan?.Candidates ?? []).SelectMany(c => c.Reason switch
+    {
+        "not-member" => Absence(c.Node),
+        "standby" => Keys(c.Node, ProblemCode.NodeStandby),
+        "maintenance" => Keys(c.Node, ProblemCode.NodeMaintenance),
+        "ping-lost" => Keys(c.Node, ProblemCode.PingLost),
+        _ => [],
+    });
+
+    private static IEnumerable<Finding> Conditions(
+        ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Condition)> failing) =>
+        from alike in failing.GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
+        let nodes = alike.Select(f => f.Report.Node).ToList()
+        let detail = alike.First().Condition.Detail
+        select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
+            string.IsNullOrEmpty(detail) ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}."
+                : $"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}: {KeyedText.OrLegacy(detail)}",
+            FixCondition(Names(nodes)))
+        {
+            Nodes = nodes,
+            Since = alike.Min(f => view.OnPortalClock(f.Report, f.Condition.Since)),
+            Data = [("group", @group.Name), ("condition", alike.Key)],
+        };
+
+    public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
+
+    public static Sentence CleanUp(string group, string nodes) => $"Fix the cause on {nodes}, then clear the fail count of {group}.";
+
+    /// <summary>A failure that a restart in place has mended excludes no node, and is only worth knowing.</summary>
+    private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
+    {
+        var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
+            .Where(r => r.Report is { State: GroupState.Failed } or { FailCount: > 0 } or { Error: not null }).ToList();
+        if (failed is not [var (node, first), ..])
+            yield break;
+        var nodes = failed.ConvertAll(r => r.Node);
+        var excludes = failed.Exists(r => r.Report.State == GroupState.Failed)
+            || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
+        var report = view.ReportOf(node)!;
+        var last = report.ResourceFailures?.Where(f => f.Group == group.Name).MaxBy(f => f.Since);
+        yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
+            (first.Error ?? last?.Detail) is { Length: > 0 } error
+                ? (Sentence)$"Group {group.Name} has failed on {Names(nodes)}: {KeyedText.OrLegacy(error)}"
+                : $"Group {group.Name} has failed on {Names(nodes)}.",
+            CleanUp(group.Name, Names(nodes)))
+        {
+            Nodes = nodes,
+            Since = view.OnPortalClock(report, last?.Since),
+            Data = [("resource", first.FailedResource ?? last?.Resource)],
+            Action = new(OperationKind.Cleanup, Group: group.Name),
+        };
+    }
+
+    private static Finding? Twice(ClusterView view, GroupView group)
+    {
+        if (group.Declared.OnEveryMember)
+            return null;
+        if (group.Addresses.FirstOrDefault(address => view.HoldersOf(address).Skip(1).Any()) is { } shared)
+        {
+            return new(ProblemCode.AddressTwice, Critical, SubjectKind.Group, group.Name,
+                $"{shared} is held by {Names(view.HoldersOf(shared))} (split-brain).", EndSplitBrain)
+            { Nodes = [.. view.HoldersOf(shared)], Data = [("address", shared)], Suspects = [ProblemCode.QuorumTwice] };
+        }
+
+        return group.Owners.Count > 1 && group.Declared.Resources.Any(resource => resource.Exclusive)
+            ? new(ProblemCode.GroupTwice, Critical, SubjectKind.Group, group.Name,
+                $"Group {group.Name} runs on {Names(group.Owners)} at once (split-brain).", EndSplitBrain)
+            { Nodes = group.Owners, Suspects = [ProblemCode.QuorumTwice, .. group.Owners.SelectMany(Absence)] }
+            : null;
+    }
+
+    private static Finding? Incomplete(GroupView group, List<Finding> faults)
+    {
+        List<string> nodes = !group.Declared.OnEveryMember ? [] : [.. group.Reports.Where(r => r.Report.State != GroupState.Started
+            && group.Plan?.Candidates.Any(c => c.Node == r.Node && c.Verdict == "chosen") == true).Select(r => r.Node)];
+        return nodes.Count == 0 ? null : new(ProblemCode.CloneIncomplete, Warning, SubjectKind.Group, group.Name,
+            $"The clone {group.Name} is not running on {Names(nodes)}.", OutageRules.Wait)
+        { Nodes = nodes, Suspects = faults.Select(fault => fault.Key) };
+    }
+
+    /// <summary>A lost node is a problem of its own, and a node that the topology excludes was never a standby.</summary>
+    private static Finding? NoStandby(GroupView group, List<Finding> faults)
+    {
+        if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
+            || group.Plan!.Candidates.Where(c => c.IsUnfit()).ToList() is not [_, ..] unfit)
+            return null;
+        var nodes = unfit.ConvertAll(c => c.Node);
+        return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,
+            $"No other node can take over {group.Name}. Unavailable: {Names(nodes)}.", $"Make {Names(nodes)} available again.")
+        { Nodes = nodes, Suspects = [.. Exclusions(group), .. faults.Select(fault => fault.Key)] };
+    }
+
+    /// <summary>A pin overrides scores and weights, so it matters most while the plan has a better node.</summary>
+    private static Finding? Pinned(ClusterView view, GroupView group)
+    {
+        if (group.Plan?.Candidates.FirstOrDefault(c => c is { Verdict: "chosen", Reason: "move" }) is not { } pin)
+            return null;
+        var better = group.Plan.Candidates.Where(c => c.Verdict == "possible" && Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank);
+        return new(ProblemCode.GroupPinned, better is null ? Info : Warning, SubjectKind.Group, group.Name,
+            $"A move has pinned {group.Name} to {pin.Node}, so preferences and weights do not move it.",
+            $"Release the group to let the cluster place it again.")
+        { Nodes = [pin.Node], Data = [("preferred", better?.Node)], Action = new(OperationKind.Move, Group: group.Name) };
+
+        (int, int) Rank(CandidateReport c) =>
+            (c.Score ?? 0, view.Status.Topology.Nodes.FirstOrDefault(node => node.Name == c.Node)?.Priority ?? 0);
+    }
+}

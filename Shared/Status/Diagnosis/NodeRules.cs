@@ -1,0 +1,111 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Nodes that are missing from the cluster or take no groups, and the paths and fence devices between them.</summary>
+internal static class NodeRules
+{
+    public static IEnumerable<Finding> Of(ClusterView view)
+    {
+        var partition = Partition(view);
+        var nodes = view.Status.Nodes.Where(node => !PortalRules.HasNoAgent(node)).Select(node => node.Name).ToList();
+        var excluded = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Plan?.Candidates ?? [])
+            .Where(c => c.IsUnfit() || c.Reason == "maintenance").Select(c => (c.Node, c.Reason)).ToHashSet();
+        return
+        [
+            .. nodes.SelectMany(node => Absent(view, node, partition) is { } absent ? [absent] : Unavailable(view, node, excluded)),
+            .. Paths(view),
+            .. FenceDevices(view),
+        ];
+    }
+
+    /// <summary>The members; without quorum, the partition that is closest to it.</summary>
+    public static IReadOnlySet<string> Partition(ClusterView view) =>
+        view.HasQuorum ? view.Members : (view.Quorum?.Partition ?? []).ToHashSet(StringComparer.Ordinal);
+
+    private static Finding? Absent(ClusterView view, string node, IReadOnlySet<string> partition)
+    {
+        var report = view.ReportOf(node);
+        if (report is null || Coordination.HasWithdrawn(report))
+            return report is null && partition.Contains(node) ? null : Lost(view, node);
+        if (report.IsObserving())
+        {
+            return partition.Contains(node) ? null : new(ProblemCode.NodeObserving, Warning, SubjectKind.Node, node,
+                $"The agent on {node} only observes, so the node is not a member of the cluster.",
+                $"Stop the previous software on {node}, then bring the node online.");
+        }
+
+        return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
+            : new(ProblemCode.NodePartitioned, Critical, SubjectKind.Node, node,
+                $"{node} is up, but is partitioned from {Some(partition.Where(other => other != node))} and has no quorum.",
+                $"Restore the heartbeats: check the cables, and allow the heartbeat port in both directions.")
+            { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
+    }
+
+    private static Finding Lost(ClusterView view, string node) =>
+        new(ProblemCode.NodeLost, Warning, SubjectKind.Node, node,
+            $"{node} is lost: it is not a member of the cluster.",
+            $"Check that {node} and its agent are running. The node rejoins by itself.")
+        { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.StateUnwritable) };
+
+    private static DateTimeOffset? LastHeartbeat(ClusterView view, string node) => view.Deciding.Max(report =>
+        report.Peers.FirstOrDefault(peer => peer.Node == node) is { Up: false, LastHeardMs: { } silence }
+        && silence < (report.At - DateTimeOffset.MinValue).TotalMilliseconds
+            ? view.OnPortalClock(report, report.At.AddMilliseconds(-silence))
+            : null);
+
+    /// <param name="excluded">Why the plan keeps a group off a node. A node that could run nothing anyway is not missed.</param>
+    private static IEnumerable<Finding> Unavailable(ClusterView view, string node, HashSet<(string Node, string Reason)> excluded)
+    {
+        var membership = view.ReportOf(node)?.Membership;
+        var isDeclared = view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby);
+        if (isDeclared || membership?.Standby == true || excluded.Contains((node, "standby")))
+        {
+            yield return new(ProblemCode.NodeStandby, !isDeclared && excluded.Contains((node, "standby")) ? Warning : Info,
+                SubjectKind.Node, node, $"{node} is in standby and runs no groups.",
+                isDeclared ? (Sentence)$"To let it run groups, turn its standby off in the topology." : BringOnline(node))
+            { Action = isDeclared ? null : new(OperationKind.Online, Node: node) };
+        }
+
+        if (membership?.Maintenance ?? excluded.Contains((node, "maintenance")))
+        {
+            yield return new(ProblemCode.NodeMaintenance, excluded.Contains((node, "maintenance")) ? Warning : Info,
+                SubjectKind.Node, node, $"{node} is in maintenance, so nothing fails over to or from it.", EndMaintenance(node))
+            { Action = new(OperationKind.EndMaintenance, Node: node) };
+        }
+
+        if (excluded.Contains((node, "ping-lost")))
+        {
+            yield return new(ProblemCode.PingLost, Warning, SubjectKind.Node, node,
+                $"{node} reaches fewer ping groups than another node, so it takes no groups.",
+                $"Restore the connection from {node} to its ping groups.");
+        }
+    }
+
+    public static Sentence BringOnline(string node) => $"Bring {node} online.";
+
+    public static Sentence EndMaintenance(string node) => $"End the maintenance of {node}.";
+
+    /// <summary>Only between live peers: every path to a dead node is down, also while its lease is waited out.</summary>
+    private static IEnumerable<Finding> Paths(ClusterView view) =>
+        from down in view.Reports.SelectMany(report => report.Peers
+                .Where(peer => peer.Up && !(peer.LastHeardMs >= view.Status.Topology.Timing.DeadtimeMs)).SelectMany(peer => peer.Paths)
+                .Where(path => path.State is PathState.Down or PathState.ReceiveOnly).Select(path => (path.Path, report.Node)))
+            .GroupBy(found => found.Path, found => found.Node, StringComparer.Ordinal)
+        where view.Status.Topology.Paths.Any(declared => declared.Name == down.Key)
+        select new Finding(ProblemCode.PathDown, Warning, SubjectKind.Path, down.Key,
+            $"The heartbeat path {down.Key} is down for {Names(down)}.",
+            $"Check that path's cable, switch and interface, and allow its port in the firewall.")
+        { Nodes = [.. down.Distinct(StringComparer.Ordinal)] };
+
+    private static IEnumerable<Finding> FenceDevices(ClusterView view) =>
+        from tests in view.Deciding.SelectMany(r => r.FenceDevices.Select(test => (r.Node, test.Device, test.Ok, test.Detail)))
+            .GroupBy(test => test.Device, StringComparer.Ordinal)
+        where tests.All(test => !test.Ok) && view.Status.Topology.FenceDevices.Any(declared => declared.Name == tests.Key)
+        select new Finding(ProblemCode.FenceDeviceDown, Warning, SubjectKind.FenceDevice, tests.Key,
+            $"The fence device {tests.Key} works from no node: {KeyedText.OrLegacy(tests.First().Detail)}",
+            $"Check the device, its address and its credentials.")
+        { Nodes = [.. tests.Select(test => test.Node)] };
+}

@@ -1,0 +1,141 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Whether a group is not served, why, and what would end that.</summary>
+internal static class OutageRules
+{
+    public static Sentence Wait => $"Wait: the cluster goes on by itself.";
+
+    /// <summary>Null if the group is served, is not wanted, or may run on a member that does not report.</summary>
+    /// <param name="faults">The group's failing conditions and failures.</param>
+    public static Finding? Of(ClusterView view, GroupView group, IReadOnlyList<Finding> faults)
+    {
+        if (group.Foremost is (var node, { State: GroupState.Blocked } blocked))
+            return Blocked(group, node, blocked);
+        if (!group.IsWanted)
+            return null;
+        var own = faults.Select(fault => fault.Key).ToList();
+        var plan = group.Plan ?? (view.HasQuorum ? null : new PlacementReport { Group = group.Name, WaitingFor = WaitReasons.Quorum });
+        if (group.Owners.Count > 0 && plan?.WaitingFor != WaitReasons.NoCandidate)
+            return Unanswered(view, group, own);
+        var unseen = view.Members.Where(member => view.ReportOf(member) is not { } report || report.IsObserving()).ToList();
+        var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
+            : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
+        return mayRunUnseen ? null : Down(view, group, plan, own);
+    }
+
+    private static Finding Blocked(GroupView group, string node, GroupReport report) =>
+        new(ProblemCode.GroupBlocked, Critical, SubjectKind.Group, group.Name,
+            report.Error is { Length: > 0 } error ? (Sentence)$"Group {group.Name} is blocked on {node}: {KeyedText.OrLegacy(error)}"
+                : $"Group {group.Name} is blocked on {node}.",
+            GroupRules.CleanUp(group.Name, node))
+        {
+            Nodes = [node],
+            Data = [("waiting", WaitReasons.Cleanup), ("on", node)],
+            Action = new(OperationKind.Cleanup, node, group.Name),
+        };
+
+    private static Finding? Unanswered(ClusterView view, GroupView group, List<string> faults)
+    {
+        var missing = group.Addresses.Where(address => !view.HoldersOf(address).Any()).ToList();
+        if (missing.Count == 0)
+            return null;
+        var (node, owner) = (group.Owners[0], view.ReportOf(group.Owners[0])!);
+        var isPending = owner.RevisionNumber < view.Status.Cluster.Revision || group.Plan?.WaitingFor == WaitReasons.Start;
+        return new(ProblemCode.AddressNowhere, Critical, SubjectKind.Group, group.Name,
+            $"Group {group.Name} has started on {node}, but no node answers for {Some(missing)}.",
+            owner.Membership.Maintenance ? NodeRules.EndMaintenance(node)
+                : isPending ? Wait : $"Check the interface and the warnings of {node}.")
+        {
+            Nodes = [node],
+            Data = [("address", missing[0])],
+            Action = owner.Membership.Maintenance ? new(OperationKind.EndMaintenance, node) : null,
+            Suspects =
+            [
+                ProblemCode.NoQuorum, .. faults, .. Absence(node),
+                .. Keys(node, ProblemCode.NodeMaintenance, ProblemCode.RevisionBehind, NodeWarning.GateRefused),
+            ],
+        };
+    }
+
+    private static Finding Down(ClusterView view, GroupView group, PlacementReport? plan, List<string> faults)
+    {
+        var (remedy, action) = Remedy(view, group, plan);
+        return new(WaitReasons.NeedsOperator(plan?.WaitingFor) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
+            SubjectKind.Group, group.Name,
+            plan is not null && PlacementWords.Wait(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
+                : $"Group {group.Name} is down.",
+            remedy)
+        {
+            Nodes = plan?.WaitingOn is { } on && !WaitsForGroup(plan) ? [on] : [],
+            Data = [("waiting", plan?.WaitingFor ?? WaitReasons.Start), ("on", plan?.WaitingOn), ("cause", plan?.Cause)],
+            Action = action,
+            Suspects = [.. faults, .. Suspects(view, group, plan)],
+        };
+    }
+
+    private static bool WaitsForGroup(PlacementReport plan) =>
+        plan.WaitingFor is WaitReasons.Dependency or WaitReasons.Dependents or WaitReasons.Apart;
+
+    private static IEnumerable<string> Suspects(ClusterView view, GroupView group, PlacementReport? plan) => plan switch
+    {
+        null => [ProblemCode.NoCoordinator, .. view.Reports.SelectMany(r => Keys(r.Node, ProblemCode.RevisionBehind))],
+        { WaitingFor: WaitReasons.Quorum } => [ProblemCode.NoQuorum],
+        { WaitingOn: { } other } when WaitsForGroup(plan) => OutagesOf(other),
+        { WaitingFor: WaitReasons.Copy, WaitingOn: { } node } => Keys(node, NodeWarning.UnorderedCopy),
+        { WaitingFor: WaitReasons.Revision } => view.Reports.SelectMany(r => Keys(r.Node, ProblemCode.RevisionBehind)),
+        { WaitingOn: { } node, WaitingFor: not (WaitReasons.Start or WaitReasons.StopElsewhere) } =>
+            [ProblemCode.QuorumTwice, .. Absence(node)],
+        _ =>
+        [
+            .. GroupRules.Exclusions(group),
+            .. group.Declared.Constraints.Where(c => c.Kind != Topology.ConstraintKind.Apart && c.Optional != true)
+                .SelectMany(c => OutagesOf(c.Group)),
+        ],
+    };
+
+    private static IEnumerable<string> OutagesOf(string group) => Keys(group, ProblemCode.GroupDown, ProblemCode.GroupBlocked);
+
+    /// <summary>The coordinator lists every way out. This is the first, unless a confirmation would end the wait at once.</summary>
+    private static (Sentence Text, OperationRequest? Action) Remedy(ClusterView view, GroupView group, PlacementReport? plan)
+    {
+        if (plan?.WaitingFor == WaitReasons.Quorum)
+            return ($"Restore quorum. The group then starts by itself.", null);
+        var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group);
+        var (node, name) = (remedy?.Node ?? "", remedy?.Group ?? group.Name);
+        return remedy?.Action switch
+        {
+            null when plan?.WaitingFor == WaitReasons.NoCandidate => ($"Change its preferences or constraints, or add a node.", null),
+            null => (Wait, null),
+            OperationKind.ConfirmFenced =>
+                ($"Bring {node} back, or check that it is powered off and confirm that.", new(remedy.Action, Target: node)),
+            OperationKind.Cleanup => (GroupRules.CleanUp(name, node), new(remedy.Action, node, name)),
+            OperationKind.Online => (NodeRules.BringOnline(node),
+                view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby) ? null : new(remedy.Action, node)),
+            OperationKind.EndMaintenance => (NodeRules.EndMaintenance(node), new(remedy.Action, node)),
+            "stop-copy" => ($"Stop the copy of {name} on {node} by hand.", null),
+            "power-on" => ($"Bring {node} back.", null),
+            "fix-condition" or "fix-host" => (GroupRules.FixCondition(node), null),
+            "start-group" => ($"Get the group {name} running first.", null),
+            "allow-node" => ($"Allow {node} in the group's preferences.", null),
+            var other => ($"See {other} in the troubleshooting guide.", null),
+        };
+    }
+
+    /// <summary>A clone takes no orders, so the coordinator names no remedy for it.</summary>
+    private static RemedyReport? OfClone(GroupView group) =>
+        group is { Declared.OnEveryMember: true, EligibleNodes: 0 }
+            ? group.Plan!.Candidates.Select(c => c.Reason switch
+            {
+                "failed" or "stopped-by-failure" => new RemedyReport(OperationKind.Cleanup, c.Node, group.Name),
+                "standby" => new(OperationKind.Online, c.Node),
+                "maintenance" => new(OperationKind.EndMaintenance, c.Node),
+                "condition" or "host" => new("fix-condition", c.Node),
+                "not-member" => new("power-on", c.Node),
+                _ => null,
+            }).FirstOrDefault(remedy => remedy is not null)
+            : null;
+}

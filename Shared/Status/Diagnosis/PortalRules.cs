@@ -1,0 +1,77 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Problems between the portal and the agents: who does not report, and who runs another revision.</summary>
+internal static class PortalRules
+{
+    public static IEnumerable<Finding> UnknownRevisions(ClusterView view)
+    {
+        List<UnknownRevision> unknown =
+        [
+            .. view.Status.UnknownRevisions ?? [],
+            .. view.Reports.Where(r => RevisionMatch.IsUnknown(view.Status, r)).Select(r => new UnknownRevision(r.Node, r.RevisionNumber)),
+        ];
+        if (unknown.Count == 0)
+            yield break;
+        var (nodes, revision) = (unknown.Select(u => u.Node).Distinct(StringComparer.Ordinal).ToList(), unknown.Max(u => u.Number));
+        yield return new(ProblemCode.RevisionUnknown, Critical, SubjectKind.Cluster, "",
+            $"Revision {revision} on {Names(nodes)} is not in the portal's database.",
+            $"Upgrade the agent on one of these nodes, and the portal recovers the revision.")
+        { Nodes = nodes, Data = [("revision", Number(revision))] };
+    }
+
+    public static Finding Silence(ClusterView view) => view.Status.Nodes.Any(node => !HasNoAgent(node))
+        ? new(ProblemCode.ClusterSilent, Warning, SubjectKind.Cluster, "",
+            $"No agent reports to the portal, so the state of the cluster is unknown.",
+            $"Check that the nodes are up and can reach the portal.")
+        { Since = view.Status.Nodes.Max(node => node.ReportedAt) }
+        : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.", InstallAgent);
+
+    /// <summary>Null once the agents run the cluster. Voters without a predecessor may have quorum before that.</summary>
+    public static Finding? Observing(ClusterView view)
+    {
+        var observers = view.Reports.Where(r => r.IsObserving()).ToList();
+        var othersServe = !view.HasQuorum || observers.Exists(r => r.CutOver is { Predecessors.Count: > 0 } or { Groups.Count: > 0 });
+        return observers.Count > 0 && othersServe && view.Reports.All(r => r.Groups.All(g => g.State.IsIdle()))
+            ? new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
+                $"The agents on {Names(observers.Select(r => r.Node))} only observe, so ClusterPortal does not fail over.",
+                $"Take over from the previous software.")
+            { Nodes = observers.ConvertAll(r => r.Node), Action = new(OperationKind.TakeOver) }
+            : null;
+    }
+
+    public static IEnumerable<Finding> Agents(ClusterView view)
+    {
+        var (status, members) = (view.Status, NodeRules.Partition(view));
+        var isRollingOut = status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
+        foreach (var node in status.Nodes)
+        {
+            if (HasNoAgent(node))
+            {
+                yield return new(ProblemCode.NoAgent, Warning, SubjectKind.Node, node.Name,
+                    $"No agent is enrolled on {node.Name}.", InstallAgent);
+            }
+            else if (!view.IsReporting(node.Name) && members.Contains(node.Name))
+            {
+                yield return new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
+                    $"{node.Name} is a member of the cluster, but its agent does not report to the portal.",
+                    $"Run \"clusterportal-agent status\" on {node.Name}; its portal line says why.")
+                { Since = node.ReportedAt };
+            }
+            else if (view.ReportOf(node.Name) is { } report && report.RevisionNumber < status.Cluster.Revision)
+            {
+                yield return new(ProblemCode.RevisionBehind, isRollingOut ? Info : Warning, SubjectKind.Node, node.Name,
+                    $"{node.Name} has not applied revision {status.Cluster.Revision} yet.",
+                    isRollingOut ? (Sentence)$"Wait for the staged rollout to reach it."
+                        : $"Look for a rejected revision in the events, and upgrade the agent if it is too old.");
+            }
+        }
+    }
+
+    public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
+
+    private static Sentence InstallAgent => $"Create the node's install command, and run it on that machine as root.";
+}

@@ -1,0 +1,92 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Runs the rules, links each finding to its causes, dates it, and puts the list in order.</summary>
+internal sealed class ProblemList
+{
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+
+    /// <summary>Causes before their effects.</summary>
+    private readonly List<Entry> _linked = [];
+
+    public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
+    {
+        var list = new ProblemList();
+        var entries = Findings(view).Select(finding => new Entry(finding)).Where(e => list._entries.TryAdd(e.Finding.Key, e)).ToList();
+        entries.ForEach(list.Link);
+
+        // A cause is as urgent as its worst effect: a lost node comes before the outage that it explains.
+        foreach (var entry in Enumerable.Reverse(list._linked))
+            entry.Causes.ForEach(cause => cause.Urgency = cause.Urgency > entry.Urgency ? cause.Urgency : entry.Urgency);
+        var known = (view.Status.Problems ?? []).ToLookup(problem => problem.Key, problem => problem.Since, StringComparer.Ordinal);
+        return [.. entries.OrderByDescending(e => e.Urgency).ThenBy(e => e.Depth).Select(e => Problem(e, Since(e.Finding, known, view)))];
+    }
+
+    private static IEnumerable<Finding> Findings(ClusterView view)
+    {
+        var revisions = PortalRules.UnknownRevisions(view);
+        if (view.Reports.Count == 0)
+            return revisions.Append(PortalRules.Silence(view));
+        // Other software serves, so a missing quorum or VIP is no outage, and nothing depends on the agents yet.
+        if (PortalRules.Observing(view) is { } observing)
+            return [.. revisions, observing, .. WarningRules.Of(view).Select(warning => warning with { Severity = ProblemSeverity.Info })];
+        return
+        [
+            .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
+            .. ServiceRules.Of(view), .. PortalRules.Agents(view),
+        ];
+    }
+
+    /// <summary>An open alert outlives a restart of the portal, so it bounds the start of a problem that no report dates.</summary>
+    private static DateTimeOffset Since(Finding finding, ILookup<string, DateTimeOffset> known, ClusterView view) =>
+        known.Contains(finding.Key) ? known[finding.Key].First()
+        : view.Status.Alerts?.Open.Where(alert => alert.Kind == finding.Code && alert.Subject == finding.Subject)
+            .Select(alert => (DateTimeOffset?)alert.OpenedAt).Append(finding.Since).Append(view.Status.At).Min()
+        ?? finding.Since ?? view.Status.At;
+
+    private static ClusterProblem Problem(Entry entry, DateTimeOffset since) => new()
+    {
+        Code = entry.Finding.Code,
+        Severity = entry.Finding.Severity,
+        SubjectKind = entry.Finding.Kind,
+        Subject = entry.Finding.Subject,
+        Since = since,
+        Message = Sentence.Text(entry.Finding.Message),
+        Remedy = new(Sentence.Text(entry.Finding.Remedy), entry.Finding.Action),
+        Causes = entry.Causes.ConvertAll(cause => cause.Finding.Key),
+        Nodes = entry.Finding is { Kind: SubjectKind.Node, Subject: var node } ? [node] : entry.Finding.Nodes,
+        Data = entry.Finding.Data.Where(d => d.Value is not null).ToDictionary(d => d.Name, d => d.Value!, StringComparer.Ordinal),
+    };
+
+    /// <summary>Depth first. Groups may wait for each other in a circle; the link that would close it is left out.</summary>
+    private void Link(Entry entry)
+    {
+        if (entry.IsVisited)
+            return;
+        entry.IsVisited = true;
+        foreach (var cause in entry.Finding.Suspects.Distinct(StringComparer.Ordinal).Select(_entries.GetValueOrDefault).OfType<Entry>())
+        {
+            Link(cause);
+            if (cause.Depth is not null)
+                entry.Causes.Add(cause);
+        }
+
+        entry.Depth = entry.Causes.Max(cause => cause.Depth + 1) ?? 0;
+        _linked.Add(entry);
+    }
+
+    private sealed class Entry(Finding finding)
+    {
+        public Finding Finding => finding;
+
+        public List<Entry> Causes { get; } = [];
+
+        public ProblemSeverity Urgency { get; set; } = finding.Severity;
+
+        public bool IsVisited { get; set; }
+
+        /// <value>The length of its longest chain of causes; null until they are linked.</value>
+        public int? Depth { get; set; }
+    }
+}

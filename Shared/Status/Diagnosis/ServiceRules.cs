@@ -1,0 +1,98 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using static ClusterPortal.Shared.Contracts.ProblemSeverity;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Virtual services, their real servers and the directors' tables.</summary>
+internal static class ServiceRules
+{
+    public static IEnumerable<Finding> Of(ClusterView view) =>
+    [
+        .. DownServers(view),
+        .. view.Reports.SelectMany(report => LostServers(view, report)),
+        .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
+        .. view.Reports.SelectMany(Table),
+    ];
+
+    /// <summary>
+    /// One problem for a server, however many services use it. One that is drained everywhere may be stopped on purpose.
+    /// </summary>
+    private static IEnumerable<Finding> DownServers(ClusterView view)
+    {
+        var down = view.Deciding.SelectMany(r => r.Checks.Where(c => c.State == CheckState.Down).Select(c => (Report: r, Check: c)))
+            .GroupBy(found => found.Check.RealServer, StringComparer.Ordinal).ToList();
+        if (down.Count == 0)
+            yield break;
+        var (topology, hosts) = (view.Status.Topology, new ServerNodes(view.Status.Topology));
+        var services = down.SelectMany(server => server).Select(found => found.Check.Service).ToHashSet(StringComparer.Ordinal);
+        var declared = topology.VirtualServices.Where(s => services.Contains(s.Name))
+            .SelectMany(s => s.RealServers.Select(server => (Name: IpvsCompiler.ServerName(s, server), Server: server)))
+            .ToLookup(found => found.Name, found => found.Server, StringComparer.Ordinal);
+        foreach (var server in down)
+        {
+            var (first, used) = (server.First().Check, server.Select(found => found.Check.Service));
+            var isDrained = declared.Contains(server.Key) && declared[server.Key].All(s => s.Drain);
+            yield return new(ProblemCode.ServerDown, isDrained ? Info : Warning, SubjectKind.RealServer, server.Key,
+                $"Real server {server.Key} of {Some(used)} is down: {KeyedText.OrLegacy(first.Detail)}",
+                $"Start the service on the real server, or correct the check.")
+            {
+                Nodes = [.. server.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
+                Since = server.Min(found => view.OnPortalClock(found.Report, found.Check.Since)),
+                Data = [("service", first.Service)],
+                Action = new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),
+                Suspects = declared[server.Key].Take(1).Select(hosts.Of).OfType<string>().SelectMany(Absence),
+            };
+        }
+    }
+
+    private static IEnumerable<Finding> LostServers(ClusterView view, NodeReport director) =>
+        Balancing.Unconfirmed(view.Status.Topology, director).Select(server => new Finding(
+            ProblemCode.ServerLost, Warning, SubjectKind.RealServer, server,
+            $"Real server {server} is on a lost node and still gets connections, although no check has confirmed it since.",
+            $"Wait for its next check, or drain it.")
+        { Nodes = [director.Node], Suspects = director.Peers.Where(peer => !peer.Up).SelectMany(peer => Absence(peer.Node)) });
+
+    private static Finding? Dead(ClusterView view, ServiceView service)
+    {
+        if (service.Outage(view.Status.Cluster.Revision) is not { } reason)
+            return null;
+        var (name, node) = (service.Declared.Name, service.Director!.Node);
+        var drained = reason == ServiceView.NoWeight ? service.Declared.RealServers.FirstOrDefault(server => server.Drain) : null;
+        (Sentence Message, Sentence Remedy) text = reason switch
+        {
+            ServiceView.ChecksFail =>
+                ($"All real servers of {name} fail their health check, so its clients get no answer.",
+                    $"Start the service on a real server, or correct the check."),
+            ServiceView.NoWeight when service.Row!.Refused is not [_, ..] =>
+                ($"No real server of {name} accepts new connections.", $"End a drain, raise a weight, or add a real server."),
+            _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.", $"Check the warnings and events of {node}."),
+        };
+        return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
+        {
+            Nodes = [node],
+            Data = [("reason", reason)],
+            Action = drained is null ? null
+                : new(OperationKind.Undrain, Service: name, RealServer: IpvsCompiler.ServerName(service.Declared, drained)),
+            Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown)),
+        };
+    }
+
+    private static IEnumerable<Finding> Table(NodeReport report)
+    {
+        if (report.Table.Drift is [var first, ..])
+        {
+            yield return new(ProblemCode.TableDrift, Warning, SubjectKind.Node, report.Node,
+                $"Another program changed the IPVS table of {report.Node}: {KeyedText.OrLegacy(first)}",
+                $"Stop that program, and make your changes in the topology. The agent repairs the table.");
+        }
+
+        if (Balancing.IsSimulated(report))
+        {
+            yield return new(ProblemCode.NotBalanced, Warning, SubjectKind.Node, report.Node,
+                $"The IPVS table of {report.Node} is only simulated, so nothing is balanced.", $"Run \"modprobe ip_vs\" on the node.")
+            { Suspects = Keys(report.Node, NodeWarning.NoIpvs) };
+        }
+    }
+}

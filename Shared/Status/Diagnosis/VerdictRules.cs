@@ -1,0 +1,126 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Status.Diagnosis.Finding;
+
+namespace ClusterPortal.Shared.Status.Diagnosis;
+
+/// <summary>Sums the problems up in one word. The worst severity gives the grade, and the problem that says most gives the word.</summary>
+internal static class VerdictRules
+{
+    private const string NodeFault = "node-fault";
+
+    /// <summary>
+    /// Among problems of one severity. What clients feel comes before a lost node, whose verdict says that they are served.
+    /// </summary>
+    private static readonly string[] Precedence =
+    [
+        ProblemCode.RevisionUnknown, ProblemCode.WaitingForAgents, ProblemCode.ClusterSilent, ProblemCode.Observing,
+        ProblemCode.AddressTwice, ProblemCode.GroupTwice, ProblemCode.NoQuorum, ProblemCode.AddressNowhere, ProblemCode.ServerLost,
+        ProblemCode.NodeLost, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
+        ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NodePartitioned, ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
+        ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown, ProblemCode.CloneIncomplete,
+        ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
+        ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
+        ProblemCode.NotBalanced,
+    ];
+
+    public static Verdict Of(ClusterView view)
+    {
+        var worst = view.Problems.Where(p => p.Severity > ProblemSeverity.Info).MinBy(p => (-(int)p.Severity, Rank(view, p)));
+        var (word, details) = worst is null ? Healthy(view) : Word(view, worst);
+        var data = details.ToDictionary(d => d.Name, d => d.Value, StringComparer.Ordinal);
+        if (view.Reports.Count > 0 && QuorumChange.Pending(view, view.Status.Topology) is { } change)
+        {
+            data["previousRule"] = change.RisksSplitBrain ? "any-vote" : "majority";
+            (data["waitingFor"], data["needed"], data["total"]) = (Names(change.WaitingFor), Number(change.Needed), Number(change.Total));
+        }
+
+        // With a simulated table no verdict may say that clients are served.
+        if (view.Reports.Any(Balancing.IsSimulated))
+        {
+            data["ipvs"] = "simulated: nothing is balanced";
+            if (word is "on-standby" or "node-lost")
+                data["reason"] = "not-balanced";
+        }
+
+        var grade = worst is null ? "good"
+            : word is "blind" or "waiting-for-agents" ? "unknown"
+            : worst.Severity == ProblemSeverity.Critical ? "bad" : "warn";
+        return new(grade, word, data);
+    }
+
+    private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
+    {
+        { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
+            ProblemCode.AddressNowhere,
+        { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>
+            ProblemCode.ServerLost,
+        { Code: ProblemCode.NodeLost, Causes.Count: > 0 } => ProblemCode.NotBalanced, // its cause says more
+        _ => problem.Data.ContainsKey("warning") ? NodeFault : problem.Code,
+    });
+
+    private static string? Unanswered(ClusterView view, ClusterProblem problem) => view.Group(problem.Subject) is { IsWanted: true } group
+        ? group.Addresses.FirstOrDefault(address => !view.HoldersOf(address).Any())
+        : null;
+
+    private static (string Word, (string Name, string Value)[] Data) Word(ClusterView view, ClusterProblem problem)
+    {
+        var (subject, data, status) = (problem.Subject, problem.Data, view.Status);
+        var alike = view.Problems.Where(p => p.Code == problem.Code && p.Severity == problem.Severity).Select(p => p.Subject);
+        var nodes = ("nodes", Names(problem.SubjectKind == SubjectKind.Node ? alike : problem.Nodes));
+        return problem.Code switch
+        {
+            _ when data.TryGetValue("warning", out var warning) =>
+                Degraded(NodeFault, ("nodes", subject), ("fault", problem.Code), ("warning", warning)),
+            ProblemCode.RevisionUnknown => Degraded(problem.Code, nodes, ("what", data["revision"])),
+            ProblemCode.ClusterSilent when status.Nodes.Any(n => n.Report is not null) => ("blind", []),
+            ProblemCode.ClusterSilent or ProblemCode.WaitingForAgents => (ProblemCode.WaitingForAgents,
+                [("enrolled", Number(status.Nodes.Count(n => n.Enrolled))), ("total", Number(status.Nodes.Count))]),
+            ProblemCode.Observing or ProblemCode.NoAgent or ProblemCode.TableDrift => (problem.Code, [nodes]),
+            ProblemCode.AddressTwice => (problem.Code, [("address", data["address"]), nodes]),
+            ProblemCode.NoQuorum => (problem.Code, [.. data.Select(d => (d.Key, d.Value))]),
+            ProblemCode.AddressNowhere or ProblemCode.GroupDown or ProblemCode.GroupBlocked
+                when Unanswered(view, problem) is { } address =>
+                (ProblemCode.AddressNowhere, [("address", address), ("group", subject)]),
+            ProblemCode.GroupBlocked when data["waiting"] == WaitReasons.Cleanup => Degraded("group-failed", ("what", subject), nodes),
+            ProblemCode.GroupDown or ProblemCode.GroupBlocked => Degraded("group-nowhere", ("what", subject)),
+            ProblemCode.ServiceDead when data["reason"] == ServiceView.ChecksFail => (problem.Code, [("service", subject)]),
+            ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
+            ProblemCode.NodePartitioned => ("split", [nodes]),
+            ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
+            ProblemCode.ServerLost or ProblemCode.ServerDown => Degraded(problem.Code, ("what", Some(alike))),
+            ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),
+            ProblemCode.RevisionBehind => Degraded("behind", nodes, ("what", Number(status.Cluster.Revision))),
+            ProblemCode.NodeStandby or ProblemCode.GroupPinned when Displaced(view, problem) is { } displaced => ("on-standby", displaced),
+            ProblemCode.NotBalanced => (problem.Code, Healthy(view).Data),
+            _ when problem.SubjectKind is SubjectKind.Node or SubjectKind.Cluster => Degraded(problem.Code, nodes),
+            _ => Degraded(problem.Code, ("what", subject), nodes),
+        };
+    }
+
+    /// <summary>A VIP that an operator keeps off its preferred node.</summary>
+    private static (string, string)[]? Displaced(ClusterView view, ClusterProblem problem)
+    {
+        var isPin = problem.Code == ProblemCode.GroupPinned;
+        var preferred = isPin ? problem.Data["preferred"] : problem.Subject;
+        var address = view.Groups
+            .Where(g => g.IsWanted && (isPin ? g.Name : ClusterJudge.Preferred(view.Status.Topology, g.Declared)) == problem.Subject)
+            .SelectMany(g => g.Addresses).FirstOrDefault(a => view.HoldersOf(a).Any(node => node != preferred));
+        return address is null ? null
+            : [("address", address), ("node", view.HoldersOf(address).First()), ("preferred", preferred),
+                ("reason", isPin ? "move" : "standby"), .. Votes(view)];
+    }
+
+    private static (string Word, (string Name, string Value)[] Data) Healthy(ClusterView view)
+    {
+        var addresses = view.Groups.Where(group => group.IsWanted).SelectMany(group => group.Addresses).ToList();
+        return addresses.Count == 0
+            ? ("healthy-bare", Votes(view))
+            : ("healthy", [("address", Names(addresses)), ("node", Names(addresses.SelectMany(view.HoldersOf))), .. Votes(view)]);
+    }
+
+    private static (string, (string, string)[]) Degraded(string reason, params (string, string)[] data) =>
+        ("degraded", [("reason", reason), .. data]);
+
+    private static (string, string)[] Votes(ClusterView view) =>
+        [("votes", Number(view.Quorum!.Votes)), ("total", Number(view.Quorum.VotesTotal)), ("needed", Number(view.Quorum.VotesNeeded))];
+}

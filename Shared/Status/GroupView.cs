@@ -1,0 +1,54 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>One group, according to the current reports.</summary>
+public sealed class GroupView
+{
+    internal GroupView(Group declared, IEnumerable<(string Node, GroupReport Report)> reports, PlacementReport? plan, string? plannedBy)
+    {
+        (Declared, Enabled, Plan, PlannedBy) = (declared, EnabledResources.Of(declared), plan, plannedBy);
+        Reports = [.. reports];
+        Owners = [.. Reports.Where(r => r.Report.State == GroupState.Started).Select(r => r.Node)];
+        Foremost = Reports.Where(r => r.Report.State != GroupState.Stopped).OrderBy(r => Rank(r.Report.State))
+            .Select(r => ((string, GroupReport)?)r).FirstOrDefault();
+    }
+
+    public string Name => Declared.Name;
+
+    public Group Declared { get; }
+
+    /// <value>Without its disabled resources.</value>
+    public Group Enabled { get; }
+
+    /// <value>The cluster has to keep it running: it is enabled, managed and not empty.</value>
+    public bool IsWanted => Enabled is { Disabled: false, Unmanaged: not true, Resources.Count: > 0 };
+
+    public IEnumerable<string> Addresses => Enabled.Resources.OfType<IpResource>().Select(resource => resource.Address);
+
+    public IReadOnlyList<(string Node, GroupReport Report)> Reports { get; }
+
+    /// <value>The nodes on which it has started.</value>
+    public IReadOnlyList<string> Owners { get; }
+
+    /// <value>The report that stands for the group; null if it is stopped everywhere. A failure counts only while nothing runs.</value>
+    public (string Node, GroupReport Report)? Foremost { get; }
+
+    /// <value>Null: the coordinator does not report, or there is none.</value>
+    public PlacementReport? Plan { get; }
+
+    public string? PlannedBy { get; }
+
+    /// <value>How many nodes could run it now, its owner included; null without a plan.</value>
+    public int? EligibleNodes => Plan?.Candidates.Count(c => c.Verdict != "ruled-out");
+
+    private static int Rank(GroupState state) => state switch
+    {
+        GroupState.Blocked => 0,
+        GroupState.Started => 1,
+        GroupState.Starting => 2,
+        GroupState.Stopping => 3,
+        _ => 4,
+    };
+}

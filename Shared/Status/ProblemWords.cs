@@ -1,0 +1,42 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>A problem as both command lines print it.</summary>
+public static class ProblemWords
+{
+    public static string Severity(ClusterProblem problem) => problem switch
+    {
+        { Severity: ProblemSeverity.Critical } => "critical",
+        { Severity: ProblemSeverity.Warning } => "warning",
+        _ => "info",
+    };
+
+    /// <summary>The plan whose remedies would end this problem; null if the coordinator names none.</summary>
+    public static PlacementReport? PlanOf(ClusterView view, ClusterProblem problem)
+    {
+        ArgumentNullException.ThrowIfNull(view);
+        return problem is { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked }
+            && view.Group(problem.Subject)?.Plan is { Remedies.Count: > 0 } plan
+                ? plan
+                : null;
+    }
+
+    /// <summary>The remedy, with the command for its action.</summary>
+    /// <param name="throughPortal">Name the commands of <c>clusterportal</c>, not those of <c>clusterportal-agent</c>.</param>
+    public static string Remedy(ClusterProblem problem, bool throughPortal)
+    {
+        ArgumentNullException.ThrowIfNull(problem);
+        var program = throughPortal ? "clusterportal" : "clusterportal-agent";
+        return problem.Remedy.Message + problem.Remedy.Action switch
+        {
+            { Kind: OperationKind.Cleanup or OperationKind.Move } action => $" Run: {program} {action.Kind} {action.Group}",
+            { Kind: OperationKind.ConfirmFenced } action => $" Run: {program} {action.Kind} {action.Target}",
+            { Kind: OperationKind.Online } action when !throughPortal => $" Run on {action.Node}: {program} {action.Kind}",
+            { Kind: OperationKind.Online or OperationKind.EndMaintenance } action => $" Run: clusterportal {action.Kind} {action.Node}",
+            { Kind: OperationKind.Undrain } action => $" Run: clusterportal {action.Kind} {action.Service} {action.RealServer}",
+            { Kind: OperationKind.TakeOver } action => $" Run: {program} {action.Kind}",
+            _ => "",
+        };
+    }
+}

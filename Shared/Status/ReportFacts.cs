@@ -1,0 +1,33 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Status;
+
+/// <summary>What a single report means. Whether it is still current is for <see cref="ClusterView"/> to say.</summary>
+public static class ReportFacts
+{
+    /// <summary>Nothing of the group runs on the node. An agent reports a failure only after a proven stop.</summary>
+    public static bool IsIdle(this GroupState state) => state is GroupState.Stopped or GroupState.Failed;
+
+    public static bool Runs(this NodeReport report, string group)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return report.Groups.Any(g => g.Group == group && g.State == GroupState.Started);
+    }
+
+    /// <summary>The VIPs that are set and open in the VIP filter.</summary>
+    public static IEnumerable<string> HeldAddresses(this NodeReport report)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return report.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => a.Address);
+    }
+
+    public static bool IsObserving(this NodeReport report) => report is { CutOver.Observing: true };
+
+    /// <summary>The topology allows the node, but its present state does not.</summary>
+    public static bool IsUnfit(this CandidateReport candidate) =>
+        candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
+
+    internal static bool Warns(this NodeReport report, string code) => report.Warnings.Any(warning => CodeOf(warning) == code);
+
+    internal static string CodeOf(string warning) => warning.Split(' ', 2)[0];
+}
