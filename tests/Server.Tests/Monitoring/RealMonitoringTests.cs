@@ -86,12 +86,13 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         }
 
         // Rules become pending at once, and fire only after a minute or more.
-        await QueryAsync("absent(ALERTS{severity=\"critical\"})");
+        await NoCriticalAlertAsync(_ => true);
         await _cluster.EndPortalAsync("KILL");
         _cluster.KillAgent(3);
         await QueryAsync("ALERTS{alertname=\"ClusterPortalAbsent\"}");
         await QueryAsync("ALERTS{alertname=\"ClusterPortalNodeLost\",cluster=\"real\",node=\"c\"}");
-        await QueryAsync("absent(ALERTS{severity=\"critical\",cluster=\"real\"}) and on () clusterportal_vip_held");
+        await NoCriticalAlertAsync(labels => (string?)labels["cluster"] == "real");
+        await QueryAsync("clusterportal_vip_held");
         var rules = (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/rules"))!["data"]!["groups"]!.AsArray();
         Assert.All(rules.SelectMany(g => g!["rules"]!.AsArray()), rule => Assert.Equal("ok", (string?)rule!["health"]));
     }
@@ -113,19 +114,25 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
             "--web.listen-address", _prometheus.ToString());
     }
 
-    private async Task QueryAsync(string query)
+    private Task QueryAsync(string query) => Wait.UntilAsync(
+        async () => (await GetAsync($"query?query={Uri.EscapeDataString(query)}"))["result"]!.AsArray()
+            .Any(series => (string?)series!["value"]![1] != "NaN"),
+        $"{query} has data");
+
+    /// <summary>Not from the series ALERTS: on a busy machine it can show an alert for five minutes after its end.</summary>
+    private async Task NoCriticalAlertAsync(Func<JsonNode, bool> which)
     {
-        var alerts = "";
+        List<JsonNode> critical = [];
         await Wait.UntilAsync(async () =>
         {
-            alerts = (await SeriesAsync("ALERTS")).ToJsonString();
-            return (await SeriesAsync(query)).Any(series => (string?)series!["value"]![1] != "NaN");
-        }, () => $"{query} has no data. Alerts: {alerts}", pauseMs: 200);
+            var alerts = (await GetAsync("alerts"))["alerts"]!.AsArray().Select(alert => alert!["labels"]!);
+            critical = [.. alerts.Where(labels => (string?)labels["severity"] == "critical" && which(labels))];
+            return critical.Count == 0;
+        }, () => $"these alerts stay: {string.Join(", ", critical)}");
     }
 
-    private async Task<JsonArray> SeriesAsync(string query) =>
-        (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/query?query={Uri.EscapeDataString(query)}"))!
-            ["data"]!["result"]!.AsArray();
+    private async Task<JsonNode> GetAsync(string path) =>
+        (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/{path}"))!["data"]!;
 
     private async Task<string> ScrapeAsync(int host, string[] lines)
     {
