@@ -38,7 +38,8 @@ public sealed class RetryAndWeightTests
         foreach (var (exit, weight) in new[] { (12, 10), (2, 0), (0, 5), (255, 253) })
         {
             await File.WriteAllTextAsync(code, $"{exit}");
-            await Wait.UntilAsync(() => checks.First.State == CheckState.Up && checks.Monitor.Weigh(service, held).RealServers[0].Weight == weight);
+            await Wait.UntilAsync(() => checks.First.State == CheckState.Up
+                && checks.Monitor.Weigh(service, held).RealServers[0].Weight == weight);
         }
 
         await File.WriteAllTextAsync(code, "1");

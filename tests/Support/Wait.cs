@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace ClusterPortal.Tests.Support;
 
-/// <summary>Waits for a condition, long enough for a busy machine. Each method throws a <see cref="TimeoutException"/> at its limit.</summary>
+/// <summary>
+/// Waits for a condition, long enough for a busy machine. Each method throws a <see cref="TimeoutException"/> at its limit.
+/// </summary>
 public static class Wait
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -170,7 +170,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
             Foreign = new ForeignAddresses(parts.Kernel, _keeper,
-                () => Memory.Topology is { } topology && !_inheritance.IsPending ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : [],
+                () => Memory.Topology is { } topology && !_inheritance.IsPending
+                    ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : [],
                 parts.Loggers.CreateLogger<ForeignAddresses>()),
         };
 

@@ -25,7 +25,9 @@ internal sealed partial class ConnectionTransfer : IDisposable
     /// <summary>Messages between two pauses of a millisecond: a backup daemon's socket holds about ninety.</summary>
     private const int Burst = 8;
 
-    /// <summary>Corrections read the whole connection table for as long as a server is down, so they get a twentieth of the time.</summary>
+    /// <summary>
+    /// Corrections read the whole connection table for as long as a server is down, so they get a twentieth of the time.
+    /// </summary>
     private const int CorrectionPauseFactor = 19;
 
     private const int MostSenders = 64;

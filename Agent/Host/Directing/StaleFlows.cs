@@ -17,11 +17,13 @@ internal sealed class StaleFlows
     private DeclaredServices? _services;
     private Instant _revisedAt;
 
-    /// <summary>For each standby group that can have such entries: a function, safe from any thread, that gives their replacements.</summary>
+    /// <summary>
+    /// For each standby group that can have such entries: a function, safe from any thread, that gives their replacements.
+    /// </summary>
     /// <param name="isLeaving">Whether a server has failed or drains.</param>
     public IEnumerable<(string Group, Func<IpvsConnection, IpvsConnection?> Replacement)> Find(
-        DeclaredServices services, IpvsTable table, IReadOnlySet<string> running, Func<DeclaredService, IpvsDestinationKey, bool> isLeaving,
-        Instant now)
+        DeclaredServices services, IpvsTable table, IReadOnlySet<string> running,
+        Func<DeclaredService, IpvsDestinationKey, bool> isLeaving, Instant now)
     {
         if (services != _services)
             (_services, _revisedAt) = (services, now);

@@ -122,7 +122,8 @@ internal static class Packets
             from number in ArbMap.Default.GeneratorFor<uint>()
             from fails in Gen.Choose(0, int.MaxValue)
             from eligibility in Eligibilities
-            let migration = (MigrationState)(fails % 5) is not MigrationState.None and var part ? new MigrationEntry(part, number) : default
+            let migration =
+                (MigrationState)(fails % 5) is not MigrationState.None and var part ? new MigrationEntry(part, number) : default
             select new GroupEntry($"group{i}", state, term, number, fails)
             {
                 Hash = number,

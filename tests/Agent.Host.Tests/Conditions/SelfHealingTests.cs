@@ -71,6 +71,7 @@ public sealed class SelfHealingTests
         hosts.Until(() =>
             hosts.Run(Client, "ping -c 1 -W 1 10.88.0.51 || true").Contains(" 1 received", StringComparison.Ordinal), "no second VIP");
         Assert.Equal(calls, hosts.Lines(2, "calls"));
-        Assert.Equal((2, 0, failures), (hosts.Owner, hosts.Events(2, EventKind.AddressRemoved).Count, hosts.Events(2, EventKind.GroupFailed).Count));
+        Assert.Equal((2, 0, failures),
+            (hosts.Owner, hosts.Events(2, EventKind.AddressRemoved).Count, hosts.Events(2, EventKind.GroupFailed).Count));
     }
 }

@@ -97,6 +97,7 @@ public sealed class TrackingTests
         File.Delete(hosts.Own(2, "broken"));
         hosts.WaitForOwner(2);
         Assert.Equal(0,
-            hosts.Network.Hosts.Sum(host => hosts.Events(host, EventKind.GroupBlocked).Count + hosts.Events(host, EventKind.GroupFailed).Count));
+            hosts.Network.Hosts.Sum(host => hosts.Events(host, EventKind.GroupBlocked).Count
+                + hosts.Events(host, EventKind.GroupFailed).Count));
     }
 }

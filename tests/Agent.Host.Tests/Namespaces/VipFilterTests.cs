@@ -87,7 +87,8 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         Assert.Equal("table inet mine\n", On(cluster, 1, "nft list tables; tc qdisc show | grep clsact || true"));
     }
 
-    private static bool FlushAll(LabCluster cluster) => cluster.Network.Hosts.All(host => On(cluster, host, "nft flush ruleset").Length == 0);
+    private static bool FlushAll(LabCluster cluster) =>
+        cluster.Network.Hosts.All(host => On(cluster, host, "nft flush ruleset").Length == 0);
 
     private static void WaitForFilters(LabCluster cluster) => Wait.Until(
         () => ((int[])[1, 2]).All(host => On(cluster, host, "nft list tables").Contains("clusterportal", StringComparison.Ordinal)),

@@ -62,7 +62,8 @@ public sealed class LiveMigrationTests : IDisposable
         Assert.Contains("took longer than", Assert.Single(Hosts.TryReport(1)!.ResourceFailures!).Detail, StringComparison.Ordinal);
 
         Hosts.Revise(3, Topology(migrateTimeoutMs: null));
-        Hosts.Until(() => Hosts.TryReport(1)?.RevisionNumber == 2 && Hosts.TryReport(2)?.RevisionNumber == 2, "the revision does not spread");
+        Hosts.Until(() => Hosts.TryReport(1)?.RevisionNumber == 2 && Hosts.TryReport(2)?.RevisionNumber == 2,
+            "the revision does not spread");
         Stall(1);
         Hosts.Ask(1, "online");
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");

@@ -37,7 +37,8 @@ public sealed class MisbehavingResourceTests : IDisposable
         hosts.Until(() => Blocking.All(g => State(hosts, 1, g) == GroupState.Started), "the other groups do not start");
         hosts.Ask(1, "standby");
         hosts.Until(() => Blocking.All(g => State(hosts, 1, g) == GroupState.Blocked), "the failed stops do not block");
-        hosts.Until(() => hosts.TryReport(1)?.Placement.Count(p => p.WaitingFor == "cleanup") == Blocking.Length, "the plan gives no reason");
+        hosts.Until(() => hosts.TryReport(1)?.Placement.Count(p => p.WaitingFor == "cleanup") == Blocking.Length,
+            "the plan gives no reason");
 
         var report = hosts.TryReport(1)!;
         foreach (var (name, reason) in new[]

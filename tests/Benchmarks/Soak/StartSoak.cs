@@ -40,7 +40,8 @@ internal static class StartSoak
         Console.WriteLine($"{done} starts on one CPU; the slowest joined after {longest.TotalSeconds:0.00} s");
         Console.WriteLine(failure ?? "no stall, no lost lease");
         if (failure is not null)
-            Console.WriteLine(string.Join('\n', cluster.Network.Hosts.SelectMany(host => File.ReadLines(cluster.LogOf(host)).TakeLast(8))));
+            Console.WriteLine(string.Join('\n',
+                cluster.Network.Hosts.SelectMany(host => File.ReadLines(cluster.LogOf(host)).TakeLast(8))));
         return failure is null ? 0 : 1;
     }
 

@@ -25,7 +25,8 @@ internal sealed class PairAgents : IDisposable
         (_network, _nodes) = (network, [.. (other ?? Topology).Nodes.Select(node => node.Name)]);
         _cluster = new AgentCluster(network.Hosts.Cables)
         {
-            // On the lab's one slow processor, optimising every method first takes minutes, and four real-time threads can starve the test.
+            // On the lab's one slow processor, optimising every method first takes minutes, and four real-time threads can starve the
+            // test.
             Wrapper = _ => ["prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice", "env", "DOTNET_TieredCompilation=1"],
         };
         _cluster.StartAll(other ?? Topology, node => HostOf(node.Name));

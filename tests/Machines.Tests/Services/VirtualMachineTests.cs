@@ -34,7 +34,8 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
         machine.Restart();
 
         cluster.Run(from, $"virsh migrate --live vm1 qemu+ssh://{to}/system");
-        cluster.Lab.Until(() => cluster.Runs(to, "vm1") && cluster.Warns(to, NodeWarning.CopyAdopted), $"{to} has not adopted the machine");
+        cluster.Lab.Until(() => cluster.Runs(to, "vm1") && cluster.Warns(to, NodeWarning.CopyAdopted),
+            $"{to} has not adopted the machine");
         cluster.Lab.Until(() => machine.Steady == to, $"the machine does not run on {to}");
         Assert.Equal([from, to], machine.Turns);
         Assert.Null(cluster.Try(from, "pgrep qemu-system"));

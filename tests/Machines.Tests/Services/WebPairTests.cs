@@ -58,7 +58,8 @@ public sealed class WebPairTests(ITestOutputHelper output) : IDisposable
     {
         _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : """
             mkdir -p /etc/systemd/system/apache2.service.d
-            printf '[Service]\nExecStopPost=/bin/sh -c "test ! -e /run/slow || sleep 35"\n' >/etc/systemd/system/apache2.service.d/slow.conf
+            cd /etc/systemd/system/apache2.service.d
+            printf '[Service]\nExecStopPost=/bin/sh -c "test ! -e /run/slow || sleep 35"\n' >slow.conf
             systemctl daemon-reload
             """);
         _cluster.Start();

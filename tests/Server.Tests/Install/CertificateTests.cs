@@ -108,7 +108,8 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     private async Task<Child> ProbeAsync(string settings)
     {
         await File.WriteAllTextAsync(_state + ".conf", settings);
-        return new Child([.. AgentProgram.Command, "probe", "--target", "http://" + new Uri(portal.Url).Authority, "--interval-ms", "60000",
+        return new Child([.. AgentProgram.Command, "probe", "--target", "http://" + new Uri(portal.Url).Authority, "--interval-ms",
+            "60000",
             "--state-dir", _state, "--config", _state + ".conf"]);
     }
 

@@ -88,7 +88,8 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
             await _user.OkAsync([.. words]);
 
             // The nodes share one file system and have no route to the portal.
-            var agent = $"{string.Join(' ', AgentProgram.Command)} adopt --state-dir {cluster.StateOf(host)} --portal {cluster.Address.Text}";
+            var agent =
+                $"{string.Join(' ', AgentProgram.Command)} adopt --state-dir {cluster.StateOf(host)} --portal {cluster.Address.Text}";
             var command = (await File.ReadAllTextAsync(_user.PathOf(node)))
                 .Replace("clusterportal-agent adopt --portal http://localhost", agent, StringComparison.Ordinal);
             Assert.Contains($"has adopted {node} of cluster real", await Child.RunAsync(0, "sh", "-c", command), StringComparison.Ordinal);

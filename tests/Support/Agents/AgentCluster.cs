@@ -190,7 +190,8 @@ public class AgentCluster : IDisposable
     {
         if (_observer.IsValueCreated)
             Observer.Dispose();
-        var duplicates = _observer.IsValueCreated && Observer.Doubles.Count > 0 ? $"{string.Join("; ", Observer.Doubles)}\n{Logs()}" : null;
+        var duplicates =
+            _observer.IsValueCreated && Observer.Doubles.Count > 0 ? $"{string.Join("; ", Observer.Doubles)}\n{Logs()}" : null;
         foreach (var process in _processes)
         {
             process.Kill(entireProcessTree: true);

@@ -4,8 +4,8 @@ using System.Net.NetworkInformation;
 namespace ClusterPortal.Tests.Support;
 
 /// <summary>
-/// Hosts in network namespaces named cpht…, numbered from 1, on two bridges: eth0 is the service network and eth1 the heartbeat's. The last
-/// host is the client. Disposal removes the namespaces and kills every process in them.
+/// Hosts in network namespaces named cpht…, numbered from 1, on two bridges: eth0 is the service network and eth1 the heartbeat's. The
+/// last host is the client. Disposal removes the namespaces and kills every process in them.
 /// </summary>
 public sealed class TestNetwork : IDisposable
 {
@@ -102,7 +102,8 @@ public sealed class TestNetwork : IDisposable
             """;
         // The calling thread may itself be on a host.
         if (_spaces.FindAll(space => File.Exists($"/run/netns/{space}")) is [_, ..] spaces)
-            Tool.Run("nsenter", [$"--net=/proc/{Environment.ProcessId}/ns/net", "sh", "-c", remove, $"{Environment.ProcessId}", .. spaces]);
+            Tool.Run("nsenter",
+                [$"--net=/proc/{Environment.ProcessId}/ns/net", "sh", "-c", remove, $"{Environment.ProcessId}", .. spaces]);
     }
 
     private static void Nft(string space, string commands) => Tool.Run("ip", "netns", "exec", space, "nft", commands);

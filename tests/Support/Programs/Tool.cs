@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace ClusterPortal.Tests.Support;
 
-/// <summary>Runs a program that must succeed, and returns its output. Any other end throws an <see cref="InvalidOperationException"/>.</summary>
+/// <summary>
+/// Runs a program that must succeed, and returns its output. Any other end throws an <see cref="InvalidOperationException"/>.
+/// </summary>
 public static class Tool
 {
     public static string Run(string program, params IReadOnlyList<string> arguments) => Feed("", program, arguments);
