@@ -245,12 +245,26 @@ public interface IAnnouncer
 public sealed class KernelException : Exception
 {
     public KernelException(string asked, int errno, string? explanation = null)
-        : base(Sentence.Text(explanation is null ? (Sentence)$"{asked}: {KernelError.Name(errno)}" : $"{asked}: {KernelError.Name(errno)} ({explanation})"))
+        : this(Describe(asked, errno, explanation is null ? null : Sentence.Verbatim(explanation)), asked, errno, explanation)
     {
+    }
+
+    internal KernelException(string asked, Sentence? why, int errno)
+        : this(Describe(asked, errno, why), asked, errno, why?.ToString())
+    {
+    }
+
+    private KernelException(Sentence said, string asked, int errno, string? explanation)
+        : base(Sentence.Text(said))
+    {
+        Said = said;
         Errno = errno;
         Asked = asked;
         Explanation = explanation;
     }
+
+    /// <summary>The message with its key.</summary>
+    public Sentence Said { get; }
 
     /// <summary>Positive, e.g. 17 for EEXIST.</summary>
     public int Errno { get; }
@@ -260,4 +274,7 @@ public sealed class KernelException : Exception
 
     /// <summary>The kernel's own words (NLMSGERR_ATTR_MSG), when it gave some.</summary>
     public string? Explanation { get; }
+
+    private static Sentence Describe(string asked, int errno, Sentence? why) =>
+        why is null ? (Sentence)$"{asked}: {KernelError.Name(errno)}" : $"{asked}: {KernelError.Name(errno)} ({why})";
 }

@@ -12,6 +12,7 @@ namespace ClusterPortal.Shared.Contracts;
 public sealed class Sentence : IEquatable<Sentence>
 {
     private readonly List<(string Text, object? Filled)> _parts;
+    private string? _text;
 
     /// <summary>Called by the compiler.</summary>
     /// <param name="literalLength">Characters between the gaps.</param>
@@ -48,12 +49,21 @@ public sealed class Sentence : IEquatable<Sentence>
         return joined;
     }
 
-    /// <summary>The English text, linked to the sentence's key and arguments: see <see cref="KeyedText"/>.</summary>
+    /// <summary>Text that is shown as it is in every language, such as a program's output.</summary>
+    public static Sentence Verbatim(string text) => $"{text}";
+
+    /// <summary>
+    /// For the string field of a contract: the English text, linked to the sentence's key and arguments. See <see cref="KeyedText"/>.
+    /// </summary>
     public static string Text(Sentence sentence)
     {
         ArgumentNullException.ThrowIfNull(sentence);
-        return KeyedText.LinkedCopy(sentence.ToString(), sentence);
+        // Reports convert the same sentence every second.
+        return sentence._text ??= KeyedText.LinkedCopy(sentence.ToString(), sentence);
     }
+
+    /// <inheritdoc cref="Text"/>
+    public static string? TextOrNull(Sentence? sentence) => sentence is null ? null : Text(sentence);
 
     /// <summary>Its key and arguments. A template without words, such as <c>{0}/{1}</c>, has no key and becomes a list of parts.</summary>
     public KeyedMessage ToKeyed()
@@ -84,12 +94,12 @@ public sealed class Sentence : IEquatable<Sentence>
         return changed;
     }
 
-    public void AppendLiteral(string value) => _parts.Add((value, null));
+    public void AppendLiteral(string value) => Add(value, null);
 
-    public void AppendFormatted(string? value) => _parts.Add(("", value ?? ""));
+    public void AppendFormatted(string? value) => Add("", value ?? "");
 
     /// <summary>A sentence within the sentence; null: nothing.</summary>
-    public void AppendFormatted(Sentence? value) => _parts.Add(("", (object?)value ?? ""));
+    public void AppendFormatted(Sentence? value) => Add("", (object?)value ?? "");
 
     public void AppendFormatted<T>(T value) => AppendFormatted(value, format: null);
 
@@ -136,4 +146,10 @@ public sealed class Sentence : IEquatable<Sentence>
     public override bool Equals(object? obj) => Equals(obj as Sentence);
 
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
+
+    private void Add(string literal, object? filled)
+    {
+        _parts.Add((literal, filled));
+        _text = null;
+    }
 }

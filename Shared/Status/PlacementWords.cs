@@ -41,8 +41,9 @@ public static class PlacementWords
             return null;
         var cause = reports.Where(r => r.Node == node).SelectMany(r => r.Conditions)
             .Where(c => c.State is ConditionState.Settling or ConditionState.Pending).MaxBy(c => c.Group == plan.Group);
-        return $"{plan.Group} returns to {node} when that node is ready"
-            + (cause is null ? "" : $" ({cause.Name}: {(cause.Detail.Length > 0 ? cause.Detail : "no result yet")})");
+        var wait = (Sentence)$"{plan.Group} returns to {node} when that node is ready";
+        return Sentence.Text(cause is null ? wait
+            : $"{wait} ({cause.Name}: {(cause.Detail.Length > 0 ? (Sentence)$"{cause.Detail}" : $"no result yet")})");
     }
 
     /// <summary>Why the group would not fail over by itself, and the remedy; null when it would.</summary>
@@ -51,14 +52,16 @@ public static class PlacementWords
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.Risk is not { } risk)
             return null;
-        return $"{plan.Group} will not fail over by itself if {string.Join(" or ", risk.Nodes)} fails: " + risk.Reason switch
+        Sentence why = risk.Reason switch
         {
-            FailoverRisk.OneNode => "no other node may run it. Allow another node in its preferences or roles.",
-            FailoverRisk.NoQuorum => "the other nodes would have no quorum. Add a voting node or a witness.",
-            FailoverRisk.NoFencing => "nothing can prove that the node is off. Add a fence device, use a watchdog (with three voters), "
-                + "or set takeover to timeout if two copies do no harm.",
-            var other => other,
+            FailoverRisk.OneNode => $"no other node may run it. Allow another node in its preferences or roles.",
+            FailoverRisk.NoQuorum => $"the other nodes would have no quorum. Add a voting node or a witness.",
+            FailoverRisk.NoFencing => $"nothing can prove that the node is off. Add a fence device, use a watchdog (with three voters), "
+                + $"or set takeover to timeout if two copies do no harm.",
+            var other => Sentence.Verbatim(other),
         };
+        var nodes = risk.Nodes.DefaultIfEmpty("").Select(Sentence.Verbatim).Aggregate((some, next) => (Sentence)$"{some} or {next}");
+        return Sentence.Text($"{plan.Group} will not fail over by itself if {nodes} fails: {why}");
     }
 
     /// <param name="throughPortal">Name the commands of <c>clusterportal</c>, not those of <c>clusterportal-agent</c>.</param>
@@ -68,7 +71,7 @@ public static class PlacementWords
         ArgumentNullException.ThrowIfNull(remedy);
         var (node, program) = (remedy.Node, throughPortal ? "clusterportal" : "clusterportal-agent");
         var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
-        return remedy.Action switch
+        return Sentence.Text(remedy.Action switch
         {
             "cleanup" when isRetried => $"fix the cause on {node}; the cluster tries again by itself",
             "cleanup" => $"fix the cause on {node}, then run: {program} cleanup {remedy.Group}",
@@ -77,14 +80,14 @@ public static class PlacementWords
             "confirm-fenced" => $"or check that {node} is powered off, then run: {program} confirm-fenced {node}",
             "stop-copy" => $"stop the copy of {remedy.Group} on {node} by hand; the cluster then goes on by itself",
             "power-on" => $"bring {node} back",
-            "votes" => remedy.Count == 1 ? "1 more vote is needed" : $"{remedy.Count} more votes are needed",
-            "online" => throughPortal ? $"run: clusterportal online {node}" : $"run on {node}: clusterportal-agent online",
+            "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed" : $"{remedy.Count} more votes are needed",
+            "online" => throughPortal ? (Sentence)$"run: clusterportal online {node}" : $"run on {node}: clusterportal-agent online",
             "end-maintenance" => $"run: clusterportal end-maintenance {node}",
             "fix-condition" or "fix-host" => $"fix the failing condition on {node}; the group then starts by itself",
             "start-group" => $"get the group {remedy.Group} running first",
             "allow-node" => $"allow {node} in the group's preferences",
-            "enable" => "enable the group in the topology",
-            _ => string.Join(' ', new[] { remedy.Action, remedy.Group, node }.OfType<string>()),
-        };
+            "enable" => $"enable the group in the topology",
+            _ => Sentence.Verbatim(string.Join(' ', new[] { remedy.Action, remedy.Group, node }.OfType<string>())),
+        });
     }
 }

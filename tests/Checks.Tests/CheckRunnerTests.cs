@@ -16,8 +16,8 @@ public sealed class CheckRunnerTests
     {
         await using var server = new HostileServer(Behaviour.Silent, "");
         var connect = new HealthCheck { Type = CheckType.Connect, TimeoutMs = 60_000 };
-        Assert.Equal("connected", (await Attempts.RunAsync(connect, server.EndPoint)).Detail);
-        Assert.Equal("connection refused", (await Attempts.RunAsync(connect, Closed)).Detail);
+        Assert.Equal("connected", (await Attempts.RunAsync(connect, server.EndPoint)).Detail.ToString());
+        Assert.Equal("connection refused", (await Attempts.RunAsync(connect, Closed)).Detail.ToString());
         Assert.True((await Attempts.RunAsync(connect with { Port = server.EndPoint.Port }, new IPEndPoint(server.EndPoint.Address, 1))).Ok);
     }
 
@@ -32,8 +32,9 @@ public sealed class CheckRunnerTests
     public async Task Ping_and_the_connect_of_udp_ask_by_icmp()
     {
         var ping = new HealthCheck { Type = CheckType.Ping, TimeoutMs = 60_000 };
-        Assert.Equal("echo reply", (await Attempts.RunAsync(ping, Closed)).Detail);
-        Assert.Equal("echo reply", (await Attempts.RunAsync(ping with { Type = CheckType.Connect }, Closed, IpvsProtocol.Udp)).Detail);
+        Assert.Equal("echo reply", (await Attempts.RunAsync(ping, Closed)).Detail.ToString());
+        Assert.Equal("echo reply",
+            (await Attempts.RunAsync(ping with { Type = CheckType.Connect }, Closed, IpvsProtocol.Udp)).Detail.ToString());
         Assert.False((await Attempts.RunAsync(ping with { TimeoutMs = 100 }, new IPEndPoint(IPAddress.Parse("240.0.0.1"), 1))).Ok);
     }
 
@@ -48,7 +49,7 @@ public sealed class CheckRunnerTests
         var check = new HealthCheck { Type = CheckType.Command, Command = ["/usr/bin/" + program, .. arguments], TimeoutMs = program == "sleep" ? 300 : 60_000 };
         var outcome = await Attempts.RunAsync(check, new IPEndPoint(IPAddress.Loopback, 8080));
         Assert.Equal(ok, outcome.Ok);
-        Assert.StartsWith(detail, outcome.Detail, StringComparison.Ordinal);
-        Assert.NotNull(KeyedText.Of(outcome.Detail)?.Key);
+        Assert.StartsWith(detail, outcome.Detail.ToString(), StringComparison.Ordinal);
+        Assert.NotNull(outcome.Detail.ToKeyed().Key);
     }
 }

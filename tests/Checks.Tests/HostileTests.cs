@@ -93,7 +93,7 @@ public sealed class HostileTests
         var check = new HealthCheck { Type = CheckType.Negotiate, Service = service, TimeoutMs = timeoutMs, Login = "probe", Password = "geheim", Secret = "geheim", Request = "SELECT", Receive = "what nobody says" };
         var outcome = await Attempts.RunAsync(check, server.EndPoint, protocol);
         Assert.False(outcome.Ok, $"{service}: {outcome.Detail}");
-        Assert.NotEmpty(outcome.Detail);
-        Assert.DoesNotContain(Surprises, s => outcome.Detail.Contains(s, StringComparison.OrdinalIgnoreCase));
+        Assert.NotEmpty(outcome.Detail.ToString());
+        Assert.DoesNotContain(Surprises, s => outcome.Detail.ToString().Contains(s, StringComparison.OrdinalIgnoreCase));
     }
 }

@@ -72,8 +72,8 @@ public sealed class ImportedCheckTests(RedirectingNginx nginx, Knot knot) : ICla
     {
         Assert.True((await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "name test")).Ok);
         Assert.True((await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "name empty.test\ntype mx")).Ok);
-        Assert.Equal("NXDOMAIN", (await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "name missing.test")).Detail);
-        Assert.Equal("REFUSED", (await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "")).Detail);
+        Assert.Equal("NXDOMAIN", (await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "name missing.test")).Detail.ToString());
+        Assert.Equal("REFUSED", (await KeepalivedAsync(knot.EndPoint, "DNS_CHECK", "")).Detail.ToString());
     }
 
     [ServerFact("knotd")]
@@ -84,8 +84,8 @@ public sealed class ImportedCheckTests(RedirectingNginx nginx, Knot knot) : ICla
         Assert.True((await LdirectordAsync(knot.EndPoint, [.. lines, "protocol=udp"])).Ok);
         // nginx listens on TCP only.
         Assert.NotEqual("connection refused", (await LdirectordAsync(nginx.EndPoint, [.. lines, "protocol=tcp", "negotiatetimeout=1"]))
-            .Detail);
-        Assert.Equal("connection refused", (await LdirectordAsync(nginx.EndPoint, [.. lines, "protocol=udp"])).Detail);
+            .Detail.ToString());
+        Assert.Equal("connection refused", (await LdirectordAsync(nginx.EndPoint, [.. lines, "protocol=udp"])).Detail.ToString());
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class ImportedCheckTests(RedirectingNginx nginx, Knot knot) : ICla
         using var client = await listener.AcceptTcpClientAsync();
         using var reader = new StreamReader(client.GetStream());
         await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"hello\ngot {await reader.ReadToEndAsync()}\nbye\n"));
-        Assert.Equal("answered", (await check).Detail);
+        Assert.Equal("answered", (await check).Detail.ToString());
     }
 
     [Fact]

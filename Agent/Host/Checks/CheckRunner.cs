@@ -24,7 +24,7 @@ public static class CheckRunner
         var attempt = new Attempt(target, time, deadline.Token);
         var began = time.GetTimestamp();
         bool ok, counts = true;
-        string detail;
+        Sentence detail;
         try
         {
             (ok, detail) = (true, await RunAsync(attempt, negotiate));
@@ -39,7 +39,7 @@ public static class CheckRunner
 #pragma warning restore CA1031
         {
             var cause = e.GetBaseException();
-            (ok, detail) = (false, cause is SocketException socket ? SocketTrouble.Words(socket.NativeErrorCode) : Detail(cause.Message));
+            (ok, detail) = (false, cause is SocketException socket ? SocketTrouble.Words(socket.NativeErrorCode) : Detail(cause));
             counts = cause is not SocketException refused || !SocketTrouble.IsOurs(refused.NativeErrorCode);
         }
         return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.CertificateEnds,
@@ -48,12 +48,14 @@ public static class CheckRunner
     }
 
     /// <summary>A message that needs no shortening is passed on itself, so that it keeps its key.</summary>
-    private static string Detail(string message) =>
-        KeyedText.OrVerbatim(CheckOutcome.Readable(message) is var readable && readable != message ? readable : message);
+    private static Sentence Detail(Exception cause) =>
+        CheckOutcome.Readable(cause.Message) is var readable && cause is CheckFailedException failed && readable == cause.Message
+            ? failed.Said
+            : Sentence.Verbatim(readable);
 
-    private static Task<string> RunAsync(Attempt attempt, bool negotiate) => attempt.Check.Type switch
+    private static Task<Sentence> RunAsync(Attempt attempt, bool negotiate) => attempt.Check.Type switch
     {
-        CheckType.On => Task.FromResult(Sentence.Text($"always on")),
+        CheckType.On => Task.FromResult<Sentence>($"always on"),
         CheckType.Off => throw new CheckFailedException($"off"),
         CheckType.Ping => PingAsync(attempt),
         CheckType.Command => CommandCheck.RunAsync(attempt),
@@ -62,7 +64,7 @@ public static class CheckRunner
         _ => attempt.Target.Protocol == IpvsProtocol.Udp ? PingAsync(attempt) : ConnectAsync(attempt),
     };
 
-    private static Task<string> NegotiateAsync(Attempt attempt) => attempt.Check.Service switch
+    private static Task<Sentence> NegotiateAsync(Attempt attempt) => attempt.Check.Service switch
     {
         "http" => HttpCheck.RunAsync(attempt, tls: false, proxy: false),
         "https" => HttpCheck.RunAsync(attempt, tls: true, proxy: false),
@@ -85,7 +87,7 @@ public static class CheckRunner
         var other => throw new CheckFailedException($"there is no service {other}"),
     };
 
-    private static async Task<string> ConnectAsync(Attempt attempt)
+    private static async Task<Sentence> ConnectAsync(Attempt attempt)
     {
         var server = attempt.Target.Server;
         using var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -93,10 +95,15 @@ public static class CheckRunner
         return CheckOutcome.Connected;
     }
 
-    private static async Task<string> PingAsync(Attempt attempt)
+    private static async Task<Sentence> PingAsync(Attempt attempt)
     {
         using var ping = new Ping();
         var reply = await ping.SendPingAsync(attempt.Target.Server.Address, TimeSpan.FromMilliseconds(attempt.Check.TimeoutMs), cancellationToken: attempt.Deadline);
-        return reply.Status == IPStatus.Success ? Sentence.Text($"echo reply") : throw new CheckFailedException(reply.Status == IPStatus.TimedOut ? (Sentence)$"no echo reply" : $"no echo reply: {reply.Status}");
+        return reply.Status switch
+        {
+            IPStatus.Success => (Sentence)$"echo reply",
+            IPStatus.TimedOut => throw new CheckFailedException($"no echo reply"),
+            var status => throw new CheckFailedException($"no echo reply: {status}"),
+        };
     }
 }

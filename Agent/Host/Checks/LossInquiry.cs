@@ -75,7 +75,7 @@ internal sealed class LossInquiry(ServerWatch watch, NodeLoss? loss, CheckSurrou
         var attempt = Task.Run(() => watch.AttemptAsync(negotiate: true, _end.Token), _end.Token);
         var presumed = await IsSilentAsync(attempt, mustBePrompt: strict && wasPrompt);
         if (presumed)
-            watch.PresumeDown(Sentence.Text($"no answer within {ShortTimeout.TotalMilliseconds} ms after {lost.Node} was lost"),
+            watch.PresumeDown($"no answer within {ShortTimeout.TotalMilliseconds} ms after {lost.Node} was lost",
                 ShortTimeout);
         if (!attempt.IsCompleted)
             Decide();

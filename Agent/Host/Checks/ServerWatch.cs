@@ -76,7 +76,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
                     At = _at,
                     DurationMs = Math.Round(_last.Took.TotalMilliseconds, 2),
                     FailuresInARow = _counter.FailuresInARow,
-                    Detail = _last.Detail ?? "",
+                    Detail = Sentence.TextOrNull(_last.Detail) ?? "",
                     Said = _last.Ok || _last.Said is null or "" ? null : _last.Said,
                     CertificateEnds = _last.CertificateEnds,
                 };
@@ -146,7 +146,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     public async Task<CheckOutcome> AttemptAsync(bool negotiate, CancellationToken cancellationToken)
     {
         if (MaintenanceMarker.Find(target) is { } marker)
-            return new CheckOutcome(Ok: false, "maintenance: " + marker, TimeSpan.Zero) { Decisive = true };
+            return new CheckOutcome(Ok: false, Sentence.Verbatim("maintenance: " + marker), TimeSpan.Zero) { Decisive = true };
         var places = target.Check.Type == CheckType.Command ? around.Processes : around.Sockets;
         await places.WaitAsync(cancellationToken);
         try
@@ -160,7 +160,7 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
     }
 
     /// <summary>Takes it out while an attempt is still under way. One good answer undoes that, whatever the recovery count is.</summary>
-    public void PresumeDown(string detail, TimeSpan waited) =>
+    public void PresumeDown(Sentence detail, TimeSpan waited) =>
         Take(new CheckOutcome(Ok: false, detail, waited) { Decisive = true }, presumed: true);
 
     public void Take(CheckOutcome outcome) => Take(outcome, presumed: false);
@@ -188,15 +188,21 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
             if (after.State != before.State || _since is null)
                 _since = now;
             _at = now;
-            _last = outcome with { Detail = outcome.Detail == _last.Detail ? _last.Detail : outcome.Detail, Said = outcome.Ok ? "" : outcome.Said };
+            _last = outcome with
+        {
+            Detail = outcome.Detail.Equals(_last.Detail) ? _last.Detail : outcome.Detail,
+            Said = outcome.Ok ? "" : outcome.Said,
+        };
         }
         SayCertificate(outcome.CertificateEnds, now);
         if (after.IsUp == before.IsUp && !reweighted)
             return;
         if (after.IsUp is false && before.IsUp is not false)
-            around.Events.Emit(EventKind.CheckFailed, EventSeverity.Warning, ("service", target.Service), ("server", target.Name), ("detail", outcome.Detail));
+            around.Events.Emit(EventKind.CheckFailed, EventSeverity.Warning, ("service", target.Service), ("server", target.Name),
+                ("detail", Sentence.Text(outcome.Detail)));
         else if (after.IsUp is true && before.IsUp is false)
-            around.Events.Emit(EventKind.CheckRecovered, EventSeverity.Info, ("service", target.Service), ("server", target.Name), ("detail", outcome.Detail));
+            around.Events.Emit(EventKind.CheckRecovered, EventSeverity.Info, ("service", target.Service), ("server", target.Name),
+                ("detail", Sentence.Text(outcome.Detail)));
         around.Changed(target.Service);
     }
 

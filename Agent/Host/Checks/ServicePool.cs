@@ -45,7 +45,9 @@ internal sealed class ServicePool(VirtualService service, ServicePool? before)
         _ =>
         {
             var end = ProgramRun.Run(new ProgramCall([.. command, verb, IpvsadmText.Local(IpvsCompiler.Key(service)), service.Fwmark is null ? service.Protocol.ToString().ToLowerInvariant() : "fwm"]), LongestCommand);
-            events.Emit(EventKind.FallbackCommand, end.Ok ? EventSeverity.Info : EventSeverity.Error, ("service", service.Name), ("verb", verb), ("result", end.Trouble ?? $"{end.ExitCode} {end.Said}".Trim()));
+            events.Emit(EventKind.FallbackCommand, end.Ok ? EventSeverity.Info : EventSeverity.Error,
+                ("service", service.Name), ("verb", verb),
+                ("result", Sentence.TextOrNull(end.Trouble) ?? $"{end.ExitCode} {end.Said}".Trim()));
         },
         CancellationToken.None,
         TaskContinuationOptions.LongRunning,

@@ -7,14 +7,14 @@ namespace ClusterPortal.Agent.Host.Checks;
 internal static class SocketTrouble
 {
     /// <summary>asm-generic/errno.h, for people.</summary>
-    public static string Words(int errno) => errno switch
+    public static Sentence Words(int errno) => errno switch
     {
-        101 => Sentence.Text($"network unreachable"), // ENETUNREACH
-        104 => Sentence.Text($"connection reset"), // ECONNRESET
-        110 => Sentence.Text($"connection timed out"), // ETIMEDOUT
-        111 => Sentence.Text($"connection refused"), // ECONNREFUSED
-        113 => Sentence.Text($"no route to host"), // EHOSTUNREACH
-        _ => KernelError.Name(errno),
+        101 => $"network unreachable", // ENETUNREACH
+        104 => $"connection reset", // ECONNRESET
+        110 => $"connection timed out", // ETIMEDOUT
+        111 => $"connection refused", // ECONNREFUSED
+        113 => $"no route to host", // EHOSTUNREACH
+        _ => Sentence.Verbatim(KernelError.Name(errno)),
     };
 
     /// <summary>This node has no descriptor, port or memory left to ask with: that says nothing about the server.</summary>

@@ -17,6 +17,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -217,7 +218,7 @@ internal static partial class RunCommand
     private static partial void LogUnprotected(ILogger log);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
-    private static partial void LogBadSetting(ILogger log, string problem);
+    private static partial void LogBadSetting(ILogger log, Sentence problem);
 
     [LoggerMessage(LogLevel.Information, "clusterportal-agent {Version} starts as {Node}")]
     private static partial void LogStarting(ILogger log, string version, string node);

@@ -29,7 +29,7 @@ internal static class SelfTestCommand
             throw new AgentException($"Revision {revision.Number} has no virtual service {name}. It has: {string.Join(", ", services.All.Select(s => s.Service.Name))}.");
         using var kernel = new LinuxKernel();
         if (!kernel.Ipvs.Available)
-            throw new AgentException(IpvsSupport.Missing);
+            throw new AgentException(IpvsSupport.Missing.ToString());
         var tried = services.All.Where(s => name is null ? SelfTest.Holder(kernel, s) is not null : s.Service.Name == name).ToList();
         if (tried.Count == 0)
             throw new AgentException("This node holds no VIP of a virtual service. Run this on the active director, which status shows.");

@@ -29,7 +29,7 @@ public static class ConditionEffect
                 : Fails(condition, passes, rulesOut, weight) ? ConditionState.Failing : ConditionState.Passing,
             RulesOut = rulesOut,
             Weight = (int)Math.Clamp(weight, -Eligibility.MostWeight, Eligibility.MostWeight),
-            Detail = verdict?.Detail ?? "",
+            Detail = Sentence.TextOrNull(verdict?.Detail) ?? "",
         };
     }
 

@@ -28,14 +28,14 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
     private static Reading Processes(ProcessCondition process)
     {
         var count = ProcessTable.Count(process);
-        return Reading.Of(count >= process.Minimum && !(count > process.Maximum), $"processes named {process.Process}: {count}");
+        return new Reading(count >= process.Minimum && !(count > process.Maximum), $"processes named {process.Process}: {count}");
     }
 
     /// <summary>As keepalived reads it: the number at the start, and 0 for other text or a missing file.</summary>
     private static Reading Number(string path)
     {
         if (!File.Exists(path))
-            return Reading.Of(passes: true, $"{path} does not exist") with { Value = 0 };
+            return new Reading(Passes: true, $"{path} does not exist") with { Value = 0 };
         using var reader = new StreamReader(path, new FileStreamOptions { Share = FileShare.ReadWrite | FileShare.Delete });
         var buffer = new char[LongestNumber];
         var text = buffer.AsSpan(0, reader.ReadBlock(buffer)).TrimStart();
@@ -44,26 +44,26 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         var value = double.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? (long)Math.Clamp(number, int.MinValue, int.MaxValue)
             : 0;
-        return Reading.Of(value == 0, $"{path} holds {value}") with { Value = value };
+        return new Reading(value == 0, $"{path} holds {value}") with { Value = value };
     }
 
     private static Reading Script(ScriptCondition script, CancellationToken cancellation) =>
         UserCommand.Run(new ProgramCall(script.Command) { LeavesDaemon = true }, script.User, script.Timeout, cancellation) is { } trouble
             ? new Reading(Passes: false, trouble)
-            : Reading.Of(passes: true, $"exit status {0}");
+            : new Reading(Passes: true, $"exit status {0}");
 
     // is-active exits with 0 for active, reloading and refreshing units (systemctl(1)).
     private Reading Unit(string unit, CancellationToken cancellation)
     {
         var end = ProgramRun.Run(new ProgramCall("systemctl", "is-active", "--", unit), condition.Timeout, cancellation);
-        return new Reading(end.Ok, end.Trouble ?? end.Said);
+        return new Reading(end.Ok, end.Reason);
     }
 
     private Reading Interface(string name) =>
         AddressPlace.TroubleOf(name,
             ServiceAddresses.StateOf(kernel.Links.List().FirstOrDefault(link => link.Name == name))) is { } trouble
-        ? new Reading(Passes: false, trouble)
-        : Reading.Of(passes: true, $"{name} is up");
+        ? new Reading(Passes: false, $"{trouble}")
+        : new Reading(Passes: true, $"{name} is up");
 
     /// <summary>A read may hang in the kernel (NFS, a FIFO) and cannot be cancelled. No second one starts behind it.</summary>
     private Reading InTime(Func<Reading> read)
@@ -71,7 +71,8 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         var reading = _stuck is { IsCompleted: false } stuck ? stuck
             : Task.Factory.StartNew(() => Guarded(read), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         _stuck = reading.Wait(condition.Timeout) ? null : reading;
-        return _stuck is null ? reading.Result : Reading.Of(passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms");
+        return _stuck is null ? reading.Result
+            : new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms");
     }
 
     private static Reading Guarded(Func<Reading> read)
@@ -82,7 +83,7 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or KernelException)
         {
-            return new Reading(Passes: false, e.Message);
+            return new Reading(Passes: false, (e as KernelException)?.Said ?? Sentence.Verbatim(e.Message));
         }
     }
 }

@@ -119,8 +119,8 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     }
 
     private static Reading? Assumed(NodeCondition condition, bool running) =>
-        running ? (condition.Weight == 0 ? new Reading(!condition.Reverse, "") : null) // a running group tells nothing of a weighted one
-        : condition.InitFail ? Reading.Of(passes: false, $"starts as failing (initFail)") : null;
+        running ? (condition.Weight == 0 ? new Reading(!condition.Reverse, $"") : null) // a running group tells nothing of a weighted one
+        : condition.InitFail ? new Reading(Passes: false, $"starts as failing (initFail)") : null;
 
     private void Changed()
     {

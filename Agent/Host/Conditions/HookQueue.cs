@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Conditions;
 /// <summary>Runs the hooks of one group one after the other, in the order of its transitions. Safe from any thread.</summary>
 /// <param name="grace">How long a hook may hold up the hooks of a later transition before it is killed.</param>
 /// <param name="failed">Gets the hook and the reason.</param>
-internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<NotifyHook, string> failed)
+internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<NotifyHook, Sentence> failed)
 {
     private const int MostWaiting = 64;
 
@@ -118,7 +118,7 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
         if (UserCommand.Run(call, entry.Hook.User, TimeSpan.FromMilliseconds(entry.Hook.TimeoutMs), end) is { } trouble)
         {
             failed(entry.Hook, end.IsCancellationRequested
-                ? Sentence.Text($"killed, because the hooks of a later event had waited {grace.TotalSeconds:0} s for it")
+                ? (Sentence)$"killed, because the hooks of a later event had waited {grace.TotalSeconds:0} s for it"
                 : trouble);
         }
     }
@@ -130,7 +130,7 @@ internal sealed class HookQueue(HookProcess process, TimeSpan grace, Action<Noti
             _allStarted = _waiting.Count == 0;
     }
 
-    private void Skip(Entry entry) => failed(entry.Hook, Sentence.Text($"skipped, because {_waiting.Count} newer hooks are waiting"));
+    private void Skip(Entry entry) => failed(entry.Hook, $"skipped, because {_waiting.Count} newer hooks are waiting");
 
     private sealed record Entry(NotifyHook Hook, ProgramCall Call, long Transition, long Queued);
 }

@@ -75,7 +75,7 @@ internal sealed class NotifyRunner(string node, Func<ClusterTopology?> topology,
 
     private HookQueue NewQueue(string group) => new(new HookProcess(records, group), Grace, (hook, reason) => events.Emit(
         EventKind.NotifyFailed, EventSeverity.Warning, ("group", group), ("hook", Word(hook.On)),
-            ("program", hook.Command[0]), ("reason", reason)));
+            ("program", hook.Command[0]), ("reason", Sentence.Text(reason))));
 
     private ProgramCall Call(string group, NotifyHook hook, string score) =>
         new([.. hook.Command.Select(word => word == NotifyHook.Score ? score : word)])

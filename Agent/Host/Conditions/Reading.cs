@@ -4,7 +4,4 @@ namespace ClusterPortal.Agent.Host.Conditions;
 
 /// <summary>One result of checking a condition.</summary>
 /// <param name="Value">The number in a tracked file; null for other kinds, and for a file that could not be read.</param>
-public sealed record Reading(bool Passes, string Detail, long? Value = null)
-{
-    public static Reading Of(bool passes, Sentence detail) => new(passes, Sentence.Text(detail));
-}
+public sealed record Reading(bool Passes, Sentence Detail, long? Value = null);

@@ -11,12 +11,12 @@ internal static class UserCommand
 
     /// <summary>Null when it exits with status 0; else what went wrong.</summary>
     /// <param name="user"><c>user</c> or <c>user:group</c>.</param>
-    public static string? Run(ProgramCall call, string? user, TimeSpan longest, CancellationToken cancellation)
+    public static Sentence? Run(ProgramCall call, string? user, TimeSpan longest, CancellationToken cancellation)
     {
         if (user?.Split(':') is [var name, .. var rest] && ProgramRun.Find(call.Arguments[0]) is { } program)
         {
             if ((rest is [var named] ? named : PrimaryGroup(name, longest, cancellation)) is not { } group)
-                return Sentence.Text($"there is no user {name} on this node");
+                return $"there is no user {name} on this node";
             string[] asUser = ["setpriv", "--reuid", name, "--regid", group, "--init-groups"];
             call = call with { Arguments = [.. asUser, program, .. call.Arguments.Skip(1)] };
         }
@@ -26,8 +26,8 @@ internal static class UserCommand
         {
             { Ok: true } => null,
             { Trouble: { } trouble } => trouble,
-            { Said: "" } => Sentence.Text($"exit status {end.ExitCode}"),
-            _ => Sentence.Text($"exit status {end.ExitCode}: {end.Said}"),
+            { Said: "" } => $"exit status {end.ExitCode}",
+            _ => $"exit status {end.ExitCode}: {end.Said}",
         };
     }
 

@@ -47,6 +47,6 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
             return $"The group {name} runs here, and the topology does not allow that. Change the topology.";
         if (standby)
             return $"The group {name} runs here, and this node is on standby. End the standby first.";
-        return !hasTable && found.Group.Resources.Any(r => r is DirectorResource) ? (Sentence)$"{IpvsSupport.Missing}" : null;
+        return !hasTable && found.Group.Resources.Any(r => r is DirectorResource) ? IpvsSupport.Missing : null;
     }
 }

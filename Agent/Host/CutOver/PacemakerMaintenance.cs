@@ -15,7 +15,7 @@ internal static class PacemakerMaintenance
         var end = Tool.Ask([.. Property, "--query", "--quiet", "--default", "false"]);
         return end.Ok
             ? end.Output.Trim().ToLowerInvariant() is "true" or "yes" or "on" or "y" or "1"
-            : throw new CutOverException($"\"{string.Join(' ', Property)}\" failed: {end.Trouble ?? end.Said}");
+            : throw new CutOverException($"\"{string.Join(' ', Property)}\" failed: {end.Reason}");
     }
 
     public static void Begin() => Set("true");

@@ -19,7 +19,7 @@ internal static class Tool
     public static void Must(params string[] words)
     {
         if (Try(words) is { Ok: false } end)
-            throw new CutOverException($"\"{string.Join(' ', words)}\" failed: {end.Trouble ?? end.Said}");
+            throw new CutOverException($"\"{string.Join(' ', words)}\" failed: {end.Reason}");
     }
 
     /// <exception cref="CutOverException">It did not come true in time.</exception>

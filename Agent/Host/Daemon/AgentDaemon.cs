@@ -177,9 +177,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private ConditionWatch ComposeConditions(DaemonParts parts, PromotableCopies copies)
     {
-        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => _director.Unusable)
+        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => Sentence.TextOrNull(_director.Unusable))
         {
-            DirectorWaitsFor = _director.FailbackWaitsFor,
+            DirectorWaitsFor = group => Sentence.TextOrNull(_director.FailbackWaitsFor(group)),
         };
         return new ConditionWatch(parts.Identity.Node, parts.Kernel, needs, Events, parts.Time, PostToLoop)
         {

@@ -52,7 +52,7 @@ internal sealed class ControlRequests(
     public ControlResponse Incarnation() => new(true, incarnation, Note: StandIn.Here ? "standing in" : null);
 
     public ControlResponse ListTable() => director.Unusable is { } unusable
-        ? new ControlResponse(false, Error: unusable)
+        ? new ControlResponse(false, Error: unusable.ToString())
         : new ControlResponse(true, IpvsadmListing.Print(director.Read(), new IpvsInfo("1.2.1", 4096)),
-            Note: director.Kind == TableKind.Memory ? IpvsSupport.Simulated : null);
+            Note: director.Kind == TableKind.Memory ? IpvsSupport.Simulated.ToString() : null);
 }

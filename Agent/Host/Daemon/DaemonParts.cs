@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Daemon;
@@ -16,7 +17,7 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     public (string Device, TimeSpan Timeout)? Watchdog { get; init; }
 
     /// <value>What is wrong in agent.conf.</value>
-    public Func<IReadOnlyList<string>> SettingsProblems { get; init; } = () => [];
+    public Func<IReadOnlyList<Sentence>> SettingsProblems { get; init; } = () => [];
 
     /// <value>Whether a host name has an address; null: names are not looked at.</value>
     public Func<string, bool>? Resolves { get; init; }

@@ -25,7 +25,7 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
     private bool _toolInstalled;
 
     /// <value>Why another process could not resume from the state directory; null: it could.</value>
-    public string? Obstacle => Refusal ?? memory.StandbyRefusal;
+    public Sentence? Obstacle => Refusal ?? (memory.StandbyRefusal is { } error ? Sentence.Verbatim(error) : null);
 
     /// <value>A write of core.json is not going to succeed soon. Never waits.</value>
     public bool Fails => core.KeepsRefusing || Stalled;
@@ -33,8 +33,9 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
     /// <value>Called on the disk thread each time that the disk is found working.</value>
     public Action? Works { get; set; }
 
-    private string? Refusal =>
-        Stalled ? Sentence.Text($"the disk of {state.Path} has not answered for {LongestStall.TotalSeconds} s") : core.Refusal ?? _refusal;
+    private Sentence? Refusal => Stalled
+        ? (Sentence)$"the disk of {state.Path} has not answered for {LongestStall.TotalSeconds} s"
+        : (core.Refusal ?? _refusal) is { } error ? Sentence.Verbatim(error) : null;
 
     // The writes of core.json share the thread with the looks, so either of them may be what hangs.
     private bool Stalled => LeaseClock.Now.Ticks - (Interval + LongestStall).Ticks > Volatile.Read(ref _lookedAt);
@@ -44,7 +45,7 @@ internal sealed class DiskWatch(StateDirectory state, AgentMemory memory, CoreSt
         get
         {
             if (Refusal is { } refusal)
-                yield return NodeWarning.Of(NodeWarning.StateUnwritable, $"{refusal}");
+                yield return NodeWarning.Of(NodeWarning.StateUnwritable, refusal);
             if (_low is { } low)
                 yield return low;
             if (memory.StandbyRefusal is { } reason)

@@ -13,7 +13,8 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The warnings of this node's status report.</summary>
 internal sealed class NodeWarnings(
     StateDirectory state, AgentMemory memory, EventLog events, LoopLifecycle loop, NodeCommands commands,
-    Director director, VipFilterControl gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers, Func<IReadOnlyList<string>> settingsProblems)
+    Director director, VipFilterControl gate, DuplicateWatch duplicates, LeftOverPrograms leftOvers,
+    Func<IReadOnlyList<Sentence>> settingsProblems)
 {
     public required DiskWatch Disk { get; init; }
 
@@ -46,9 +47,9 @@ internal sealed class NodeWarnings(
         if (events.DiskRefuses)
             warnings.Add(NodeWarning.DiskRefuses);
         foreach (var damage in state.Damage)
-            warnings.Add(NodeWarning.Of(NodeWarning.StateDamaged, $"{damage}"));
+            warnings.Add(NodeWarning.Of(NodeWarning.StateDamaged, damage));
         foreach (var problem in settingsProblems())
-            warnings.Add(NodeWarning.Of(NodeWarning.BadSetting, $"{problem}"));
+            warnings.Add(NodeWarning.Of(NodeWarning.BadSetting, problem));
         foreach (var (resource, reason) in leftOvers.Left)
             warnings.Add(NodeWarning.Of(NodeWarning.LeftOver, $"{resource}: {reason}"));
         if (loop.WatchdogRefusal is { } refusal)

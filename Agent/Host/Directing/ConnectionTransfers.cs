@@ -14,10 +14,10 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
     private readonly Dictionary<(IpvsSyncDaemon Daemon, int Interface), ConnectionTransfer> _open = [];
     private volatile Dictionary<string, ConnectionTransfer> _byGroup = new(StringComparer.Ordinal); // replaced, never changed
     private volatile DeclaredServices _services = DeclaredServices.None;
-    private volatile IReadOnlyList<string> _trouble = [];
+    private volatile IReadOnlyList<Sentence> _trouble = [];
 
     /// <summary>Readable from any thread.</summary>
-    public IReadOnlyList<string> Trouble => _trouble;
+    public IReadOnlyList<Sentence> Trouble => _trouble;
 
     /// <summary>Null: the group has no sync daemon, or its interface cannot be used. Safe from any thread.</summary>
     public ConnectionTransfer? Of(string group) => _byGroup.GetValueOrDefault(group);
@@ -28,7 +28,7 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
         var synced = services.All.Where(s => s.Director.SyncDaemon is not null).DistinctBy(s => s.Group.Name, StringComparer.Ordinal)
             .ToLookup(s => SyncDaemons.Daemon(s.Director.SyncDaemon!, master: true), s => s.Group.Name);
         var links = synced.Count == 0 ? [] : kernel.Links.List();
-        var (byGroup, trouble) = (new Dictionary<string, ConnectionTransfer>(StringComparer.Ordinal), new List<string>());
+        var (byGroup, trouble) = (new Dictionary<string, ConnectionTransfer>(StringComparer.Ordinal), new List<Sentence>());
         foreach (var groups in synced)
         {
             // The kernel's daemon reports a missing interface.
@@ -62,7 +62,7 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
 
     public void Dispose() => Keep(DeclaredServices.None, new HashSet<string>(StringComparer.Ordinal));
 
-    private ConnectionTransfer? Open(IpvsSyncDaemon daemon, int index, List<string> trouble)
+    private ConnectionTransfer? Open(IpvsSyncDaemon daemon, int index, List<Sentence> trouble)
     {
         try
         {
@@ -71,7 +71,7 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
         }
         catch (SocketException e)
         {
-            trouble.Add(Sentence.Text($"the connection table cannot be transferred over {daemon.Interface}: {e.Message}"));
+            trouble.Add($"the connection table cannot be transferred over {daemon.Interface}: {e.Message}");
             return null;
         }
     }

@@ -12,7 +12,7 @@ internal sealed class DefaultRoutes(IRoutes routes, DirectorMemory memory)
 
     /// <summary>Answers what others had made of it.</summary>
     /// <exception cref="KernelException">The gateway is not to be had; the route that was there is there again.</exception>
-    public IEnumerable<string> Keep(IPAddress gateway)
+    public IEnumerable<Sentence> Keep(IPAddress gateway)
     {
         ArgumentNullException.ThrowIfNull(gateway);
         var wanted = Default(gateway, on: null);
@@ -23,7 +23,10 @@ internal sealed class DefaultRoutes(IRoutes routes, DirectorMemory memory)
         var known = !memory.Notes.Gateways.TryAdd(gateway.ToString(), null);
         memory.Write();
         Set(wanted, first);
-        return known ? [Sentence.Text(first is null ? (Sentence)$"the default route is missing, expected {wanted}" : $"the default route is {first}, expected {wanted}")] : [];
+        var drift = first is null
+            ? (Sentence)$"the default route is missing, expected {wanted}"
+            : $"the default route is {first}, expected {wanted}";
+        return known ? [drift] : [];
     }
 
     public void Restore(IPAddress gateway)

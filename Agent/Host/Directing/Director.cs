@@ -52,7 +52,7 @@ public sealed partial class Director : IAsyncDisposable
     private ClusterTopology? _topology;
     private DeclaredServices _declared = DeclaredServices.None;
     private ForwardingPlan _plan = ForwardingPlan.Nothing;
-    private IReadOnlyList<string> _trouble = [];
+    private IReadOnlyList<Sentence> _trouble = [];
     private FrozenSet<IPAddress> _own = [];
     private Instant _nextLook = Instant.Past;
     private TableReport _report = new();
@@ -94,7 +94,7 @@ public sealed partial class Director : IAsyncDisposable
     /// <summary>
     /// Why this node cannot balance and how to fix that; null: it can. Readable from any thread, and rechecked every 3 s.
     /// </summary>
-    public string? Unusable => _hasTable ? null : IpvsSupport.Missing;
+    public Sentence? Unusable => _hasTable ? null : IpvsSupport.Missing;
 
     /// <summary>This node is a director of some service.</summary>
     public bool Active { get; private set; }
@@ -105,11 +105,11 @@ public sealed partial class Director : IAsyncDisposable
     public IReadOnlyList<CheckReport> Checks => [.. _health.Reports().Where(c => !_removed.Contains(c.Service, c.RealServer))];
 
     public IEnumerable<string> Warnings =>
-        [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, $"{t}")),
-            .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, $"{t}"))];
+        [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
+            .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, t))];
 
     private string[] IpvsWarnings => _needsTable && (Kind == TableKind.Memory ? IpvsSupport.Simulated : Unusable) is { } reason
-        ? [NodeWarning.NoIpvs, NodeWarning.Of(NodeWarning.Forwarding, $"{reason}")]
+        ? [NodeWarning.NoIpvs, NodeWarning.Of(NodeWarning.Forwarding, reason)]
         : [];
 
     /// <summary>What it directs; nothing on other nodes.</summary>
@@ -154,7 +154,7 @@ public sealed partial class Director : IAsyncDisposable
     });
 
     /// <summary>Why a failback of the group to this node should wait; null: it need not. Safe from any thread.</summary>
-    internal string? FailbackWaitsFor(string group) => _readiness.WaitsFor(group);
+    internal Sentence? FailbackWaitsFor(string group) => _readiness.WaitsFor(group);
 
     /// <summary>Sends the connections of a group that has just stopped here to the other directors. Does not block.</summary>
     /// <returns>False: the group has no connection sync, and <paramref name="done"/> is not called.</returns>
@@ -369,7 +369,7 @@ public sealed partial class Director : IAsyncDisposable
         Remember();
         var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf, TimeProvider.System.GetUtcNow()) with
         {
-            Drift = findings.Drift,
+            Drift = [.. findings.Drift.Select(Sentence.Text)],
             SyncDaemons = _memory.Notes.SyncDaemons.Count == 0 ? [] : IpvsadmTools.Daemons(_ipvs.SyncDaemons()).Split('\n', StringSplitOptions.RemoveEmptyEntries),
         };
         Volatile.Write(ref _report, report);

@@ -13,15 +13,16 @@ internal sealed class DirectorEvents(EventLog events)
     public void Refused(IEnumerable<IpvsRefusal> refusals)
     {
         foreach (var refusal in refusals.Take(AtOnce))
-            events.Emit(EventKind.TableRefused, EventSeverity.Error, ("operation", TableText.Describe(refusal.Operation)), ("reason", refusal.Reason.Message));
+            events.Emit(EventKind.TableRefused, EventSeverity.Error,
+                ("operation", Sentence.Text(TableText.Describe(refusal.Operation))), ("reason", Sentence.Text(refusal.Reason.Said)));
     }
 
     public void Found(TableFindings findings)
     {
         foreach (var what in findings.Repaired.Take(AtOnce))
-            events.Emit(EventKind.TableDrift, EventSeverity.Warning, ("what", what));
+            events.Emit(EventKind.TableDrift, EventSeverity.Warning, ("what", Sentence.Text(what)));
         foreach (var what in findings.Adopted.Take(AtOnce))
-            events.Emit(EventKind.TableAdopted, EventSeverity.Info, ("what", what));
+            events.Emit(EventKind.TableAdopted, EventSeverity.Info, ("what", Sentence.Text(what)));
         Refused(findings.Refused);
     }
 
@@ -39,10 +40,10 @@ internal sealed class DirectorEvents(EventLog events)
             events.Emit(EventKind.ServerDrained, EventSeverity.Info, ("service", service.Service.Name), ("server", IpvsCompiler.Endpoint(server)), ("reason", reason));
     }
 
-    public void Repaired(IEnumerable<string> settings)
+    public void Repaired(IEnumerable<Sentence> settings)
     {
         foreach (var what in settings)
-            events.Emit(EventKind.SettingRepaired, EventSeverity.Warning, ("what", what));
+            events.Emit(EventKind.SettingRepaired, EventSeverity.Warning, ("what", Sentence.Text(what)));
     }
 
     public void Started(IEnumerable<IpvsSyncDaemon> daemons)

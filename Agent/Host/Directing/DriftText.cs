@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// <summary>What differs between a table and the operation that would put it right, field by field.</summary>
 public static class DriftText
 {
-    public static IEnumerable<string> Of(IpvsTable actual, IpvsOperation repair)
+    public static IEnumerable<Sentence> Of(IpvsTable actual, IpvsOperation repair)
     {
         ArgumentNullException.ThrowIfNull(actual);
         ArgumentNullException.ThrowIfNull(repair);
@@ -16,13 +16,13 @@ public static class DriftText
         switch (repair)
         {
             case AddService:
-                return [Sentence.Text($"{service}: is missing")];
+                return [$"{service}: is missing"];
             case AddDestination { Destination: var d }:
-                return [Sentence.Text($"{service}, server {IpvsCompiler.Endpoint(d.Key)}: is missing")];
+                return [$"{service}, server {IpvsCompiler.Endpoint(d.Key)}: is missing"];
             case DeleteService:
-                return [Sentence.Text($"{service}: is not in the topology")];
+                return [$"{service}: is not in the topology"];
             case DeleteDestination { Destination: var key }:
-                return [Sentence.Text($"{service}, server {IpvsCompiler.Endpoint(key)}: is not in the topology")];
+                return [$"{service}, server {IpvsCompiler.Endpoint(key)}: is not in the topology"];
             case EditService { Service: var wanted } when entry is not null:
                 return Differences($"{service}", Fields(entry.Service), Fields(wanted));
             case EditDestination { Destination: var wanted } when entry?.Destinations.FirstOrDefault(d => d.Key == wanted.Key) is { } now:
@@ -32,8 +32,10 @@ public static class DriftText
         }
     }
 
-    private static IEnumerable<string> Differences(Sentence where, IEnumerable<(Sentence Name, string Value)> actual, IEnumerable<(Sentence Name, string Value)> wanted) =>
-        actual.Zip(wanted).Where(p => p.First.Value != p.Second.Value).Select(p => Sentence.Text($"{where}: {p.First.Name} is {p.First.Value}, expected {p.Second.Value}"));
+    private static IEnumerable<Sentence> Differences(
+        Sentence where, IEnumerable<(Sentence Name, string Value)> actual, IEnumerable<(Sentence Name, string Value)> wanted) =>
+        actual.Zip(wanted).Where(p => p.First.Value != p.Second.Value)
+            .Select(p => (Sentence)$"{where}: {p.First.Name} is {p.First.Value}, expected {p.Second.Value}");
 
     private static IEnumerable<(Sentence Name, string Value)> Fields(IpvsService service) =>
     [

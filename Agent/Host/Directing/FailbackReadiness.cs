@@ -20,14 +20,14 @@ internal sealed partial class FailbackReadiness(
 
     private readonly Dictionary<string, Wait> _waits = new(StringComparer.Ordinal);
     private Dictionary<string, (SyncDaemon? Sync, List<VirtualService> Services)>? _groups;
-    private volatile Dictionary<string, string>? _reasons; // replaced, never changed
+    private volatile Dictionary<string, Sentence>? _reasons; // replaced, never changed
     private bool _quorate = true;
     private bool _written; // once for all groups of a round
     private long _checksSince = long.MinValue;
 
     /// <summary>Null: nothing, or the wait has lasted too long. Safe from any thread.</summary>
-    public string? WaitsFor(string group) =>
-        _reasons is { } reasons ? reasons.GetValueOrDefault(group) : Sentence.Text($"waiting for the IPVS table");
+    public Sentence? WaitsFor(string group) =>
+        _reasons is { } reasons ? reasons.GetValueOrDefault(group) : (Sentence)$"waiting for the IPVS table";
 
     /// <param name="hasSync">False where the table is only simulated.</param>
     public void Follow(DeclaredServices services, bool hasSync)
@@ -70,7 +70,7 @@ internal sealed partial class FailbackReadiness(
     {
         if (_groups is null || (_waits.Count == 0 && _reasons is { Count: 0 }))
             return false;
-        var reasons = new Dictionary<string, string>(StringComparer.Ordinal);
+        var reasons = new Dictionary<string, Sentence>(StringComparer.Ordinal);
         _written = false;
         foreach (var (group, wait) in _waits.ToList())
         {
@@ -82,22 +82,22 @@ internal sealed partial class FailbackReadiness(
 
         var before = _reasons;
         _reasons = reasons;
-        return before?.Count != reasons.Count || reasons.Any(pair => before.GetValueOrDefault(pair.Key) != pair.Value);
+        return before?.Count != reasons.Count || reasons.Any(pair => !pair.Value.Equals(before.GetValueOrDefault(pair.Key)));
     }
 
     private static bool IsChecked(VirtualService service) =>
         service.RealServers.Any(r => (r.Check ?? service.Check).Type is not (CheckType.On or CheckType.Off));
 
-    private string? Reason(string name, Wait wait, Instant now)
+    private Sentence? Reason(string name, Wait wait, Instant now)
     {
         if (!_groups!.TryGetValue(name, out var group) || (group.Sync is null && !group.Services.Exists(IsChecked)))
             return null;
         if (!_quorate)
-            return Sentence.Text($"waiting for quorum");
+            return $"waiting for quorum";
         if (wait.CheckedAt is null)
         {
             if (group.Services.Find(service => !health.IsDecided(service, _checksSince)) is { } undecided)
-                return Sentence.Text($"waiting for the health checks of {undecided.Name}");
+                return $"waiting for the health checks of {undecided.Name}";
             if (group.Sync is null || !shaper.Lingers(name))
             {
                 if (!_written)
@@ -119,10 +119,10 @@ internal sealed partial class FailbackReadiness(
             }
         }
 
-        return Sentence.Text($"waiting for the owner's connection table on {group.Sync.Interface}");
+        return $"waiting for the owner's connection table on {group.Sync.Interface}";
     }
 
-    private bool IsOverdue(string group, Wait wait, string reason, Instant now)
+    private bool IsOverdue(string group, Wait wait, Sentence reason, Instant now)
     {
         if (!_quorate || now < (wait.Until ??= now + LongestWait))
             return false;
@@ -131,7 +131,7 @@ internal sealed partial class FailbackReadiness(
     }
 
     [LoggerMessage(LogLevel.Warning, "a failback of {Group} is no longer delayed after {Seconds} s of {Reason}")]
-    private partial void LogOverdue(string group, double seconds, string reason);
+    private partial void LogOverdue(string group, double seconds, Sentence reason);
 
     private sealed class Wait
     {

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// <summary>What keeping the plan found.</summary>
 /// <param name="Drift">What others had changed and was put right.</param>
 /// <param name="Trouble">What cannot be had, and what that means.</param>
-public sealed record ForwardingFindings(IReadOnlyList<string> Drift, IReadOnlyList<string> Trouble);
+public sealed record ForwardingFindings(IReadOnlyList<Sentence> Drift, IReadOnlyList<Sentence> Trouble);
 
 /// <summary>
 /// Sets what the plan names, keeps it so, and gives back what was there before once the plan no longer names it. A virtual address goes to such
@@ -19,8 +19,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
 {
     private const string ArpIgnore = "net/ipv4/conf/all/arp_ignore";
 
-    private readonly List<string> _drift = [];
-    private readonly List<string> _trouble = [];
+    private readonly List<Sentence> _drift = [];
+    private readonly List<Sentence> _trouble = [];
     private readonly DefaultRoutes _gateways = new(kernel.Routes, memory);
 
     internal SysctlFiles Configured { get; init; } = new();
@@ -62,7 +62,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         var now = kernel.Settings.Read(name);
         if (now is null)
         {
-            _trouble.Add(Sentence.Text($"{name} cannot be read"));
+            _trouble.Add($"{name} cannot be read");
             return;
         }
 
@@ -73,7 +73,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             return;
         kernel.Settings.Write(name, value);
         if (known)
-            _drift.Add(Sentence.Text($"{name} is {now}, expected {value}"));
+            _drift.Add($"{name} is {now}, expected {value}");
     }
 
     /// <summary>Never repaired: a later change is the administrator's choice. A kernel without ip_vs does not have the setting.</summary>
@@ -100,7 +100,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         // An IPv6 address is answered for on its own interface alone; IPv4 needs to be told.
         if (address.Address.AddressFamily is AddressFamily.InterNetwork && kernel.Settings.Read(ArpIgnore) is not ("1" or "2"))
         {
-            _trouble.Add(Sentence.Text($"{address.Address} is not on {address.Interface}, since {ArpIgnore} cannot be set and the node would answer ARP for it"));
+            _trouble.Add($"{address.Address} is not on {address.Interface}, "
+                + $"since {ArpIgnore} cannot be set and the node would answer ARP for it");
             if (there && Changes.Addresses.Contains(Word(address)))
                 Remove(Word(address));
             return;
@@ -114,7 +115,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             memory.Write();
         kernel.Addresses.Set(address, lifetime: null);
         if (known)
-            _drift.Add(Sentence.Text($"{address.Address} is missing on {address.Interface}"));
+            _drift.Add($"{address.Address} is missing on {address.Interface}");
     }
 
     private void Remove(string word)
@@ -138,7 +139,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
 
         kernel.Tunnels.Open(end);
         if (known)
-            _drift.Add(Sentence.Text($"{end.Device} is closed"));
+            _drift.Add($"{end.Device} is closed");
     }
 
     private void CloseTunnel(TunnelEnd end)
@@ -156,7 +157,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         }
         catch (KernelException e)
         {
-            _trouble.Add(e.Message);
+            _trouble.Add(e.Said);
         }
     }
 }

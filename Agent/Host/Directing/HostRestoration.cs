@@ -25,7 +25,7 @@ public static class HostRestoration
             new SyncDaemons(kernel.Ipvs, memory.Notes.SyncDaemons).Keep([]);
         }
 
-        refused.AddRange(new ForwardingKeeper(kernel, memory).Keep(ForwardingPlan.Nothing).Trouble);
+        refused.AddRange(new ForwardingKeeper(kernel, memory).Keep(ForwardingPlan.Nothing).Trouble.Select(t => t.ToString()));
         memory.Write();
         return refused;
     }

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Directing;
@@ -12,7 +13,7 @@ public sealed class Refusals
 
     private readonly Dictionary<(IpvsServiceKey Service, IpvsDestinationKey? Server), Entry> _entries = [];
 
-    private sealed record Entry(IpvsOperation Operation, string Reason, TimeSpan Wait, Instant Next);
+    private sealed record Entry(IpvsOperation Operation, Sentence Reason, TimeSpan Wait, Instant Next);
 
     /// <summary>Takes the outcome of operations that were tried. Answers those whose refusal is new.</summary>
     public IReadOnlyList<IpvsRefusal> Take(IReadOnlyList<IpvsOperation> tried, IReadOnlyList<IpvsRefusal> refusals, Instant now)
@@ -31,8 +32,8 @@ public sealed class Refusals
                 continue;
             var before = _entries.GetValueOrDefault(place);
             var wait = before is null ? First : TimeSpan.FromTicks(Math.Min(before.Wait.Ticks * 2, Longest.Ticks));
-            _entries[place] = new Entry(refusal.Operation, refusal.Reason.Message, wait, now + wait);
-            if (before?.Reason != refusal.Reason.Message)
+            _entries[place] = new Entry(refusal.Operation, refusal.Reason.Said, wait, now + wait);
+            if (!refusal.Reason.Said.Equals(before?.Reason))
                 news.Add(refusal);
         }
 
@@ -58,7 +59,8 @@ public sealed class Refusals
             _entries.Remove(done);
     }
 
-    public IReadOnlyList<string> Of(IpvsServiceKey service) => [.. _entries.Where(e => e.Key.Service == service).Select(e => e.Value.Reason)];
+    public IReadOnlyList<Sentence> Of(IpvsServiceKey service) =>
+        [.. _entries.Where(e => e.Key.Service == service).Select(e => e.Value.Reason)];
 
     private bool Waits((IpvsServiceKey, IpvsDestinationKey?) place, Instant now) => _entries.TryGetValue(place, out var entry) && now < entry.Next;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -14,10 +15,10 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
 {
     // What the kernel makes of a daemon that it keeps otherwise than asked, e.g. with longer messages: to start it again would change nothing.
     private readonly Dictionary<IpvsSyncDaemon, IpvsSyncDaemon> _kept = [];
-    private volatile IReadOnlyList<string> _trouble = [];
+    private volatile IReadOnlyList<Sentence> _trouble = [];
 
     /// <summary>What the kernel refuses or keeps otherwise, as of the last time. Readable from any thread.</summary>
-    public IReadOnlyList<string> Trouble => _trouble;
+    public IReadOnlyList<Sentence> Trouble => _trouble;
 
     /// <summary>What this director should run.</summary>
     public static IReadOnlyList<IpvsSyncDaemon> For(ClusterTopology topology, IReadOnlySet<string> running)
@@ -39,7 +40,7 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
     public IReadOnlyList<IpvsSyncDaemon> Keep(IReadOnlyList<IpvsSyncDaemon> wanted)
     {
         ArgumentNullException.ThrowIfNull(wanted);
-        var trouble = new List<string>();
+        var trouble = new List<Sentence>();
         var started = new List<IpvsSyncDaemon>();
         if (wanted.Count > 0 || owned.Count > 0)
         {
@@ -58,7 +59,7 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
     }
 
     /// <summary>True: it was started.</summary>
-    private bool Keep(IpvsSyncDaemon daemon, IpvsSyncDaemon? shown, List<string> trouble)
+    private bool Keep(IpvsSyncDaemon daemon, IpvsSyncDaemon? shown, List<Sentence> trouble)
     {
         owned.Add(daemon.State);
         var starts = shown is null || !(daemon.IsMetBy(shown) || _kept.GetValueOrDefault(daemon) == shown);
@@ -74,14 +75,14 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
         }
         catch (KernelException e)
         {
-            trouble.Add(e.Message);
+            trouble.Add(e.Said);
             return false;
         }
 
         if (shown is not null && !daemon.IsMetBy(shown))
         {
             _kept[daemon] = shown;
-            trouble.Add("a sync daemon in the kernel differs from the topology: " + IpvsadmTools.Daemons([shown]).TrimEnd());
+            trouble.Add($"a sync daemon in the kernel differs from the topology: {IpvsadmTools.Daemons([shown]).TrimEnd()}");
         }
 
         return starts;

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
@@ -10,7 +11,9 @@ namespace ClusterPortal.Agent.Host.Directing;
 /// <param name="Repaired">Of that, what was put right.</param>
 /// <param name="Adopted">Of that, what holds from now on.</param>
 /// <param name="Refused">New refusals of the kernel.</param>
-public sealed record TableFindings(IpvsReading Reading, IReadOnlyList<string> Drift, IReadOnlyList<string> Repaired, IReadOnlyList<string> Adopted, IReadOnlyList<IpvsRefusal> Refused);
+public sealed record TableFindings(
+    IpvsReading Reading, IReadOnlyList<Sentence> Drift, IReadOnlyList<Sentence> Repaired, IReadOnlyList<Sentence> Adopted,
+    IReadOnlyList<IpvsRefusal> Refused);
 
 /// <summary>
 /// Keeps the services that are wanted in a table, and leaves all others alone. A change of what is wanted is written at once, as the difference to
@@ -29,7 +32,7 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     /// <summary>What was wanted last, also by an earlier life of this agent.</summary>
     public IpvsServiceEntry? Wanted(IpvsServiceKey service) => Begun().GetValueOrDefault(service);
 
-    public IReadOnlyList<string> RefusedOf(IpvsServiceKey service) => _refusals.Of(service);
+    public IReadOnlyList<Sentence> RefusedOf(IpvsServiceKey service) => _refusals.Of(service);
 
     /// <summary>Makes this the whole of what is wanted.</summary>
     public IReadOnlyList<IpvsRefusal> Want(IpvsTable table)
@@ -69,7 +72,8 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
         _adopted.Clear();
         _adopted.UnionWith(adopted);
         ForgetFormer();
-        IReadOnlyList<string> Words(IEnumerable<IpvsOperation> operations) => [.. operations.SelectMany(o => DriftText.Of(reading.Table, o))];
+        IReadOnlyList<Sentence> Words(IEnumerable<IpvsOperation> operations) =>
+            [.. operations.SelectMany(o => DriftText.Of(reading.Table, o))];
         return new TableFindings(reading, Words(drift.Except(adopted)), Words(drift.Where(o => !foreign.Contains(o))), Words(newlyAdopted), news);
     }
 

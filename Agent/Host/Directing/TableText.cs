@@ -7,19 +7,23 @@ namespace ClusterPortal.Agent.Host.Directing;
 public static class TableText
 {
     /// <summary>e.g. <c>add server 192.168.2.252:80 to 192.168.2.254:80</c>.</summary>
-    public static string Describe(IpvsOperation operation) => operation switch
+    public static Sentence Describe(IpvsOperation operation) => operation switch
     {
-        AddService => Sentence.Text($"add service {IpvsadmText.Local(operation.ServiceKey)}"),
-        EditService => Sentence.Text($"edit service {IpvsadmText.Local(operation.ServiceKey)}"),
-        DeleteService => Sentence.Text($"delete service {IpvsadmText.Local(operation.ServiceKey)}"),
-        AddDestination { Destination: var d } => Sentence.Text($"add server {IpvsCompiler.Endpoint(d.Key)} to {IpvsadmText.Local(operation.ServiceKey)}"),
-        EditDestination { Destination: var d } => Sentence.Text($"edit server {IpvsCompiler.Endpoint(d.Key)} of {IpvsadmText.Local(operation.ServiceKey)}"),
-        DeleteDestination { Destination: var d } => Sentence.Text($"delete server {IpvsCompiler.Endpoint(d)} from {IpvsadmText.Local(operation.ServiceKey)}"),
-        _ => operation.GetType().Name,
+        AddService => $"add service {IpvsadmText.Local(operation.ServiceKey)}",
+        EditService => $"edit service {IpvsadmText.Local(operation.ServiceKey)}",
+        DeleteService => $"delete service {IpvsadmText.Local(operation.ServiceKey)}",
+        AddDestination { Destination: var d } =>
+            $"add server {IpvsCompiler.Endpoint(d.Key)} to {IpvsadmText.Local(operation.ServiceKey)}",
+        EditDestination { Destination: var d } =>
+            $"edit server {IpvsCompiler.Endpoint(d.Key)} of {IpvsadmText.Local(operation.ServiceKey)}",
+        DeleteDestination { Destination: var d } =>
+            $"delete server {IpvsCompiler.Endpoint(d)} from {IpvsadmText.Local(operation.ServiceKey)}",
+        _ => Sentence.Verbatim(operation.GetType().Name),
     };
 
     /// <param name="refused">What the kernel refuses of a service.</param>
-    public static TableReport Report(TableKind kind, DeclaredServices services, IpvsReading reading, Func<IpvsServiceKey, IReadOnlyList<string>> refused, DateTimeOffset readAt)
+    public static TableReport Report(TableKind kind, DeclaredServices services, IpvsReading reading,
+        Func<IpvsServiceKey, IReadOnlyList<Sentence>> refused, DateTimeOffset readAt)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(reading);
@@ -30,7 +34,10 @@ public static class TableText
         // A service that the kernel refuses is shown too: empty, with the reason.
         var missing = services.All.Where(s => !there.Contains(s.Key) && refused(s.Key).Count > 0)
             .Select(s => IpvsCompiler.Compile(s.Service, (_, _) => true) with { Destinations = [] });
-        return new TableReport { Kind = kind, Services = [.. reading.Table.Services.Concat(missing).Select(s => Service(services, reading, s) with { Refused = refused(s.Service.Key), ReadAt = readAt })] };
+        var rows = reading.Table.Services.Concat(missing)
+            .Select(s => Service(services, reading, s)
+                with { Refused = [.. refused(s.Service.Key).Select(Sentence.Text)], ReadAt = readAt });
+        return new TableReport { Kind = kind, Services = [.. rows] };
     }
 
     private static ServiceReport Service(DeclaredServices services, IpvsReading reading, IpvsServiceEntry entry)

@@ -26,25 +26,25 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
 
     /// <summary>Null, or why the action failed.</summary>
     /// <param name="method">Replaces the device's parameter of that name.</param>
-    public string? Do(string action, string node, string? method = null)
+    public Sentence? Do(string action, string node, string? method = null)
     {
         var end = Run(action, node, method);
-        return end.Ok ? null : Sentence.Text($"{action}: {Words(end)}");
+        return end.Ok ? null : (Sentence)$"{action}: {Words(end)}";
     }
 
     /// <summary>Switches the node on or off, and asks for the status where the agent has one. Null, or why it failed.</summary>
-    public string? Switch(string node, bool on)
+    public Sentence? Switch(string node, bool on)
     {
         var refusal = Do(on ? "on" : "off", node);
         if (refusal is not null || !Abilities.Has("status") || IsOn(node, out refusal) is not { } isOn || isOn == on)
             return refusal;
         return on
-            ? Sentence.Text($"the fence agent reported success, but the status is still off")
-            : Sentence.Text($"the fence agent reported success, but the status is still on");
+            ? (Sentence)$"the fence agent reported success, but the status is still off"
+            : (Sentence)$"the fence agent reported success, but the status is still on";
     }
 
     /// <summary>Starts a node that this device has switched off. Null, or why it stays off.</summary>
-    public string? Restart(string node)
+    public Sentence? Restart(string node)
     {
         if (!Abilities.StartsByReboot)
             return Do("on", node);
@@ -54,20 +54,20 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
         if (Do("reboot", node, Abilities.HasOnOffMethod ? "onoff" : null) is { } failure)
             return failure;
         return IsOn(node, out refusal) == false
-            ? Sentence.Text($"the fence agent reported success, but the status is still off")
+            ? (Sentence)$"the fence agent reported success, but the status is still off"
             : refusal;
     }
 
     /// <summary>What the device says of the node; null, with the reason, if it does not answer.</summary>
-    public bool? IsOn(string node, out string? refusal)
+    public bool? IsOn(string node, out Sentence? refusal)
     {
         var end = Run("status", node);
-        refusal = end.ExitCode is StatusOn or StatusOff ? null : Sentence.Text($"status: {Words(end)}");
+        refusal = end.ExitCode is StatusOn or StatusOff ? null : (Sentence)$"status: {Words(end)}";
         return refusal is null ? end.ExitCode == StatusOn : null;
     }
 
     /// <summary>Null if the device answers, or why it does not. Switches nothing.</summary>
-    public string? Check(string node)
+    public Sentence? Check(string node)
     {
         if (Abilities.HealthCheck is not "status")
             return Abilities.HealthCheck is { } action ? Do(action, node) : null;
@@ -83,7 +83,7 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
             // The topology's rules refuse this too; a second line could name another action or another plug.
             if ((name + value).Any(char.IsControl) || name.Contains('=', StringComparison.Ordinal))
                 return new ProgramEnd(null, "", "",
-                    Sentence.Text($"The parameter {name} holds a line break, another control character, or = in its name."));
+                    $"The parameter {name} holds a line break, another control character, or = in its name.");
             input.Append(name).Append('=').Append(value).Append('\n');
         }
 
@@ -150,9 +150,10 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
     }
 
     /// <summary>What the agent said, without any of its secrets.</summary>
-    private string Words(ProgramEnd end)
+    private Sentence Words(ProgramEnd end)
     {
-        var said = end.Trouble is { } trouble ? trouble : end.Said.Length > 0 ? end.Said : Sentence.Text($"exit code {end.ExitCode}");
+        var reason = end.Trouble is not null || end.Said.Length > 0 ? end.Reason : $"exit code {end.ExitCode}";
+        var said = reason.ToString();
         said = Redactor.Of(new ClusterTopology { Name = "", FenceDevices = [device] }).Clean(said); // the loop adds the shortest ones
         foreach (var (name, value) in device.Parameters)
         {
@@ -160,6 +161,6 @@ internal sealed class FenceAgent(FenceDevice device, CancellationToken cancellat
                 said = said.Replace(value, "***", StringComparison.Ordinal);
         }
 
-        return said;
+        return said == reason.ToString() ? reason : Sentence.Verbatim(said);
     }
 }

@@ -33,14 +33,14 @@ public sealed class FenceDoubts(Action<string, string, string> doubted)
     }
 
     /// <summary>Why the device is not believed about the node; null if it is.</summary>
-    public string? Of(FenceDevice device, string node)
+    public Sentence? Of(FenceDevice device, string node)
     {
         var settings = Text(device);
         return Doubt(c => c.Settings == settings && c.Node == node);
     }
 
     /// <summary>Why the device of that name is not believed about some node; null if it is.</summary>
-    public string? Of(string device) => Doubt(c => c.Device == device);
+    public Sentence? Of(string device) => Doubt(c => c.Device == device);
 
     internal static string Text(FenceDevice device) => JsonSerializer.Serialize(device, ContractJson.Default.FenceDevice);
 
@@ -74,14 +74,14 @@ public sealed class FenceDoubts(Action<string, string, string> doubted)
                 && report.UptimeMs - report.Peers.First(p => p.Node == c.Node).LastHeardMs > c.UptimeMs + GraceMs))
             {
                 claim.Reason = claim.ByStatus
-                    ? Sentence.Text($"Its status says that {claim.Node} is off, but the node is running. Check its plug and parameters.")
-                    : Sentence.Text($"It reported {claim.Node} fenced, but the node kept running. Correct its plug or parameters.");
-                doubted(claim.Device, claim.Node, claim.Reason);
+                    ? (Sentence)$"Its status says that {claim.Node} is off, but the node is running. Check its plug and parameters."
+                    : (Sentence)$"It reported {claim.Node} fenced, but the node kept running. Correct its plug or parameters.";
+                doubted(claim.Device, claim.Node, Sentence.Text(claim.Reason));
             }
         }
     }
 
-    private string? Doubt(Func<Claim, bool> concerns)
+    private Sentence? Doubt(Func<Claim, bool> concerns)
     {
         Judge();
         lock (_lock)
@@ -105,6 +105,6 @@ public sealed class FenceDoubts(Action<string, string, string> doubted)
     private sealed record Claim(string Device, string Settings, string Node, bool ByStatus, ulong Life, double UptimeMs)
     {
         /// <value>Null until heartbeats have contradicted it.</value>
-        public string? Reason { get; set; }
+        public Sentence? Reason { get; set; }
     }
 }

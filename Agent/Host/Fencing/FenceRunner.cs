@@ -39,7 +39,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
 
     private void Fence(IReadOnlyList<IReadOnlyList<FenceDevice>> levels, string node, Action<string?> done)
     {
-        var refusals = new List<string>();
+        var refusals = new List<Sentence>();
         var off = new List<FenceAgent>();
         var life = Doubts?.Peer(node)?.Life ?? 0;
         foreach (var devices in levels)
@@ -65,42 +65,42 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         }
 
         refusals.AddRange(off.Where(a => !FenceParameters.OnlyDecides(a.Device.Agent)).Select(a => a.Device.Name)
-            .Distinct(StringComparer.Ordinal).Select(name => Sentence.Text($"{name} has succeeded and stays off")));
+            .Distinct(StringComparer.Ordinal).Select(name => (Sentence)$"{name} has succeeded and stays off"));
         Answer(node, done, refusals.Count == 0
-            ? Sentence.Text($"no fence device can fence {node}")
-            : refusals.Aggregate((earlier, next) => Sentence.Text($"{earlier}; {next}")));
+            ? (Sentence)$"no fence device can fence {node}"
+            : refusals.Aggregate((earlier, next) => (Sentence)$"{earlier}; {next}"));
     }
 
-    private void Answer(string node, Action<string?> done, string? refusal)
+    private void Answer(string node, Action<string?> done, Sentence? refusal)
     {
         _underWay.TryRemove(node, out _);
-        done(refusal);
+        done(Sentence.TextOrNull(refusal));
     }
 
     /// <summary>Why the level's success would prove nothing; null if it would.</summary>
-    private string? Unusable(List<FenceAgent> level, string node)
+    private Sentence? Unusable(List<FenceAgent> level, string node)
     {
         if (level.TrueForAll(a => FenceParameters.OnlyDecides(a.Device.Agent)))
-            return Sentence.Text(FenceParameters.FencesNothing(level[0].Device.Name));
+            return FenceParameters.FencesNothing(level[0].Device.Name);
         if (level.FindAll(a => a.Abilities.SingleAction == "reboot") is [var first, var second, ..])
-            return Sentence.Text($"{first.Device.Name} and {second.Device.Name} only reboot, so they cannot be off at the same time");
+            return $"{first.Device.Name} and {second.Device.Name} only reboot, so they cannot be off at the same time";
         foreach (var agent in level)
         {
             if ((Doubts?.Of(agent.Device, node) ?? Unregistered(agent)) is { } doubt)
-                return Sentence.Text($"{agent.Device.Name}: {doubt}");
+                return $"{agent.Device.Name}: {doubt}";
         }
 
         return null;
     }
 
-    private string? Unregistered(FenceAgent agent) =>
+    private Sentence? Unregistered(FenceAgent agent) =>
         agent.Abilities.NeedsRegistration && agent.Abilities.Has("status") && agent.Device.Nodes.Contains(Self, StringComparer.Ordinal)
         && agent.IsOn(Self, out var refusal) != true
-            ? refusal ?? Sentence.Text($"{Self} is not unfenced itself, so it cannot keep another node out")
+            ? refusal ?? (Sentence)$"{Self} is not unfenced itself, so it cannot keep another node out"
             : null;
 
     /// <param name="off">Gets the devices that have succeeded.</param>
-    private string? TurnOff(List<FenceAgent> level, string node, List<FenceAgent> off)
+    private Sentence? TurnOff(List<FenceAgent> level, string node, List<FenceAgent> off)
     {
         var chance = RandomNumberGenerator.GetInt32(1_001) / 1_000.0;
         _end.Token.WaitHandle.WaitOne(FencePlan.DelayMs(level.Select(a => a.Device), node, chance));
@@ -108,7 +108,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         {
             var action = agent.Abilities.SingleAction;
             if (Attempt(agent, () => action is null ? agent.Switch(node, on: false) : agent.Do(action, node)) is { } refusal)
-                return Sentence.Text($"{agent.Device.Name}: {refusal}");
+                return $"{agent.Device.Name}: {refusal}";
             off.Add(agent);
         }
 
@@ -125,9 +125,9 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
         }
     }
 
-    private string? Attempt(FenceAgent agent, Func<string?> action)
+    private Sentence? Attempt(FenceAgent agent, Func<Sentence?> action)
     {
-        var refusal = Sentence.Text($"the agent is stopping");
+        Sentence? refusal = $"the agent is stopping";
         for (var attempt = 0; refusal is not null && attempt < agent.Device.Attempts; attempt++)
         {
             if (_end.Token.WaitHandle.WaitOne(attempt > 0 ? Pause : TimeSpan.Zero))
@@ -142,8 +142,8 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
     private partial void LogFenced(string node, string devices);
 
     [LoggerMessage(LogLevel.Error, "a fence level of {Node} failed: {Reason}")]
-    private partial void LogFailed(string node, string reason);
+    private partial void LogFailed(string node, Sentence reason);
 
     [LoggerMessage(LogLevel.Warning, "{Node} was fenced, and {Device} did not switch it on again: {Reason}")]
-    private partial void LogStaysOff(string node, string device, string reason);
+    private partial void LogStaysOff(string node, string device, Sentence reason);
 }

@@ -21,7 +21,7 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
     private readonly Worker _worker = new("fence watch");
     private readonly CancellationTokenSource _end = new();
     private readonly Dictionary<string, (FenceReport Report, Instant Due)> _answers = new(StringComparer.Ordinal);
-    private readonly Dictionary<(string Device, string Node), (string? Trouble, Instant Due)> _plugs = [];
+    private readonly Dictionary<(string Device, string Node), (Sentence? Trouble, Instant Due)> _plugs = [];
     private List<FenceDevice> _devices = [];
     private IReadOnlyList<FenceReport> _reports = [];
     private ClusterTopology? _topology;
@@ -32,7 +32,7 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
 
     /// <summary>Readable from any thread.</summary>
     public IReadOnlyList<FenceReport> Reports =>
-        [.. Volatile.Read(ref _reports).Select(r => Doubts?.Of(r.Device) is { } doubt ? new(r.Device, Ok: false, doubt, r.At) : r)];
+        [.. Volatile.Read(ref _reports).Select(r => Doubts?.Of(r.Device) is { } doubt ? Failed(r, doubt) : r)];
 
     public void Follow(ClusterTopology topology)
     {
@@ -65,7 +65,7 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
         foreach (var device in _devices.Where(d => !_answers.TryGetValue(d.Name, out var last) || last.Due <= LeaseClock.Now))
         {
             var refusal = new FenceAgent(device, _end.Token).Check(device.Nodes.First(n => n != node));
-            var report = new FenceReport(device.Name, refusal is null, refusal ?? "", time.GetUtcNow());
+            var report = new FenceReport(device.Name, refusal is null, Sentence.TextOrNull(refusal) ?? "", time.GetUtcNow());
             _answers[device.Name] = (report, LeaseClock.Now + (report.Ok ? Interval : AfterTrouble));
         }
 
@@ -86,17 +86,19 @@ public sealed class FenceWatch(string node, TimeProvider time, Action changed) :
             _plugCheck ??= new PlugCheck(Doubts, _end.Token);
             var on = _plugCheck.Ask(_topology!, device, other, life, out var trouble);
             var due = LeaseClock.Now + (on ? PlugInterval : AfterTrouble);
-            _plugs[(device.Name, other)] = (trouble is null ? null : Sentence.Text($"{other}: {trouble}"), due);
+            _plugs[(device.Name, other)] = (trouble is null ? null : (Sentence)$"{other}: {trouble}", due);
             return;
         }
     }
+
+    private static FenceReport Failed(FenceReport report, Sentence why) => new(report.Device, Ok: false, Sentence.Text(why), report.At);
 
     private void Publish()
     {
         var troubles = _plugs.Where(p => p.Value.Trouble is not null)
             .ToLookup(p => p.Key.Device, p => p.Value.Trouble!, StringComparer.Ordinal);
         var reports = _devices.Select(d => _answers[d.Name].Report)
-            .Select(r => r.Ok && troubles[r.Device].FirstOrDefault() is { } trouble ? new(r.Device, Ok: false, trouble, r.At) : r)
+            .Select(r => r.Ok && troubles[r.Device].FirstOrDefault() is { } trouble ? Failed(r, trouble) : r)
             .ToList();
         if (reports.SequenceEqual(_reports))
             return;

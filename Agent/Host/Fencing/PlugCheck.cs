@@ -11,7 +11,7 @@ internal sealed class PlugCheck(FenceDoubts doubts, CancellationToken cancellati
 
     /// <summary>Whether the outlet is on, or the device has none to ask about.</summary>
     /// <param name="trouble">What an operator should see, apart from distrust.</param>
-    public bool Ask(ClusterTopology topology, FenceDevice device, string node, ulong life, out string? trouble)
+    public bool Ask(ClusterTopology topology, FenceDevice device, string node, ulong life, out Sentence? trouble)
     {
         var agent = new FenceAgent(device, cancellation);
         trouble = null;
@@ -20,7 +20,7 @@ internal sealed class PlugCheck(FenceDoubts doubts, CancellationToken cancellati
         if (on)
             _wasOn[(device.Name, node)] = FenceDoubts.Text(device);
         else if (RunsOnAnotherSupply(topology, device, node))
-            trouble = Sentence.Text($"its outlet is off, and it runs on another power supply. Switch the outlet on.");
+            trouble = $"its outlet is off, and it runs on another power supply. Switch the outlet on.";
         doubts.Status(device, node, life, on || trouble is not null);
         return on;
     }

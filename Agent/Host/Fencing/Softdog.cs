@@ -16,7 +16,7 @@ public static partial class Softdog
         if (end.Ok)
             LogLoaded(log, device);
         else
-            LogFailed(log, device, end.Trouble ?? end.Said);
+            LogFailed(log, device, end.Reason.ToString());
     }
 
     // File.Exists is also true for a symbolic link that leads nowhere.

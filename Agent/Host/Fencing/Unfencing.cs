@@ -73,7 +73,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
             var shut = _devices.Find(d => d.Trouble is not null);
             if ((shut ?? _devices.Find(d => d.CheckedAt != _joins)) is not { } access)
                 return [];
-            var detail = shut?.Trouble ?? Sentence.Text($"waiting to be unfenced at {access.Device.Name}");
+            var detail = shut?.Trouble ?? (Sentence)$"waiting to be unfenced at {access.Device.Name}";
             return
             [
                 .. groups.Where(g => g.Resources.Any(MayWrite)).Select(g => new ConditionReport
@@ -83,7 +83,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
                     Kind = ConditionReport.HostKind,
                     State = shut is null ? ConditionState.Pending : ConditionState.Failing,
                     RulesOut = shut is not null,
-                    Detail = detail,
+                    Detail = Sentence.Text(detail),
                 }),
             ];
         }
@@ -93,7 +93,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     /// An order to start can overtake the condition of <see cref="Look"/>, so the group's first resource that may write waits here.
     /// </summary>
     /// <returns>Null once the node has access, or why it has none.</returns>
-    public string? WaitForAccess(string group, Resource resource)
+    public Sentence? WaitForAccess(string group, Resource resource)
     {
         var first = _topology?.Groups.FirstOrDefault(g => g.Name == group)?.Resources.FirstOrDefault(MayWrite);
         if (_devices.Count == 0 || first?.Name != resource.Name)
@@ -102,7 +102,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         _waitingGroups[group] = true;
         var start = Interlocked.Increment(ref _starts);
         _worker.Post(Work);
-        string? obstacle;
+        Sentence? obstacle;
         while ((obstacle = Obstacle(start)) is not null && LeaseClock.Now < until && !_end.Token.WaitHandle.WaitOne(Tick / 10))
             _worker.Post(Work);
         _waitingGroups.TryRemove(group, out _);
@@ -123,12 +123,12 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
     private static bool IsMember(NodeReport report) => IsQuorate(report) && report.Membership.ViewInstalled;
 
-    private string? Obstacle(int start)
+    private Sentence? Obstacle(int start)
     {
         lock (_lock)
         {
             return _devices.Find(d => d.Trouble is not null || d.CheckedAt != _joins || d.CheckedFor < start) is { } access
-                ? access.Trouble ?? Sentence.Text($"waiting to be unfenced at {access.Device.Name}")
+                ? access.Trouble ?? (Sentence)$"waiting to be unfenced at {access.Device.Name}"
                 : null;
         }
     }
@@ -175,10 +175,10 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
     }
 
     /// <summary>Null if the node has access, or why it has none.</summary>
-    private string? Open(Access access)
+    private Sentence? Open(Access access)
     {
         var (agent, name) = (new FenceAgent(access.Device, _end.Token), access.Device.Name);
-        string? silence = null;
+        Sentence? silence = null;
         var isOn = agent.Abilities.Has("status") ? agent.IsOn(node, out silence) : null;
         var mayOpen = access.MayOpen && IsIdle();
         access.WaitsForIdle = access.MayOpen && !mayOpen && isOn == false;
@@ -188,7 +188,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         {
             access.MayOpen = true;
             if (agent.Switch(node, on: true) is { } refusal)
-                return Sentence.Text($"unfencing at {name} failed: {refusal}");
+                return $"unfencing at {name} failed: {refusal}";
             (access.WasOpened, access.MayOpen) = (true, false);
             if (isOn == false)
                 unfenced(name);
@@ -199,8 +199,8 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
         {
             true => null,
             null => access.Trouble, // a device that does not answer has not cut anything off
-            false when access.MayOpen => Sentence.Text($"{name} has fenced this node. It is unfenced once its groups have stopped."),
-            false => Sentence.Text($"{name} has fenced this node. Restart its agent, or reboot it."),
+            false when access.MayOpen => $"{name} has fenced this node. It is unfenced once its groups have stopped.",
+            false => $"{name} has fenced this node. Restart its agent, or reboot it.",
         };
     }
 
@@ -227,7 +227,7 @@ public sealed class Unfencing(string node, Action changed, Action<string> unfenc
 
         public bool WasOpened { get; set; }
 
-        public string? Trouble { get; set; }
+        public Sentence? Trouble { get; set; }
 
         public Instant Due { get; set; } = Instant.Past;
     }

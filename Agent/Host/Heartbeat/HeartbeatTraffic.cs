@@ -84,7 +84,7 @@ internal sealed class HeartbeatTraffic
                 _taken += PiecesPerPacket;
                 var length = open.Receive(_receive);
                 if (length == Reception.Gone)
-                    _paths.Lost(_path, Sentence.Text($"the line was hung up"));
+                    _paths.Lost(_path, $"the line was hung up");
                 if (length is Reception.Gone or Reception.Nothing)
                     break;
                 if (Open(length, roster) is not { } opened)

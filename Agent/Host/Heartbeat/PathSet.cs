@@ -115,7 +115,7 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
             counters.Add("send-refused", refused);
             if (refused < path.TargetCount || ++entry.Refusals < RefusalsUntilReopened)
                 continue;
-            Lost(i, Sentence.Text($"the kernel refuses to send"));
+            Lost(i, $"the kernel refuses to send");
         }
     }
 
@@ -128,11 +128,11 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     }
 
     /// <summary>The path is of no use any more: it is opened anew in a second.</summary>
-    public void Lost(int index, string reason)
+    public void Lost(int index, Sentence reason)
     {
         Close(_entries[index]);
         _entries[index].Trouble = reason;
-        LogMissing(_entries[index].Declared.Name, reason);
+        LogMissing(_entries[index].Declared.Name, reason.ToString());
         Say(LeaseClock.Now);
     }
 
@@ -178,9 +178,9 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
         }
         catch (Exception e) when (e is SocketException or FormatException or KernelException)
         {
-            if (entry.Trouble != e.Message)
+            if (entry.Trouble?.ToString() != e.Message)
                 LogMissing(entry.Declared.Name, e.Message);
-            entry.Trouble = e.Message;
+            entry.Trouble = (e as KernelException)?.Said ?? $"{e.Message}";
         }
     }
 
@@ -227,6 +227,6 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
 
         public int Refusals { get; set; }
 
-        public string? Trouble { get; set; }
+        public Sentence? Trouble { get; set; }
     }
 }

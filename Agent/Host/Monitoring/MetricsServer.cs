@@ -27,7 +27,7 @@ public sealed partial class MetricsServer : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly Task _running;
-    private volatile string? _problem;
+    private volatile Sentence? _problem;
 
     public MetricsServer(IPEndPoint address, Func<IEnumerable<string>> lines, TimeProvider time, ILogger log)
     {
@@ -36,7 +36,7 @@ public sealed partial class MetricsServer : IAsyncDisposable
     }
 
     /// <value>Why the port is not open; null while it is.</value>
-    public string? Problem => _problem;
+    public Sentence? Problem => _problem;
 
     public async ValueTask DisposeAsync()
     {
@@ -64,8 +64,8 @@ public sealed partial class MetricsServer : IAsyncDisposable
             }
             catch (SocketException e)
             {
-                var problem = Sentence.Text(
-                    $"metrics cannot be served at {address.ToString()}: {e.Message}. Free the port, or change metrics in agent.conf");
+                Sentence problem =
+                $"metrics cannot be served at {address.ToString()}: {e.Message}. Free the port, or change metrics in agent.conf";
                 if (_problem is null)
                     LogProblem(_log, problem);
                 _problem = problem;
@@ -117,7 +117,7 @@ public sealed partial class MetricsServer : IAsyncDisposable
     private static partial void LogListening(ILogger log, IPEndPoint address);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
-    private static partial void LogProblem(ILogger log, string problem);
+    private static partial void LogProblem(ILogger log, Sentence problem);
 
     [LoggerMessage(LogLevel.Error, "A scrape of the metrics failed")]
     private static partial void LogFailed(ILogger log, Exception e);

@@ -25,8 +25,8 @@ public sealed record ProgramCall(params IReadOnlyList<string> Arguments)
 
 /// <summary>How a program ended.</summary>
 /// <param name="ExitCode">Null: it did not end by itself.</param>
-/// <param name="Trouble">Null when it ended by itself; else why there is no exit code.</param>
-public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, string? Trouble = null)
+/// <param name="Trouble">Why there is no exit code, or why its caller counts it as failed.</param>
+public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, Sentence? Trouble = null)
 {
     private const int LongestWord = 400;
 
@@ -44,6 +44,9 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, str
     /// <value>The end of what it said, errors before output, on one line.</value>
     public string Said => Excerpt(string.IsNullOrWhiteSpace(Errors) ? Output : Errors);
 
+    /// <value>Why it failed: its trouble, or else its own words.</value>
+    public Sentence Reason => Trouble ?? Sentence.Verbatim(Said);
+
     /// <summary>
     /// The end of a program's text on one line, without control characters: it goes into logs, terminals and the database.
     /// </summary>
@@ -54,6 +57,6 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, str
         var said = string.Join(' ', plain.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         if (said.Length > LongestWord)
             said = "…" + said[^(char.IsLowSurrogate(said[^LongestWord]) ? LongestWord - 1 : LongestWord)..];
-        return KeyedText.OrVerbatim(said);
+        return said;
     }
 }

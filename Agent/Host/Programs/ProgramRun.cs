@@ -28,7 +28,7 @@ public static class ProgramRun
     {
         ArgumentNullException.ThrowIfNull(call);
         if (Find(call.Arguments[0]) is not { } program)
-            return new ProgramEnd(null, "", "", Sentence.Text($"there is no program {call.Arguments[0]} on this node")) { Missing = true };
+            return new ProgramEnd(null, "", "", $"there is no program {call.Arguments[0]} on this node") { Missing = true };
         try
         {
             ProcessSignal.KeepBrokenPipeFromChildren();
@@ -41,7 +41,9 @@ public static class ProgramRun
             var ended = process.WaitForExit(longest) && !cancellation.IsCancellationRequested;
             if (!ended)
                 End(process);
-            var trouble = ended ? null : cancellation.IsCancellationRequested ? Sentence.Text($"was killed before it finished") : Sentence.Text($"took longer than {longest.TotalMilliseconds:0} ms and was killed");
+            var trouble = ended ? null
+                : cancellation.IsCancellationRequested ? (Sentence)$"was killed before it finished"
+                : $"took longer than {longest.TotalMilliseconds:0} ms and was killed";
             var lastWords = call.LeavesDaemon || !ended ? LastWordsOfDaemons : LastWords;
             var end = new ProgramEnd(ended ? process.ExitCode : null, output.Take(lastWords), errors.Take(lastWords), trouble)
             {
@@ -58,7 +60,7 @@ public static class ProgramRun
         }
         catch (Win32Exception e)
         {
-            return new ProgramEnd(null, "", "", Sentence.Text($"cannot be run: {e.Message}"));
+            return new ProgramEnd(null, "", "", $"cannot be run: {e.Message}");
         }
     }
 

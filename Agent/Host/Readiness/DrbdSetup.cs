@@ -35,7 +35,7 @@ internal static partial class DrbdSetup
     private static PreflightFinding Of(ReplicatedDisk disk) => WatchedDisk.ReaderOf(disk).Admin("dump") switch
     {
         { Ok: true } end => Judge(disk.Name, disk.Group, end.Output, DrbdReader.Version),
-        var end => Finding("bad", $"drbdadm cannot read the resource {disk.Name}: {end.Trouble ?? end.Said}"),
+        var end => Finding("bad", $"drbdadm cannot read the resource {disk.Name}: {end.Reason}"),
     };
 
     private static PreflightFinding Finding(string grade, Sentence detail) => new(PreflightCheck.Drbd, grade, Sentence.Text(detail));

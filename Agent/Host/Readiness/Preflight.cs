@@ -24,8 +24,8 @@ public static class Preflight
         {
             findings.Add(machine.HasIpvs
                 ? Good(PreflightCheck.Modules, $"ip_vs is available")
-                : machine.SimulatesIpvs ? new(PreflightCheck.Modules, "warn", IpvsSupport.Simulated)
-                : new(PreflightCheck.Modules, "bad", IpvsSupport.Missing));
+                : machine.SimulatesIpvs ? Warn(PreflightCheck.Modules, IpvsSupport.Simulated)
+                : new(PreflightCheck.Modules, "bad", Sentence.Text(IpvsSupport.Missing)));
         }
 
         findings.Add(machine.Rivals.Count == 0

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources;
 
@@ -10,7 +11,7 @@ internal sealed class MigrationRunner
     private readonly ConcurrentDictionary<string, CancellationTokenSource> _sending = new(StringComparer.Ordinal);
 
     /// <summary>An abort takes effect at once, and not when the work's turn has come. The work answers null, or why it failed.</summary>
-    public Func<string?> Prepare(MigrateGroup order, CancellationToken end)
+    public Func<Sentence?> Prepare(MigrateGroup order, CancellationToken end)
     {
         var migration = new DomainMigration(order.Machine);
         switch (order.Step)

@@ -40,7 +40,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     public Action<string, Resource>? RouteRestored { get; init; }
 
     /// <value>Called before each start; returns why the resource may not start.</value>
-    public Func<string, Resource, string?>? WaitForAccess { get; init; }
+    public Func<string, Resource, Sentence?>? WaitForAccess { get; init; }
 
     /// <value>Called on another thread when a resource that was found running at the agent's start has been stopped.</value>
     public Action<string, Resource>? LeftOverStopped { get; init; }
@@ -69,12 +69,12 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _probes.Cancel(group);
         Of(group).Post(GroupConditions.IsStoredScript(resource) ? () => done(null) : () =>
         {
-            Say(group, resource, GroupState.Starting, "");
+            Say(group, resource, GroupState.Starting);
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
             refusal ??= _probes.TakeFound(group, resource) ? Control(resource).Adopt(_end.Token) : Control(resource).Start(_end.Token);
-            Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal ?? "");
-            done(refusal);
+            Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
+            done(Sentence.TextOrNull(refusal));
             if (refusal is null)
                 Keep(group, resource);
         });
@@ -90,13 +90,13 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _probes.Cancel(group);
         Of(group).Post(() =>
         {
-            Say(group, resource, GroupState.Stopping, "");
+            Say(group, resource, GroupState.Stopping);
             var refusal = Release(resource, control => control.Stop(_end.Token));
             if (refusal is null)
                 Forget(group, resource);
             else
                 Say(group, resource, GroupState.Blocked, refusal);
-            done(refusal);
+            done(Sentence.TextOrNull(refusal));
         });
     }
 
@@ -114,7 +114,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
                 _failures.Note(report with { State = GroupState.Failed, Detail = Sentence.Text($"live migration failed: {refusal}") });
             }
 
-            done(refusal);
+            done(Sentence.TextOrNull(refusal));
         });
     }
 
@@ -177,7 +177,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             Forget(group, resource);
         if (refusal is null && ran)
             LeftOverStopped?.Invoke(group, resource);
-        done(refusal);
+        done(Sentence.TextOrNull(refusal));
     });
 
     public void Dispose()
@@ -212,7 +212,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
             Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail);
             if (monitoring.Well && !runs)
-                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
+                failed(new GroupFailure(group, resource.Name, Sentence.Text(word.Detail)) { NeedsAnotherNode = word.Unreachable });
             MonitorLater(monitoring with { Well = runs, TransitionSince = null });
         });
 
@@ -242,9 +242,9 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     private Worker Of(string group) => _workers.GetOrAdd(group, name => new Worker("group " + name));
 
-    private void Say(string group, Resource resource, GroupState state, string detail)
+    private void Say(string group, Resource resource, GroupState state, Sentence? said = null)
     {
-        var now = time.GetUtcNow();
+        var (now, detail) = (time.GetUtcNow(), Sentence.TextOrNull(said) ?? "");
         var before = _reports.GetValueOrDefault(resource.Name);
         var same = before?.State == state && before.Detail == detail;
         _reports[resource.Name] = new ResourceReport { Resource = resource.Name, Group = group, State = state, Detail = detail, Since = before?.State == state ? before.Since : now, At = now };
@@ -263,12 +263,12 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         Order?.Hold(resource);
     }
 
-    private string? Release(Resource resource, Func<ResourceControl, string?> stop)
+    private Sentence? Release(Resource resource, Func<ResourceControl, Sentence?> stop)
     {
         _kept.TryRemove(resource, out _);
         return Order is null ? Stop() : ShutdownOrder.Release(resource, Stop);
 
-        string? Stop() => GroupConditions.OnlyMonitors(resource) ? null : stop(Control(resource));
+        Sentence? Stop() => GroupConditions.OnlyMonitors(resource) ? null : stop(Control(resource));
     }
 
     private void Forget(string group, Resource resource)

@@ -18,37 +18,37 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     private readonly TimeSpan _stopTimeout = TimeSpan.FromMilliseconds(resource.StopTimeoutMs);
 
     /// <summary>Null when it runs, or why not.</summary>
-    public string? Start(CancellationToken cancellation = default)
+    public Sentence? Start(CancellationToken cancellation = default)
     {
         var until = LeaseClock.Now + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
-        var refusal = kind.Start(TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
-        _hungStart.Remember(kind.StartSurvivors);
-        if (kind.StartDidNothing)
+        var start = kind.Start(TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
+        _hungStart.Remember(start.Survivors);
+        if (start.DidNothing)
             _history.CannotRun(resource.Name);
         else
             _history.MayRun(resource.Name);
-        return refusal ?? Confirm(until, cancellation);
+        return start.Failure ?? Confirm(until, cancellation);
     }
 
     /// <summary>Null when it is stopped for certain. Until its time is over a stop that failed is tried again.</summary>
-    public string? Stop(CancellationToken cancellation)
+    public Sentence? Stop(CancellationToken cancellation)
     {
         for (var until = LeaseClock.Now + _stopTimeout; ; cancellation.WaitHandle.WaitOne(Pause))
         {
             var left = until - LeaseClock.Now;
             var hung = _hungStart.Word(); // it may complete during the stop, which then has to run again
-            var refusal = kind.Stop(left > Pause ? left : Pause, cancellation);
+            var refusal = kind.Stop(left > Pause ? left : Pause, cancellation).Failure;
             var word = hung ?? Ask(TimeSpan.Zero, cancellation);
             if (Proves(word, refusal))
                 return Stopped();
             if (LeaseClock.Now + Pause >= until || cancellation.IsCancellationRequested)
-                return refusal ?? Sentence.Text($"its stop succeeded, but then its status was: {word!.Detail}");
+                return refusal ?? (Sentence)$"its stop succeeded, but then its status was: {word!.Detail}";
         }
     }
 
     /// <summary>As <see cref="Stop"/>, of what may not run at all. A command's stop is run in any case: its monitor may know no more than that it is not well.</summary>
     /// <param name="ran">It answered, and did not say that it was stopped.</param>
-    public string? Clear(out bool ran, CancellationToken cancellation)
+    public Sentence? Clear(out bool ran, CancellationToken cancellation)
     {
         var word = Probe(cancellation);
         ran = word is not null && !IsStopped(word);
@@ -60,7 +60,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         Ask(TimeSpan.Zero, cancellation) is { Condition: ResourceCondition.Running } or { InUse: true };
 
     /// <summary>As <see cref="Start"/>, of what a probe has found. A start program might launch a second daemon.</summary>
-    public string? Adopt(CancellationToken cancellation) =>
+    public Sentence? Adopt(CancellationToken cancellation) =>
         kind.StartsInBackground && Probe(cancellation) is { Condition: ResourceCondition.Running } ? null : Start(cancellation);
 
     /// <summary>Asks once, to find out.</summary>
@@ -85,7 +85,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     }
 
     /// <summary>A stop that came before the daemon has written its PID file would succeed and leave it running.</summary>
-    private string? Confirm(Instant until, CancellationToken cancellation)
+    private Sentence? Confirm(Instant until, CancellationToken cancellation)
     {
         for (var pause = FirstPause; ; pause = pause * 2 < Pause ? pause * 2 : Pause)
         {
@@ -94,11 +94,11 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
             var isFinal = word.CannotRun
                 || (word is { Condition: ResourceCondition.Stopped, InTransition: false } && !kind.StartsInBackground);
             if (isFinal || LeaseClock.Now >= until || cancellation.WaitHandle.WaitOne(pause))
-                return Sentence.Text($"its start succeeded, but then its status was: {word.Detail}");
+                return $"its start succeeded, but then its status was: {word.Detail}";
         }
     }
 
-    private bool Proves(ResourceWord? word, string? refusal) => word switch
+    private bool Proves(ResourceWord? word, Sentence? refusal) => word switch
     {
         null => refusal is null || _history.NeverRan(resource.Name),
         { Condition: ResourceCondition.Unwell } => refusal is null,
@@ -109,7 +109,7 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     private bool IsStopped(ResourceWord? word) =>
         word is { Condition: ResourceCondition.Stopped } || (word is { CannotRun: true } && _history.NeverRan(resource.Name));
 
-    private string? Stopped()
+    private Sentence? Stopped()
     {
         _history.Stopped(resource.Name);
         return null;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -41,14 +42,14 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
             $"--description=ClusterPortal stops {resource.Name} at shutdown",
             $"--property={order}", $"--property=Before={agentUnit}", "true");
         if (!end.Ok)
-            LogUnordered(resource.Name, end.Trouble ?? end.Said);
+            LogUnordered(resource.Name, end.Reason.ToString());
     }
 
     /// <summary>
     /// A unit is released before its stop, whose job would otherwise wait for the agent's own. A virtual machine is released after it,
     /// because the stop needs libvirt.
     /// </summary>
-    public static string? Release(Resource resource, Func<string?> stop)
+    public static Sentence? Release(Resource resource, Func<Sentence?> stop)
     {
         ArgumentNullException.ThrowIfNull(stop);
         if (!resource.Has(ResourceTraits.VirtualMachine))

@@ -16,7 +16,7 @@ public sealed class AgentSettings
 
     private const int MostProblems = 10;
 
-    private readonly List<string> _problems = [];
+    private readonly List<Sentence> _problems = [];
 
     /// <value>Replaces the URL that the node was enrolled at.</value>
     public string? Portal { get; private set; }
@@ -33,7 +33,7 @@ public sealed class AgentSettings
     public IPEndPoint? Metrics { get; private set; }
 
     /// <value>Never quotes a line: it may hold a password.</value>
-    public IReadOnlyList<string> Problems => _problems;
+    public IReadOnlyList<Sentence> Problems => _problems;
 
     /// <param name="file">Null: no settings.</param>
     public static AgentSettings Read(string? file)
@@ -47,12 +47,12 @@ public sealed class AgentSettings
             for (var number = 1; reader.ReadLine() is { } line; number++)
             {
                 if (settings.Take(line.Trim()) is { } problem && settings._problems.Count < MostProblems)
-                    settings._problems.Add(Sentence.Text($"{file}, line {number} is ignored: {problem}"));
+                    settings._problems.Add($"{file}, line {number} is ignored: {problem}");
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
         {
-            settings._problems.Add(Sentence.Text($"{file} cannot be read: {e.Message}"));
+            settings._problems.Add($"{file} cannot be read: {e.Message}");
         }
 
         return settings;

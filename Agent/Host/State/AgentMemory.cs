@@ -186,12 +186,13 @@ public sealed class AgentMemory
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            refusal = Sentence.Text($"it cannot be written: {e.Message}");
+            refusal = $"it cannot be written: {e.Message}";
         }
 
         if (refusal is not null)
         {
-            _events.Emit(EventKind.RevisionRefused, EventSeverity.Error, ("revision", revision.Number.ToString(CultureInfo.InvariantCulture)), ("reason", refusal));
+            _events.Emit(EventKind.RevisionRefused, EventSeverity.Error,
+                ("revision", revision.Number.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(refusal)));
             return false;
         }
 

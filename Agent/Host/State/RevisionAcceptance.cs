@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Host.State;
 /// <summary>Whether a revision may replace the one that is held.</summary>
 /// <param name="Topology">Set when it is accepted.</param>
 /// <param name="Refusal">Why not, for people; null when it is accepted or is the one that is held.</param>
-public readonly record struct RevisionAcceptance(ClusterTopology? Topology, string? Refusal)
+public readonly record struct RevisionAcceptance(ClusterTopology? Topology, Sentence? Refusal)
 {
     /// <summary>Pure: the same arguments, the same answer.</summary>
     /// <param name="held">Null: none yet.</param>
@@ -45,5 +45,5 @@ public readonly record struct RevisionAcceptance(ClusterTopology? Topology, stri
             : null;
     }
 
-    private static RevisionAcceptance Refuse(Sentence reason) => new(null, Sentence.Text(reason));
+    private static RevisionAcceptance Refuse(Sentence reason) => new(null, reason);
 }

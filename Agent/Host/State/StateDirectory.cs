@@ -16,7 +16,7 @@ public sealed class StateDirectory
 
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private readonly List<string> _damage = [];
+    private readonly List<Sentence> _damage = [];
 
     private StateDirectory(string path) => Path = path;
 
@@ -36,7 +36,7 @@ public sealed class StateDirectory
     public string DirectorFile => In("director.json");
 
     /// <summary>What was found damaged so far, in words.</summary>
-    public IReadOnlyList<string> Damage => _damage;
+    public IReadOnlyList<Sentence> Damage => _damage;
 
     private string IdentityFile => In("identity.json");
 
@@ -188,7 +188,7 @@ public sealed class StateDirectory
         catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException or InvalidDataException)
         {
             key.Dispose();
-            _damage.Add(Sentence.Text($"{KeyFile} cannot be read: {e.GetType().Name}"));
+            _damage.Add($"{KeyFile} cannot be read: {e.GetType().Name}");
             return null;
         }
     }

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Storage;
 /// <summary>What became of reading a file.</summary>
 /// <param name="Value">Null when there is none, or it is damaged.</param>
 /// <param name="Damage">What is wrong with the file, in words; null when it is whole or absent.</param>
-public readonly record struct FileReading<T>(T? Value, string? Damage)
+public readonly record struct FileReading<T>(T? Value, Sentence? Damage)
     where T : class;
 
 /// <summary>
@@ -50,9 +50,9 @@ public static class AtomicFile
         {
             var bytes = Read(path);
             if (bytes.Length == 0)
-                return new(null, Sentence.Text($"{path} is empty"));
+                return new(null, $"{path} is empty");
             var value = JsonSerializer.Deserialize(bytes, type);
-            return new(value, value is null ? Sentence.Text($"{path} holds null") : null);
+            return new(value, value is null ? (Sentence)$"{path} holds null" : null);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -60,7 +60,7 @@ public static class AtomicFile
         }
         catch (Exception e) when (e is JsonException or NotSupportedException or IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            return new(null, Sentence.Text($"{path} cannot be read: {FirstSentence(e.Message)}"));
+            return new(null, $"{path} cannot be read: {FirstSentence(e.Message)}");
         }
     }
 

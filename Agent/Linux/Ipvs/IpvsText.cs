@@ -20,19 +20,20 @@ internal static class IpvsText
     };
 
     /// <summary>What the errno means for this operation (net/netfilter/ipvs/ip_vs_ctl.c); null where its name says it all.</summary>
-    public static string? Why(IpvsOperation operation, int errno) => (errno, operation) switch
+    public static Sentence? Why(IpvsOperation operation, int errno) => (errno, operation) switch
     {
-        (Errno.NotPermitted, _) => Sentence.Text($"only root may change the table"),
-        (Errno.Exists, AddService) => Sentence.Text($"the service exists already"),
-        (Errno.Exists, _) => Sentence.Text($"the destination exists already"),
-        (Errno.NoProcess, _) => Sentence.Text($"there is no such service"),
+        (Errno.NotPermitted, _) => $"only root may change the table",
+        (Errno.Exists, AddService) => $"the service exists already",
+        (Errno.Exists, _) => $"the destination exists already",
+        (Errno.NoProcess, _) => $"there is no such service",
         (Errno.NoEntry, AddService { Service: var s }) => Modules(s),
         (Errno.NoEntry, EditService { Service: var s }) => Modules(s),
-        (Errno.NoEntry, _) => Sentence.Text($"there is no such destination"),
-        (Errno.Range, _) => Sentence.Text($"the weight is at most 2147483647 and the lower threshold not above the upper"),
+        (Errno.NoEntry, _) => $"there is no such destination",
+        (Errno.Range, _) => $"the weight is at most 2147483647 and the lower threshold not above the upper",
         (Errno.Invalid, AddDestination { Destination: var d }) => Invalid(operation.ServiceKey, d),
         (Errno.Invalid, EditDestination { Destination: var d }) => Invalid(operation.ServiceKey, d),
-        (Errno.Invalid, AddService or EditService) when operation.ServiceKey.Ipv6 => Sentence.Text($"the netmask of an IPv6 service is a prefix length from 1 to 128"),
+        (Errno.Invalid, AddService or EditService) when operation.ServiceKey.Ipv6 =>
+            $"the netmask of an IPv6 service is a prefix length from 1 to 128",
         _ => null,
     };
 
@@ -42,12 +43,13 @@ internal static class IpvsText
 
     private static string Of(IpvsDestinationKey key) => new IPEndPoint(key.Address, key.Port).ToString();
 
-    private static string Modules(IpvsService service) => service.PersistenceEngine is { } engine
-        ? Sentence.Text($"the kernel has no scheduler {service.Scheduler} or no persistence engine {engine}: is ip_vs_{service.Scheduler} or ip_vs_pe_{engine} missing?")
-        : Sentence.Text($"the kernel has no scheduler {service.Scheduler}: is its module ip_vs_{service.Scheduler} missing?");
+    private static Sentence Modules(IpvsService service) => service.PersistenceEngine is { } engine
+        ? (Sentence)($"the kernel has no scheduler {service.Scheduler} or no persistence engine {engine}: "
+            + $"is ip_vs_{service.Scheduler} or ip_vs_pe_{engine} missing?")
+        : (Sentence)$"the kernel has no scheduler {service.Scheduler}: is its module ip_vs_{service.Scheduler} missing?";
 
-    private static string? Invalid(IpvsServiceKey service, IpvsDestination destination) =>
+    private static Sentence Invalid(IpvsServiceKey service, IpvsDestination destination) =>
         IpvsServiceMessage.IsIpv6(destination.Key.Address) != service.Ipv6
-            ? Sentence.Text($"only a tunnel reaches a real server of the other address family, and not while a sync daemon runs")
-            : Sentence.Text($"the real server's address is not a unicast address");
+            ? (Sentence)$"only a tunnel reaches a real server of the other address family, and not while a sync daemon runs"
+            : (Sentence)$"the real server's address is not a unicast address";
 }

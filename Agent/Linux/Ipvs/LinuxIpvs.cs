@@ -157,7 +157,9 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
     }
 
     private static IpvsRefusal Refusal(IpvsOperation operation, NetlinkAnswer answer) =>
-        new(operation, new KernelException(IpvsText.Of(operation), answer.Errno, answer.Explanation ?? IpvsText.Why(operation, answer.Errno)));
+        new(operation, answer.Explanation is { } explanation
+            ? new KernelException(IpvsText.Of(operation), answer.Errno, explanation)
+            : new KernelException(IpvsText.Of(operation), IpvsText.Why(operation, answer.Errno), answer.Errno));
 
     /// <summary>Kernels before 5.3 pass over the attributes of a tunnel that they do not know: what was written is read again, and said.</summary>
     private IEnumerable<IpvsRefusal> Unknown(IReadOnlyList<IpvsOperation> operations, List<IpvsRefusal> refused)

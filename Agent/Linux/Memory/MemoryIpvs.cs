@@ -62,7 +62,7 @@ public sealed class MemoryIpvs : IIpvs
             {
                 var errno = Apply(operation);
                 if (errno != 0)
-                    refusals.Add(new IpvsRefusal(operation, new KernelException(IpvsText.Of(operation), errno, IpvsText.Why(operation, errno))));
+                    refusals.Add(new IpvsRefusal(operation, new(IpvsText.Of(operation), IpvsText.Why(operation, errno), errno)));
             }
         }
 

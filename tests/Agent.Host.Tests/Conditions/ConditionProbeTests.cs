@@ -31,7 +31,8 @@ public sealed class ConditionProbeTests : IDisposable
     public void A_file_that_never_answers_fails_by_its_timeout()
     {
         Process.Start("mkfifo", [_folder["fifo"]]).WaitForExit();
-        Assert.Equal("no result within 100 ms", Read(new FileCondition { Name = "f", Path = _folder["fifo"], TimeoutMs = 100 }).Detail);
+        Assert.Equal("no result within 100 ms",
+            Read(new FileCondition { Name = "f", Path = _folder["fifo"], TimeoutMs = 100 }).Detail.ToString());
         File.OpenHandle(_folder["fifo"], FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
     }
 
@@ -76,7 +77,7 @@ public sealed class ConditionProbeTests : IDisposable
         Assert.False(Read(script).Passes);
         Assert.True(Read(script with { User = "daemon" }).Passes);
         Assert.False(Read(script with { User = "daemon:bin" }).Passes);
-        Assert.Equal("there is no user no-such-user on this node", Read(script with { User = "no-such-user" }).Detail);
+        Assert.Equal("there is no user no-such-user on this node", Read(script with { User = "no-such-user" }).Detail.ToString());
     }
 
     [Fact]
@@ -85,7 +86,7 @@ public sealed class ConditionProbeTests : IDisposable
         var counter = new RiseAndFall(new InterfaceCondition { Name = "i", Interface = "eth0", Fall = 3, Rise = 2 }, assumed: null);
         var verdicts = string.Concat("+--+---+-++".Select(result =>
         {
-            counter.Take(new Reading(result == '+', ""));
+            counter.Take(new Reading(result == '+', $""));
             return counter.Verdict!.Passes ? '+' : '-';
         }));
         Assert.Equal("++++++----+", verdicts);
@@ -105,7 +106,7 @@ public sealed class ConditionProbeTests : IDisposable
     public void Weights_follow_keepalived(int weight, bool reverse, bool passes, bool rulesOut, int added)
     {
         var report = ConditionEffect.Of("g", new SystemdCondition { Name = "u", Unit = "u", Weight = weight, Reverse = reverse },
-            new Reading(passes, ""));
+            new Reading(passes, $""));
         Assert.Equal((rulesOut, added), (report.RulesOut, report.Weight));
     }
 
@@ -117,7 +118,7 @@ public sealed class ConditionProbeTests : IDisposable
     public void A_file_multiplies_its_weight(int weight, long value, bool rulesOut, int added)
     {
         var report =
-            ConditionEffect.Of("g", new FileCondition { Name = "f", Path = "/f", Weight = weight }, new Reading(value == 0, "", value));
+            ConditionEffect.Of("g", new FileCondition { Name = "f", Path = "/f", Weight = weight }, new Reading(value == 0, $"", value));
         Assert.Equal((rulesOut, added), (report.RulesOut, report.Weight));
     }
 

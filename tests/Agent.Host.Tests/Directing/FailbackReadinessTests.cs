@@ -46,7 +46,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
         var topology = Follow(new HealthCheck { Type = CheckType.Negotiate, Service = "smtp", TimeoutMs = 600_000 }, sync: false);
         Assert.Equal(Checks, Advance());
 
-        var needs = new HostNeeds(_ => [], () => null) { DirectorWaitsFor = _readiness.WaitsFor };
+        var needs = new HostNeeds(_ => [], () => null) { DirectorWaitsFor = g => Sentence.TextOrNull(_readiness.WaitsFor(g)) };
         var report = new NodeReport
         {
             Node = "d1",
@@ -111,7 +111,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
     private string? Advance(int seconds = 0)
     {
         _readiness.Advance(_running, _now += TimeSpan.FromSeconds(seconds));
-        return _readiness.WaitsFor("g");
+        return _readiness.WaitsFor("g")?.ToString();
     }
 
     private ClusterTopology Follow(HealthCheck check, bool sync)

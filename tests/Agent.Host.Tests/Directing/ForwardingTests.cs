@@ -47,7 +47,7 @@ public sealed class ForwardingTests : IDisposable
         Assert.Empty(Keep(plan).Drift);
         Assert.Equal(["192.0.2.1"], Loopback());
         _kernel.Settings.Write(ArpIgnore, "0");
-        Assert.Equal([ArpIgnore + " is 0, expected 1"], Keep(plan).Drift);
+        Assert.Equal([ArpIgnore + " is 0, expected 1"], Keep(plan).Drift.Select(d => d.ToString()));
         Assert.Equal("1", _kernel.Settings.Read(ArpIgnore));
         Keep(ForwardingPlan.Nothing);
         Assert.Empty(Loopback());
@@ -76,7 +76,7 @@ public sealed class ForwardingTests : IDisposable
         Assert.Empty(Keep(plan).Drift);
         Assert.Equal(["192.0.2.1"], Gateways());
         _kernel.Routes.Remove(_kernel.Routes.List()[0]);
-        Assert.Equal(["the default route is missing, expected 0.0.0.0/0 via 192.0.2.1"], Keep(plan).Drift);
+        Assert.Equal(["the default route is missing, expected 0.0.0.0/0 via 192.0.2.1"], Keep(plan).Drift.Select(d => d.ToString()));
         Assert.Equal(["192.0.2.1"], Gateways());
         Keep(ForwardingPlan.Nothing);
         Assert.Equal(had ? [before] : [], _kernel.Routes.List());

@@ -28,7 +28,7 @@ public sealed class MissingIpvsTests : IDisposable
     public async Task A_director_is_unusable_and_reports_no_table_until_the_module_is_loaded()
     {
         await using var director = Start(simulated: null);
-        Assert.Contains("modprobe ip_vs", director.Unusable, StringComparison.Ordinal);
+        Assert.Contains("modprobe ip_vs", director.Unusable?.ToString(), StringComparison.Ordinal);
         Assert.Contains(director.Warnings, w => w.Contains("modprobe ip_vs", StringComparison.Ordinal));
         Assert.Equal(TableKind.None, director.Report.Kind);
         _ipvs.Available = true;

@@ -20,7 +20,7 @@ public sealed class SyncDaemonsTests
         _ipvs.KeepsDaemon = d => d with { MaxLength = Math.Max(d.MaxLength, 1024) };
         var daemons = new SyncDaemons(_ipvs, _owned);
         Assert.Equal([Backup], daemons.Keep([Backup]));
-        Assert.Contains("maxlen=1024", Assert.Single(daemons.Trouble), StringComparison.Ordinal);
+        Assert.Contains("maxlen=1024", Assert.Single(daemons.Trouble).ToString(), StringComparison.Ordinal);
         Assert.Empty(daemons.Keep([Backup]));
         Assert.Equal([Backup with { MaxLength = 1400 }], daemons.Keep([Backup with { MaxLength = 1400 }]));
         Assert.Empty(daemons.Trouble);
@@ -42,6 +42,6 @@ public sealed class SyncDaemonsTests
         var daemons = new SyncDaemons(_ipvs, _owned);
         var master = Backup with { State = IpvsSyncState.Master };
         Assert.Equal([master], daemons.Keep([Backup with { Interface = "eth9" }, master]));
-        Assert.Contains("eth9", Assert.Single(daemons.Trouble), StringComparison.Ordinal);
+        Assert.Contains("eth9", Assert.Single(daemons.Trouble).ToString(), StringComparison.Ordinal);
     }
 }

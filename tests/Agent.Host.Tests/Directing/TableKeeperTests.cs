@@ -44,7 +44,7 @@ public sealed class TableKeeperTests : IDisposable
             var findings = life.Look(_ => policy);
             Assert.Equal(weight, _ipvs.Read().Table.Services[0].Destinations[0].Weight);
             if (policy != TableDrift.Repair || life == keeper)
-                Assert.Equal(shown is null ? [] : [shown], findings.Drift);
+                Assert.Equal(shown is null ? [] : [shown], findings.Drift.Select(d => d.ToString()));
         }
     }
 

@@ -75,13 +75,13 @@ public sealed class FenceDoubtTests : IDisposable
         var alone = Samples.Pair() with { FenceDevices = [left, right] };
         var together = alone with { FenceLevels = [new FenceLevel { Name = "both", Nodes = ["b"], Devices = ["left", "right"] }] };
         var (check, uptime) = (new PlugCheck(_doubts, CancellationToken.None), 0L);
-        string? trouble = null;
+        Sentence? trouble = null;
         Hear(uptime, life: 1);
 
         Assert.False(Believed(together, "off", "on")); // it never said on, as with a wrong plug
         Assert.True(Believed(together, "on", "on"));
         Assert.True(Believed(together, "off", "on"));
-        Assert.EndsWith("Switch the outlet on.", trouble, StringComparison.Ordinal);
+        Assert.EndsWith("Switch the outlet on.", trouble?.ToString(), StringComparison.Ordinal);
         Assert.False(Believed(together, "off", "off"));
         Assert.True(Believed(together, "off", "on"));
         Assert.False(Believed(alone, "off", "on"));

@@ -21,7 +21,7 @@ public sealed class ProgramRunTests : IDisposable
         var child = _folder["child"];
         var end = ProgramRun.Run(new ProgramCall(_folder.Script("stubborn", $"trap '' TERM; sh -c 'trap \"\" TERM; echo $$ > {child}; while :; do sleep 1; done' & while :; do sleep 1; done")), TimeSpan.FromSeconds(2));
         Assert.Null(end.ExitCode);
-        Assert.Contains("took longer than 2000 ms", end.Trouble, StringComparison.Ordinal);
+        Assert.Contains("took longer than 2000 ms", end.Trouble?.ToString(), StringComparison.Ordinal);
         // Where a busy machine did not get as far as the child, there is none to end.
         if (File.Exists(child) && int.TryParse(File.ReadAllText(child), CultureInfo.InvariantCulture, out var process))
             Wait.Until(() => !Directory.Exists($"/proc/{process}") || File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal));

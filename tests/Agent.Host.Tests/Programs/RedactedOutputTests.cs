@@ -23,7 +23,7 @@ public sealed class RedactedOutputTests
     private static readonly Dictionary<string, Func<string, string>> Shown = new()
     {
         ["resource, hook, condition or fence agent"] = output => $"exit status 1: {new ProgramEnd(1, "", output).Said}; in use by 7",
-        ["OCF exit reason"] = output => OcfAgent.Read(new ProgramEnd(1, "", "ocf-exit-reason:" + output)).Detail,
+        ["OCF exit reason"] = output => OcfAgent.Read(new ProgramEnd(1, "", "ocf-exit-reason:" + output)).Detail.ToString(),
         ["health check"] = output => $"unexpected: {CheckOutcome.Readable(output)}",
         ["command check"] = output => CheckOutcome.Readable(new ProgramEnd(1, output, "").Said),
     };

@@ -36,7 +36,7 @@ public sealed class BlockFilesystemTests : IDisposable
     {
         var names = Names();
         Run("mount", "--mkdir", _loop!, _folder["elsewhere"]);
-        Assert.All(names, n => Assert.Equal("mounted on " + _folder["elsewhere"], Control(n).Probe(default)!.Detail));
+        Assert.All(names, n => Assert.Equal("mounted on " + _folder["elsewhere"], Control(n).Probe(default)!.Detail.ToString()));
         Run("mount", "--mkdir", "--move", _folder["elsewhere"], Data);
         Assert.All(names, n => Assert.Equal(ResourceCondition.Running, Control(n).Probe(default)!.Condition));
         Assert.Null(Control(names[0]).Clear(out _, default));
@@ -72,7 +72,7 @@ public sealed class BlockFilesystemTests : IDisposable
     {
         Run("mount", "--mkdir", Image(), Data);
         Run("mkfs.ext4", "-q", _folder["other.img"], "4M");
-        Assert.Contains("is mounted on", Control(_folder["other.img"]).Start(), StringComparison.Ordinal);
+        Assert.Contains("is mounted on", Control(_folder["other.img"]).Start()?.ToString(), StringComparison.Ordinal);
         Assert.Null(Control(_folder["other.img"]).Stop(default));
         Assert.Equal(ResourceCondition.Unknown, Control(_folder["vanished"]).Probe(default)!.Condition);
         Assert.True(IsMounted(Data));

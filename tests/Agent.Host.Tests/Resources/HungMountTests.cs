@@ -28,7 +28,7 @@ public sealed class HungMountTests : IDisposable
 
         Tool.Signal(server, "STOP");
         for (var i = 0; i < 3; i++)
-            Assert.Contains("does not answer", share.Ask(Short, Long, default)!.Detail, StringComparison.Ordinal);
+            Assert.Contains("does not answer", share.Ask(Short, Long, default)!.Detail.ToString(), StringComparison.Ordinal);
         Assert.Equal(ResourceCondition.Running, share.Ask(Short, Long, default)!.Condition);
         var strict = new MountedFilesystem(Declared("lower", "share") with { MustAnswer = true });
         Assert.Equal(ResourceCondition.Unknown, strict.Ask(Short, Long, default)!.Condition);
@@ -51,12 +51,12 @@ public sealed class HungMountTests : IDisposable
         Tool.Signal(server, "STOP");
         try
         {
-            Assert.NotNull(exclusive.Stop(Short, default));
+            Assert.NotNull(exclusive.Stop(Short, default).Failure);
             Assert.True(user.WaitForExit(Long));
             Assert.Equal(ResourceCondition.Running, exclusive.Ask(Long, default, default)!.Condition);
 
             var shared = new MountedFilesystem(Declared("export", "share") with { Exclusive = false });
-            Assert.Null(shared.Stop(TimeSpan.FromSeconds(3), default));
+            Assert.Null(shared.Stop(TimeSpan.FromSeconds(3), default).Failure);
             Assert.Equal(ResourceCondition.Stopped, shared.Ask(Long, default, default)!.Condition);
         }
         finally
@@ -84,7 +84,7 @@ public sealed class HungMountTests : IDisposable
         try
         {
             Assert.NotNull(Control(exclusive).Start());
-            Assert.Contains("hangs in the kernel", Control(exclusive).Stop(default), StringComparison.Ordinal);
+            Assert.Contains("hangs in the kernel", Control(exclusive).Stop(default)?.ToString(), StringComparison.Ordinal);
             Assert.NotNull(Control(shared).Start());
             Wait.Until(() => Control(shared).Stop(default) is null);
         }
@@ -115,7 +115,7 @@ public sealed class HungMountTests : IDisposable
     {
         Directory.CreateDirectory(_folder[source]);
         var filesystem = new MountedFilesystem(Declared(source, directory));
-        Assert.Null(filesystem.Start(Long));
+        Assert.Null(filesystem.Start(Long).Failure);
         _servers.Add(Process.GetProcessById(Assert.Single(Processes("bindfs", directory, at: 2))));
         return (filesystem, _servers[^1]);
     }

@@ -28,7 +28,9 @@ public class KindWordsTests
 
     [Fact]
     public void An_enabled_unit_is_told_of() =>
-        Assert.Contains("systemctl disable", SystemdUnit.Read("ActiveState=active\nSubState=running\nUnitFileState=enabled\n").Detail, StringComparison.Ordinal);
+        Assert.Contains("systemctl disable",
+            SystemdUnit.Read("ActiveState=active\nSubState=running\nUnitFileState=enabled\n").Detail.ToString(),
+            StringComparison.Ordinal);
 
     // LSB Core 5.0, 22.2.
     [Theory]
@@ -61,7 +63,8 @@ public class KindWordsTests
 
     [Fact]
     public void An_OCF_agents_own_reason_is_told() =>
-        Assert.Equal("6 (misconfigured): no such device", OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail);
+        Assert.Equal("6 (misconfigured): no such device",
+            OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail.ToString());
 
     [Fact]
     public void What_is_mounted_is_read_with_its_blanks()

@@ -16,11 +16,11 @@ public sealed class MountedFilesystemTests : IDisposable
     public void What_is_mounted_is_unmounted_with_what_lies_below_it()
     {
         var (data, below) = (Filesystem("data"), Filesystem("data/below"));
-        Assert.Null(data.Start(Long));
-        Assert.Null(data.Start(Long));
-        Assert.Null(below.Start(Long));
+        Assert.Null(data.Start(Long).Failure);
+        Assert.Null(data.Start(Long).Failure);
+        Assert.Null(below.Start(Long).Failure);
         Assert.Equal(ResourceCondition.Running, data.Ask(Long, default, default)!.Condition);
-        Assert.Null(data.Stop(Long, default));
+        Assert.Null(data.Stop(Long, default).Failure);
         Assert.Equal(ResourceCondition.Stopped, data.Ask(Long, default, default)!.Condition);
         Assert.Equal(ResourceCondition.Stopped, below.Ask(Long, default, default)!.Condition);
     }
@@ -29,7 +29,7 @@ public sealed class MountedFilesystemTests : IDisposable
     public async Task A_copy_in_another_namespace_does_not_hold_back_a_file_system_in_memory()
     {
         var data = Filesystem("data");
-        Assert.Null(data.Start(Long));
+        Assert.Null(data.Start(Long).Failure);
         using var container = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-c", "echo ready; exec cat"])
         {
             UseShellExecute = false,
@@ -38,7 +38,7 @@ public sealed class MountedFilesystemTests : IDisposable
         })!;
         using var untilTheEnd = container.StandardInput;
         Assert.Equal("ready", await container.StandardOutput.ReadLineAsync());
-        Assert.Null(data.Stop(Long, default));
+        Assert.Null(data.Stop(Long, default).Failure);
         Assert.Equal(ResourceCondition.Stopped, data.Ask(Long, default, default)!.Condition);
     }
 
@@ -46,22 +46,22 @@ public sealed class MountedFilesystemTests : IDisposable
     public void A_directory_on_which_something_else_is_mounted_is_refused()
     {
         var first = Filesystem("data");
-        Assert.Null(first.Start(Long));
+        Assert.Null(first.Start(Long).Failure);
         var second = new MountedFilesystem(new FilesystemResource { Name = "other", Device = "other", Directory = _folder["data"], FsType = "tmpfs" });
-        Assert.Contains("is mounted on", second.Start(Long), StringComparison.Ordinal);
-        Assert.Null(first.Stop(Long, default));
+        Assert.Contains("is mounted on", second.Start(Long).Failure?.ToString(), StringComparison.Ordinal);
+        Assert.Null(first.Stop(Long, default).Failure);
     }
 
     [RootFact]
     public void Who_keeps_it_busy_is_named_or_ended()
     {
         var gentle = Filesystem("data", force: false);
-        Assert.Null(gentle.Start(Long));
+        Assert.Null(gentle.Start(Long).Failure);
         using var user = Process.Start(new ProcessStartInfo("sh", ["-c", "trap '' TERM; cd " + _folder["data"] + " && touch here && while :; do sleep 1; done"]))!;
         Wait.Until(() => File.Exists(_folder["data/here"]));
-        Assert.Contains($"sh ({user.Id})", gentle.Stop(Long, default), StringComparison.Ordinal);
+        Assert.Contains($"sh ({user.Id})", gentle.Stop(Long, default).Failure?.ToString(), StringComparison.Ordinal);
         Assert.Equal(ResourceCondition.Running, gentle.Ask(Long, default, default)!.Condition);
-        Assert.Null(Filesystem("data").Stop(Long, default));
+        Assert.Null(Filesystem("data").Stop(Long, default).Failure);
         Assert.True(user.WaitForExit(60_000));
     }
 

@@ -33,7 +33,7 @@ internal static class PrivateMounts
     public static string Run(params string[] call)
     {
         var end = ProgramRun.Run(new ProgramCall(call), TimeSpan.FromMinutes(1));
-        Assert.True(end.Ok, $"{string.Join(' ', call)}: {end.Trouble ?? end.Said}");
+        Assert.True(end.Ok, $"{string.Join(' ', call)}: {end.Reason}");
         return end.Output.Trim();
     }
 

@@ -117,7 +117,7 @@ public sealed class PromotionTests : IDisposable
         Agent("test $1 != promote || touch $OCF_RESKEY_state");
         _copies.Judge = (_, score) => new(score, ["b"]);
 
-        Assert.Contains("they are on b", Control(Role).Start(), StringComparison.Ordinal);
+        Assert.Contains("they are on b", Control(Role).Start()?.ToString(), StringComparison.Ordinal);
         Assert.False(File.Exists(State));
     }
 

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
@@ -11,6 +12,16 @@ public sealed class ResourceControlTests : IDisposable
     private const string Honest = "case $1 in start) touch $0.on;; stop) rm -f $0.on;; status|monitor) test -e $0.on || exit 3;; esac";
     private readonly TemporaryFolder _folder = new();
     private readonly MemoryKernel _kernel = new(TimeProvider.System);
+
+    [Fact]
+    public void A_failed_start_keeps_the_keys_of_its_nested_messages()
+    {
+        var failure = Control(new CommandResource { Name = "gone", Start = ["/no/such/program"], Stop = ["/bin/true"] }).Start()!;
+        Assert.Equal("/no/such/program: there is no program /no/such/program on this node", failure.ToString());
+        var report = new ResourceReport { Resource = "gone", Group = "g", Detail = Sentence.Text(failure) };
+        var expected = ((Sentence)$"there is no program {"x"} on this node").ToKeyed().Key;
+        Assert.Equal(["frame.detail", expected!], Keys(report.KeyedDetail!));
+    }
 
     [Fact]
     public void An_honest_script_runs_and_stops()
@@ -26,18 +37,18 @@ public sealed class ResourceControlTests : IDisposable
     [Fact]
     public void A_script_that_says_started_and_does_not_run_has_not_started() =>
         Assert.Equal("its start succeeded, but then its status was: 3 (not running)",
-            Lsb("test $1 != status || exit 3", startTimeout: 3_000).Start());
+            Lsb("test $1 != status || exit 3", startTimeout: 3_000).Start()?.ToString());
 
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
     public void A_daemon_that_shows_in_its_status_only_later_has_started(int meanwhile) => Assert.Null(
         Lsb($"case $1 in start) : > $0.calls;; status) echo >> $0.calls; test $(wc -l < $0.calls) -gt 3 || exit {meanwhile};; esac")
-            .Start());
+            .Start()?.ToString());
 
     [Fact]
     public void A_script_that_says_stopped_and_still_runs_has_not_stopped() =>
-        Assert.Equal("its stop succeeded, but then its status was: 0 (running)", Lsb("exit 0").Stop(default));
+        Assert.Equal("its stop succeeded, but then its status was: 0 (running)", Lsb("exit 0").Stop(default)?.ToString());
 
     [Fact]
     public void A_stop_that_failed_and_left_nothing_running_is_a_stop() => Assert.Null(Lsb("test $1 != status || exit 3; exit 1").Stop(default));
@@ -50,14 +61,14 @@ public sealed class ResourceControlTests : IDisposable
     public void A_status_that_hangs_proves_nothing()
     {
         var refusal = Lsb("test $1 != status || sleep 300", monitorTimeout: 500).Stop(default);
-        Assert.Contains("took longer than 500 ms", refusal, StringComparison.Ordinal);
+        Assert.Contains("took longer than 500 ms", refusal?.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_stop_that_took_too_long_is_no_stop()
     {
         var refusal = Lsb("test $1 != stop || sleep 300", stopTimeout: 1_000).Stop(default);
-        Assert.Contains("took longer than", refusal, StringComparison.Ordinal);
+        Assert.Contains("took longer than", refusal?.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,7 +76,7 @@ public sealed class ResourceControlTests : IDisposable
     {
         var script = _folder.Script("service", "test $1 != monitor || sleep 300");
         var command = Control(new CommandResource { Name = "c", Start = [script, "start"], Stop = [script, "stop"], Monitor = [script, "monitor"], StopTimeoutMs = 1_000, MonitorTimeoutMs = 500 });
-        Assert.Contains("took longer than 500 ms", command.Stop(default), StringComparison.Ordinal);
+        Assert.Contains("took longer than 500 ms", command.Stop(default)?.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,7 +124,7 @@ public sealed class ResourceControlTests : IDisposable
     {
         var resource = new OcfResource { Name = "dummy", Type = "Dummy", Parameters = new Dictionary<string, string> { ["state"] = _folder["state"] } };
         var dummy = new ResourceControl(resource, ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3))!);
-        Assert.StartsWith("7 (not running)", dummy.Ask(default)!.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("7 (not running)", dummy.Ask(default)!.Detail.ToString(), StringComparison.Ordinal);
         Assert.Null(dummy.Start());
         Assert.True(File.Exists(_folder["state"]));
         Assert.Null(dummy.Stop(default));
@@ -125,6 +136,9 @@ public sealed class ResourceControlTests : IDisposable
         _folder.Dispose();
         _kernel.Dispose();
     }
+
+    private static IEnumerable<string> Keys(KeyedMessage message) =>
+        (message.Args ?? []).SelectMany(Keys).Prepend(message.Key).OfType<string>();
 
     private ResourceControl Lsb(string text, int stopTimeout = 1_000, int monitorTimeout = 60_000, int startTimeout = 60_000) =>
         Control(new LsbResource { Name = "s", Script = _folder.Script("script", text), StartTimeoutMs = startTimeout, StopTimeoutMs = stopTimeout, MonitorTimeoutMs = monitorTimeout });

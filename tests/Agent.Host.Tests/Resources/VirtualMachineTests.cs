@@ -20,7 +20,7 @@ public sealed class VirtualMachineTests : IDisposable
         Hypervisor();
         Assert.Equal(ResourceCondition.Stopped, Ask("guest"));
         Assert.Equal(ResourceCondition.Stopped, Ask(Uuid));
-        Assert.Null(Machine("guest").Stop(Long, default));
+        Assert.Null(Machine("guest").Stop(Long, default).Failure);
         foreach (var (state, expected) in new[]
         {
             (Running, ResourceCondition.Running), (Paused, ResourceCondition.Running),
@@ -37,13 +37,13 @@ public sealed class VirtualMachineTests : IDisposable
     {
         Hypervisor(Running); // it gets the ID 1
         Assert.Equal(ResourceCondition.Stopped, Ask("1"));
-        Assert.Equal("the hypervisor has no such domain", Machine("1").Start(Long));
+        Assert.Equal("the hypervisor has no such domain", Machine("1").Start(Long).Failure?.ToString());
 
         var numbered = Xml($"<test:runstate>{ShutOff}</test:runstate><uuid>{Guid.NewGuid()}</uuid>")
             .Replace("<name>guest", "<name>1", StringComparison.Ordinal);
         File.WriteAllText(_folder["node.xml"], $"<node>{Xml("")}{numbered}</node>");
-        Assert.Equal("shut off", Machine("1").Ask(Long, default, default)!.Detail);
-        Assert.Null(Machine("1").Start(Long));
+        Assert.Equal("shut off", Machine("1").Ask(Long, default, default)!.Detail.ToString());
+        Assert.Null(Machine("1").Start(Long).Failure);
     }
 
     [FoundFact(Virsh)]
@@ -59,12 +59,12 @@ public sealed class VirtualMachineTests : IDisposable
         foreach (var defined in new int?[] { null, ShutOff })
         {
             Hypervisor(defined);
-            Assert.Null(Machine(Config("")).Start(Long));
-            Assert.Null(Machine(Config($"<uuid>{Uuid}</uuid>")).Start(Long));
+            Assert.Null(Machine(Config("")).Start(Long).Failure);
+            Assert.Null(Machine(Config($"<uuid>{Uuid}</uuid>")).Start(Long).Failure);
         }
 
-        Assert.Null(Machine("guest").Start(Long));
-        Assert.Contains(Uuid, Machine(Config($"<uuid>{Guid.NewGuid()}</uuid>")).Start(Long), StringComparison.Ordinal);
+        Assert.Null(Machine("guest").Start(Long).Failure);
+        Assert.Contains(Uuid, Machine(Config($"<uuid>{Guid.NewGuid()}</uuid>")).Start(Long).Failure?.ToString(), StringComparison.Ordinal);
     }
 
     [FoundFact(Virsh)]
@@ -72,7 +72,7 @@ public sealed class VirtualMachineTests : IDisposable
     {
         Hypervisor(Running);
         var file = Config("");
-        Assert.Null(Machine(file).Start(Long));
+        Assert.Null(Machine(file).Start(Long).Failure);
         File.Delete(file);
         Assert.Equal(ResourceCondition.Running, Ask(file));
     }

@@ -73,6 +73,6 @@ public sealed class RevisionAcceptanceTests : IDisposable
     {
         var judged = RevisionAcceptance.Judge(offered, held, _samples.Identity());
         Assert.Null(judged.Topology);
-        Assert.Contains(word, judged.Refusal, StringComparison.Ordinal);
+        Assert.Contains(word, judged.Refusal?.ToString(), StringComparison.Ordinal);
     }
 }

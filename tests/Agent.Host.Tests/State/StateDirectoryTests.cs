@@ -56,7 +56,7 @@ public sealed class StateDirectoryTests : IDisposable
         Assert.Null(state.ReadRevision());
         Assert.Null(state.ReadCore());
         Assert.Equal(4, state.Damage.Count);
-        Assert.All(state.Damage, d => Assert.Contains(state.Path, d, StringComparison.Ordinal));
+        Assert.All(state.Damage, d => Assert.Contains(state.Path, d.ToString(), StringComparison.Ordinal));
     }
 
     [Fact]

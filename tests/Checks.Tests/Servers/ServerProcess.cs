@@ -65,14 +65,14 @@ public abstract class ServerProcess(string program, int port) : IAsyncLifetime
     {
         var outcome = await AskAsync(check, otherPort, protocol);
         Assert.True(outcome.Ok, $"{outcome.Detail}; it said: {outcome.Said}");
-        Assert.Equal(detail, outcome.Detail);
+        Assert.Equal(detail, outcome.Detail.ToString());
     }
 
     public async Task FailsAsync(HealthCheck check, string detail, int? otherPort = null, IpvsProtocol protocol = IpvsProtocol.Tcp)
     {
         var outcome = await AskAsync(check, otherPort, protocol);
-        Assert.False(outcome.Ok, outcome.Detail);
-        Assert.Contains(detail, outcome.Detail, StringComparison.Ordinal);
+        Assert.False(outcome.Ok, outcome.Detail.ToString());
+        Assert.Contains(detail, outcome.Detail.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>One attempt at this server.</summary>

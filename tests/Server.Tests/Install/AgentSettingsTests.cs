@@ -37,7 +37,7 @@ public sealed class AgentSettingsTests : IDisposable
     {
         File.WriteAllLines(_file, ["# first", line, "watchdog = /dev/watchdog"]);
         var settings = AgentSettings.Read(_file);
-        var problem = Assert.Single(settings.Problems);
+        var problem = Assert.Single(settings.Problems).ToString();
         Assert.StartsWith($"{_file}, line 2 is ignored: ", problem);
         Assert.Contains(remedy, problem);
         Assert.DoesNotContain("secret", problem);

@@ -78,7 +78,7 @@ public sealed class MetricsServerTests
         other.Start();
         await using var server = new MetricsServer(_address, () => ["a 1\n"], TimeProvider.System, NullLogger.Instance);
         await Wait.UntilAsync(() => Task.FromResult(server.Problem is not null), "the problem is reported");
-        Assert.StartsWith($"metrics cannot be served at {_address}: ", server.Problem, StringComparison.Ordinal);
+        Assert.StartsWith($"metrics cannot be served at {_address}: ", server.Problem?.ToString(), StringComparison.Ordinal);
         other.Stop();
         await Wait.UntilAsync(() => Task.FromResult(server.Problem is null), "the problem is gone");
         Assert.Equal("a 1\n", await ScrapeAsync());

@@ -7,7 +7,8 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <param name="Said">What the server said last, made readable.</param>
 /// <param name="CertificateEnds">Null: it showed none.</param>
 /// <param name="Counts">False: this node had nothing left to ask with, which says nothing about the server.</param>
-public readonly record struct CheckOutcome(bool Ok, string Detail, TimeSpan Took, string Said = "", DateTimeOffset? CertificateEnds = null, bool Counts = true)
+public readonly record struct CheckOutcome(
+    bool Ok, Sentence Detail, TimeSpan Took, string Said = "", DateTimeOffset? CertificateEnds = null, bool Counts = true)
 {
     private const int Longest = 200;
 
@@ -18,9 +19,9 @@ public readonly record struct CheckOutcome(bool Ok, string Detail, TimeSpan Took
     public int? Weight { get; init; }
 
     /// <value>Said of thousands of servers, and made once.</value>
-    public static readonly string Connected = Sentence.Text($"connected");
+    public static readonly Sentence Connected = $"connected";
 
-    public static string TooLate(int timeoutMs) => Sentence.Text($"no answer within {timeoutMs} ms");
+    public static Sentence TooLate(int timeoutMs) => $"no answer within {timeoutMs} ms";
 
     /// <summary>Text of a stranger as people may see it: its beginning, on one line, without control characters.</summary>
     public static string Readable(ReadOnlySpan<char> text)

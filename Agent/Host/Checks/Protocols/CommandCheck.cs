@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// </summary>
 internal static class CommandCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var call = new ProgramCall([.. attempt.Check.Command.Select(a => Fill(a, attempt.Target))]);
         // It waits on its thread, which is therefore none of the pool's.
@@ -20,11 +20,13 @@ internal static class CommandCheck
         if (attempt.Check.DynamicWeight is true && end.ExitCode is >= 2 and <= 255 and var code)
         {
             attempt.Weight = code - 2;
-            return Sentence.Text($"exit code {code}: weight {attempt.Weight}");
+            return $"exit code {code}: weight {attempt.Weight}";
         }
 
-        return end.Ok ? Sentence.Text($"exit code 0")
-            : throw new CheckFailedException(end.Trouble is { } trouble ? (Sentence)$"{trouble}" : attempt.Heard.Length > 0 ? (Sentence)$"exit code {end.ExitCode}: {attempt.Heard}" : $"exit code {end.ExitCode}");
+        return end.Ok ? (Sentence)$"exit code 0"
+            : throw new CheckFailedException(end.Trouble is { } trouble ? trouble
+                : attempt.Heard.Length > 0 ? (Sentence)$"exit code {end.ExitCode}: {attempt.Heard}"
+                : $"exit code {end.ExitCode}");
     }
 
     private static string Fill(string argument, CheckTarget target) => argument

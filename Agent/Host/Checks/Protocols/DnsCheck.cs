@@ -12,17 +12,17 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// </summary>
 internal static class DnsCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         if (attempt.Check.RecordType is { } type)
         {
             Succeeded(await AskAsync(attempt, attempt.Check.Request ?? "", (DnsType)CheckServices.RecordTypes[type]));
-            return Sentence.Text($"answered");
+            return $"answered";
         }
         if (attempt.Check.Request is not { Length: > 0 } request)
         {
             await AskAsync(attempt, "", DnsType.Ns);
-            return Sentence.Text($"answered");
+            return $"answered";
         }
         var reply = IPAddress.TryParse(request, out var address)
             ? await AskAsync(attempt, DnsMessage.ReverseName(address), DnsType.Ptr)
@@ -34,7 +34,7 @@ internal static class DnsCheck
             throw new CheckFailedException($"no such record");
         if (!reply.Records.Any(r => attempt.Matches(r)))
             throw Attempt.Mismatch();
-        return reply.Records.Count == 1 ? "1 record" : $"{reply.Records.Count} records";
+        return Sentence.Verbatim(reply.Records.Count == 1 ? "1 record" : $"{reply.Records.Count} records");
     }
 
     private static void Succeeded(DnsReply reply)

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>ftp (RFC 959): signs in, anonymously unless a login is given, and fetches the requested file over a passive connection (EPSV: RFC 2428).</summary>
 internal static class FtpCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var check = attempt.Check;
         await using var server = await Conversation.OpenAsync(attempt);
@@ -19,7 +19,7 @@ internal static class FtpCheck
         if (check.Request is { Length: > 0 } file)
             await FetchAsync(attempt, server, file);
         await server.AskAsync("QUIT", 221);
-        return Sentence.Text(check.Request is { Length: > 0 } ? (Sentence)$"file fetched" : $"signed in");
+        return check.Request is { Length: > 0 } ? (Sentence)$"file fetched" : $"signed in";
     }
 
     private static async Task FetchAsync(Attempt attempt, Conversation server, string file)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Checks.Protocols;
 
@@ -9,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// </summary>
 internal static class HttpCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt, bool tls, bool proxy)
+    public static async Task<Sentence> RunAsync(Attempt attempt, bool tls, bool proxy)
     {
         var method = attempt.Check.Method ?? "GET";
         var page = HttpPage.First(attempt.Target, tls, proxy);
@@ -22,7 +23,7 @@ internal static class HttpCheck
             {
                 if (attempt.Target.Receive is not null)
                     Judge(attempt, method == "HEAD" || head.Status is 204 or 304 ? default : (await BodyAsync(server, head)).Span);
-                return $"http {head.Status}";
+                return Sentence.Verbatim($"http {head.Status}");
             }
 
             if (attempt.Check.Redirects is not > 0 || head is not { Status: 301 or 302 or 303 or 307 or 308, Location: { } location })

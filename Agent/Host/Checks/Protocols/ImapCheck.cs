@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>imap and imaps (RFC 9051): greeting; LOGIN with a login.</summary>
 internal static class ImapCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt, bool tls)
+    public static async Task<Sentence> RunAsync(Attempt attempt, bool tls)
     {
         await using var server = await Conversation.OpenAsync(attempt, tls);
         var greeting = await server.ReadLineAsync();
@@ -15,7 +15,7 @@ internal static class ImapCheck
         if (attempt.Check.Login is { } login)
             await AskAsync(server, "a1", $"LOGIN {Quoted(login)} {Quoted(attempt.Check.Password ?? "")}");
         await AskAsync(server, "a2", "LOGOUT");
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
+        return attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in";
     }
 
     private static async Task AskAsync(Conversation server, string tag, string command)

@@ -18,7 +18,7 @@ internal static class LdapCheck
     private static readonly Asn1Tag SimplePassword = new(TagClass.ContextSpecific, 0);
     private static readonly Asn1Tag Present = new(TagClass.ContextSpecific, 7);
 
-    public static async Task<string> RunAsync(Attempt attempt, bool tls)
+    public static async Task<Sentence> RunAsync(Attempt attempt, bool tls)
     {
         await using var server = await Conversation.OpenAsync(attempt, tls);
         await server.SendAsync(Message(1, BindRequest, bind =>
@@ -36,7 +36,7 @@ internal static class LdapCheck
             found ??= Encoding.UTF8.GetString(answer.ReadSequence(SearchResultEntry).ReadOctetString());
         Expect(answer, SearchResultDone);
         attempt.Match(found ?? throw new CheckFailedException($"no such entry"));
-        return Sentence.Text($"entry found");
+        return $"entry found";
     }
 
     /// <summary>The entry itself and nothing below it, whatever its class, without its attributes.</summary>

@@ -25,7 +25,7 @@ internal static class MySqlCheck
     private const string NativePassword = "mysql_native_password";
     private const string Sha2Password = "caching_sha2_password";
 
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var check = attempt.Check;
         await using var conversation = await Conversation.OpenAsync(attempt);
@@ -38,17 +38,17 @@ internal static class MySqlCheck
         }
         catch (RefusedException e) when (check.Login is null && e.Code == AccessDenied)
         {
-            return Sentence.Text($"answered");
+            return $"answered";
         }
         if (check.Request is not { Length: > 0 } query)
-            return Sentence.Text($"signed in");
+            return $"signed in";
         await server.AskAsync([3, .. Encoding.UTF8.GetBytes(query)]); // COM_QUERY
         var columns = await server.ReadAsync();
         while (columns[0] != Ok && !IsEnd(await server.ReadAsync()))
         {
         }
         return columns[0] != Ok && !IsEnd(await server.ReadAsync())
-            ? Sentence.Text($"row returned")
+            ? (Sentence)$"row returned"
             : throw new CheckFailedException($"no row returned");
     }
 
@@ -155,7 +155,9 @@ internal static class MySqlCheck
             if (body.Length == 0)
                 throw new CheckFailedException($"an empty packet");
             return body[0] == Error && body.Length > 2
-                ? throw new RefusedException($"{body[1] | body[2] << 8}", Encoding.UTF8.GetString(body.AsSpan(body.Length > 9 && body[3] == '#' ? 9 : 3))) // an SQLSTATE may stand before the words
+                ? throw new RefusedException($"{body[1] | body[2] << 8}", Sentence.Verbatim(CheckOutcome.Readable(
+                    // an SQLSTATE may stand before the words
+                    Encoding.UTF8.GetString(body.AsSpan(body.Length > 9 && body[3] == '#' ? 9 : 3)))))
                 : body;
         }
     }

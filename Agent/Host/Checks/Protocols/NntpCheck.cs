@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>nntp (RFC 3977): greeting; AUTHINFO (RFC 4643) with a login; the group that is requested must exist.</summary>
 internal static class NntpCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var check = attempt.Check;
         await using var server = await Conversation.OpenAsync(attempt);
@@ -16,6 +16,6 @@ internal static class NntpCheck
             reply = await server.AskAsync("GROUP " + group, 211);
         attempt.Match(reply.Text);
         await server.AskAsync("QUIT", 205);
-        return Sentence.Text(check.Request is { Length: > 0 } ? (Sentence)$"group found" : $"greeting received");
+        return check.Request is { Length: > 0 } ? (Sentence)$"group found" : $"greeting received";
     }
 }

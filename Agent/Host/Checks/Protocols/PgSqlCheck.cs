@@ -15,7 +15,7 @@ internal static class PgSqlCheck
     private const int SslRequest = 80877103;
     private const string InvalidAuthorization = "28";
 
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var check = attempt.Check;
         await using var server = await Conversation.OpenAsync(attempt);
@@ -34,7 +34,7 @@ internal static class PgSqlCheck
         }
         catch (RefusedException e) when (check.Login is null && e.Code.StartsWith(InvalidAuthorization, StringComparison.Ordinal))
         {
-            return Sentence.Text($"answered");
+            return $"answered";
         }
         var rows = 0;
         if (check.Request is { Length: > 0 } query)
@@ -46,7 +46,7 @@ internal static class PgSqlCheck
                 throw new CheckFailedException($"no row returned");
         }
         await server.SendAsync(Message('X', []));
-        return Sentence.Text(rows > 0 ? (Sentence)$"row returned" : $"signed in");
+        return rows > 0 ? (Sentence)$"row returned" : $"signed in";
     }
 
     /// <summary>Until the server is ready for a query.</summary>
@@ -101,7 +101,7 @@ internal static class PgSqlCheck
     {
         var fields = Encoding.UTF8.GetString(body).Split('\0').Where(f => f.Length > 1).ToLookup(f => f[0], f => f[1..]);
         return new RefusedException(fields['C'].FirstOrDefault() ?? "",
-            fields['M'].FirstOrDefault() ?? Sentence.Text($"not a PostgreSQL response"));
+            fields['M'].FirstOrDefault() is { } text ? Sentence.Verbatim(CheckOutcome.Readable(text)) : $"not a PostgreSQL response");
     }
 
     private static byte[] Message(char? type, byte[] body) => [.. type is { } letter ? [(byte)letter] : Array.Empty<byte>(), .. Number(body.Length + 4), .. body];

@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>pop and pops (RFC 1939): greeting; USER and PASS with a login.</summary>
 internal static class PopCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt, bool tls)
+    public static async Task<Sentence> RunAsync(Attempt attempt, bool tls)
     {
         await using var server = await Conversation.OpenAsync(attempt, tls);
         attempt.Match(await ReplyAsync(server));
@@ -15,7 +15,7 @@ internal static class PopCheck
             await AskAsync(server, "PASS " + attempt.Check.Password);
         }
         await AskAsync(server, "QUIT");
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
+        return attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in";
     }
 
     private static async Task AskAsync(Conversation server, string command)

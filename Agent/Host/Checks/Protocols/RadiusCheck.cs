@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Checks.Protocols;
 
@@ -21,14 +22,14 @@ internal static class RadiusCheck
     private const int HeaderLength = 20;
     private const int AuthenticatorLength = 16;
 
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var secret = Encoding.UTF8.GetBytes(attempt.Check.Secret ?? "");
         var request = Request(attempt.Check.Login, attempt.Check.Password ?? "", secret);
         var answer = await Datagrams.AskAsync(attempt, _ => request, datagram => IsAnswer(datagram.Span, request, secret) ? datagram.ToArray() : null);
         return answer[0] switch
         {
-            AccessAccept => "accepted",
+            AccessAccept => Sentence.Verbatim("accepted"),
             AccessReject => throw new CheckFailedException($"rejected"),
             var code => throw new CheckFailedException($"radius code {code}"),
         };

@@ -9,12 +9,12 @@ internal static class SimpleTcpCheck
 {
     private const int LongestRest = 16 * 1024;
 
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var request = (attempt.Check.Request ?? "").Replace("\\r", "\r", StringComparison.Ordinal).Replace("\\n", "\n", StringComparison.Ordinal);
         if (attempt.Check.Transport is CheckTransport.Udp)
         {
-            var answered = Sentence.Text($"answered");
+            var answered = (Sentence)$"answered";
             return await Datagrams.AskAsync(attempt, _ => Encoding.UTF8.GetBytes(request), reply =>
                 attempt.Matches(reply.Span) ? answered : null);
         }
@@ -26,7 +26,7 @@ internal static class SimpleTcpCheck
         while (await server.ReceiveAsync())
         {
             if (attempt.Matches(server.Unread) || MatchesLine(attempt, server.Unread))
-                return Sentence.Text($"answered");
+                return $"answered";
             // As ldirectord: by line, so that a server that talks without end costs no more than its own time.
             server.SkipLines();
             if (server.Unread.Length > LongestRest)

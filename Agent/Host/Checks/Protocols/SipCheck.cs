@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Checks.Protocols;
@@ -9,7 +10,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>sip (RFC 3261, 11): OPTIONS, over the protocol of the virtual service; the answer must be a success and match.</summary>
 internal static class SipCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         var answer = attempt.Target.Protocol == IpvsProtocol.Udp
             ? await Datagrams.AskAsync(attempt, local => Encoding.UTF8.GetBytes(Request(attempt, "UDP", local)), datagram => Final(Encoding.UTF8.GetString(datagram.Span)))
@@ -18,7 +19,7 @@ internal static class SipCheck
         if (!status.StartsWith("SIP/2.0 2", StringComparison.Ordinal))
             throw new CheckFailedException($"{CheckOutcome.Readable(status)}");
         attempt.Match(answer);
-        return "sip " + status[8..];
+        return Sentence.Verbatim("sip " + status[8..]);
     }
 
     private static async Task<string> OverTcpAsync(Attempt attempt)

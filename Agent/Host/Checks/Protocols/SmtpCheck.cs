@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Host.Checks.Protocols;
 /// <summary>smtp and submission (RFC 5321, 6409): greeting, EHLO; with a login also STARTTLS (RFC 3207), where it is offered, and AUTH PLAIN (RFC 4954).</summary>
 internal static class SmtpCheck
 {
-    public static async Task<string> RunAsync(Attempt attempt)
+    public static async Task<Sentence> RunAsync(Attempt attempt)
     {
         await using var server = await Conversation.OpenAsync(attempt);
         var greeting = await server.ReplyAsync(220);
@@ -22,6 +22,6 @@ internal static class SmtpCheck
         if (attempt.Check.Login is { } login)
             await server.AskAsync("AUTH PLAIN " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0{login}\0{attempt.Check.Password}")), 235);
         await server.AskAsync("QUIT", 221);
-        return Sentence.Text(attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in");
+        return attempt.Check.Login is null ? (Sentence)$"greeting received" : $"signed in";
     }
 }

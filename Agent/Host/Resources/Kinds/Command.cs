@@ -20,6 +20,7 @@ internal static class Command
     {
         0 => ResourceWord.Running($"{0}"),
         3 or 7 => ResourceWord.Stopped($"{end.ExitCode} ({(Sentence)$"not running"})"),
-        _ => new ResourceWord(ResourceCondition.Unwell, $"{end.ExitCode}{(end.Said.Length > 0 ? ": " + end.Said : "")}"),
+        _ => new ResourceWord(ResourceCondition.Unwell,
+            Sentence.Verbatim($"{end.ExitCode}{(end.Said.Length > 0 ? ": " + end.Said : "")}")),
     };
 }

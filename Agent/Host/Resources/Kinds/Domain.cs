@@ -13,6 +13,7 @@ internal sealed class Domain
     public const string MigrationMark = "urn:clusterportal:migration";
 
     private static readonly TimeSpan ShortestCall = TimeSpan.FromMilliseconds(500);
+    private static readonly Sentence NoSuchDomain = $"the hypervisor has no such domain";
 
     private readonly string _hypervisor;
     private readonly Core.Model.Instant _until;
@@ -48,10 +49,10 @@ internal sealed class Domain
         var state = end.Output.Trim();
         return end switch
         {
-            { Missing: true } => new(ResourceWord.NotInstalled($"{end.Trouble}")),
+            { Missing: true } => new(ResourceWord.NotInstalled(end.Reason)),
             { Ok: false } => new(end.ExitCode is not null && IsUnlisted()
-                ? ResourceWord.Stopped($"the hypervisor has no such domain")
-                : ResourceWord.Unknown($"{Refusal(end)}")),
+                ? ResourceWord.Stopped(NoSuchDomain)
+                : ResourceWord.Unknown(Refusal(end)!)),
             _ => state switch
             {
                 "shut off" => new(ResourceWord.Stopped($"{state}")),
@@ -83,7 +84,7 @@ internal sealed class Domain
         var uuid = list.Output.Split('\n').Select(line => line.Split(' ', 2, StringSplitOptions.TrimEntries))
             .FirstOrDefault(columns => columns is [_, var name] && name == Name)?[0];
         return uuid is null
-            ? new ProgramEnd(1, "", Sentence.Text($"the hypervisor has no such domain"))
+            ? new ProgramEnd(1, "", "", NoSuchDomain)
             : Virsh([command, "--domain", uuid, .. options]);
     }
 
@@ -93,8 +94,8 @@ internal sealed class Domain
         _cancellation);
 
     /// <summary>Null for a success.</summary>
-    public static string? Refusal(ProgramEnd end) =>
-        end.Ok ? null : end.Trouble is { } trouble ? Sentence.Text($"{"virsh"}: {trouble}") : end.Said;
+    public static Sentence? Refusal(ProgramEnd end) =>
+        end.Ok ? null : end.ExitCode is null ? (Sentence)$"{"virsh"}: {end.Reason}" : end.Reason;
 
     /// <summary>virsh reports an unknown domain like any other failure, so only a list without it is proof.</summary>
     private bool IsUnlisted()
@@ -109,7 +110,7 @@ internal sealed class Domain
 
     private DomainState Paused() => Do("dumpxml") switch
     {
-        { Ok: false } end => new(ResourceWord.Unknown($"{Refusal(end)}")),
+        { Ok: false } end => new(ResourceWord.Unknown(Refusal(end)!)),
         var end when end.Output.Contains(MigrationMark, StringComparison.Ordinal) =>
             new(ResourceWord.Unknown($"a paused copy is left from an unfinished migration")) { Defunct = true },
         _ => new(ResourceWord.Running($"{"paused"}")),

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
@@ -12,7 +13,7 @@ internal sealed class DomainMigration(VmResource resource)
     private TimeSpan Brief => TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs);
 
     /// <summary>On the source. After a failure the machine keeps running here.</summary>
-    public string? Send(string node, CancellationToken cancellation)
+    public Sentence? Send(string node, CancellationToken cancellation)
     {
         var target = LiveMigration.TargetUri(resource, node);
         var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs),
@@ -30,7 +31,7 @@ internal sealed class DomainMigration(VmResource resource)
     }
 
     /// <summary>On the target, once the source has said that this copy is complete and the only one.</summary>
-    public string? Resume()
+    public Sentence? Resume()
     {
         var domain = new Domain(resource, TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
         var refusal = Domain.Refusal(domain.Do("resume"));
@@ -42,7 +43,7 @@ internal sealed class DomainMigration(VmResource resource)
     }
 
     /// <summary>On the target, after any other end. A copy that stays does no harm, and the next start here destroys it.</summary>
-    public string? Discard(CancellationToken cancellation)
+    public Sentence? Discard(CancellationToken cancellation)
     {
         var domain = new Domain(resource, Brief, cancellation);
         domain = Renamed(domain, cancellation) ?? domain;

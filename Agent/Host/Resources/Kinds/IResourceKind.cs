@@ -6,22 +6,14 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// </summary>
 internal interface IResourceKind
 {
-    /// <value>The last <see cref="Start"/> failed before it could do anything, because this node cannot run the resource.</value>
-    bool StartDidNothing => false;
-
-    /// <value>What was left of the last <see cref="Start"/> after it was killed.</value>
-    IReadOnlyList<string> StartSurvivors => [];
-
     /// <value>Its start program may return before the status shows the daemon.</value>
     bool StartsInBackground => false;
 
-    /// <summary>Null, or why it did not start.</summary>
-    string? Start(TimeSpan longest);
+    ActionResult Start(TimeSpan longest);
 
-    /// <summary>Null, or why it did not stop.</summary>
-    string? Stop(TimeSpan longest, CancellationToken cancellation);
+    ActionResult Stop(TimeSpan longest, CancellationToken cancellation);
 
-    /// <summary>Null when it cannot be asked: then the success of its stop is its word.</summary>
-    /// <param name="interval">How often it is asked; zero: once, to find out.</param>
+    /// <summary>The resource's status. Null if the kind has no status call; a successful stop then counts as proof.</summary>
+    /// <param name="interval">The monitor's interval; zero for a single probe.</param>
     ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation);
 }

@@ -23,7 +23,7 @@ internal sealed class MountDevice
         {
             var end = ProgramRun.Run(new ProgramCall("findfs", source) { Environment = PlainWords.Environment }, longest, cancellation);
             path = end.Ok ? end.Output.TrimEnd('\n') : "";
-            Trouble = end.Trouble is { } trouble ? Sentence.Text($"{"findfs"}: {trouble}") : null;
+            Trouble = end.Trouble is { } trouble ? (Sentence)$"{"findfs"}: {trouble}" : null;
         }
 
         if (path is null)
@@ -37,7 +37,7 @@ internal sealed class MountDevice
     }
 
     /// <value>Why the source could not be looked up.</value>
-    public string? Trouble { get; }
+    public Sentence? Trouble { get; }
 
     /// <value>The source names a device or an image that this node does not have now.</value>
     public bool IsMissing { get; }

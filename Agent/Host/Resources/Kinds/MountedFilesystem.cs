@@ -16,18 +16,16 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
     private readonly string[] _options = resource.Options?.Split(',') ?? [];
     private readonly MountRecord _record = new(resource);
 
-    public IReadOnlyList<string> StartSurvivors { get; private set; } = [];
-
-    public string? Start(TimeSpan longest)
+    public ActionResult Start(TimeSpan longest)
     {
         var mounts = MountTable.Here();
         var directory = DirectoryIn(mounts);
         if (mounts.LastOrDefault(m => m.Directory == directory) is { } there)
         {
             if (there != _record.FindIn(mounts) && !IsOurs(there, Device(longest, default)))
-                return Sentence.Text($"{there.Source} ({there.Type}) is mounted on {directory} already");
+                return ActionResult.Failed($"{there.Source} ({there.Type}) is mounted on {directory} already");
             _record.Keep(there);
-            return null;
+            return ActionResult.Done;
         }
 
         string[] options = resource.Options is { Length: > 0 } given ? ["-o", given] : [];
@@ -35,17 +33,17 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         var end = Run(["mkdir", "-p", directory], longest, default);
         if (end.Ok)
             end = Run(["mount", "-t", resource.FsType, .. options, _source, directory], longest, default);
-        StartSurvivors = end.Survivors;
         // A mount that was ended may still complete in the kernel, so then the directory stays expected.
         if (_record.FindIn(MountTable.Here()) is { } made)
             _record.Keep(made);
         else if (end.ExitCode is not null)
             _record.Forget();
-        return end.Ok ? null : end.Trouble is { } trouble ? Sentence.Text($"{"mount " + directory}: {trouble}") : end.Said;
+        var why = end.Trouble is { } trouble ? (Sentence)$"{"mount " + directory}: {trouble}" : end.Reason;
+        return end.Ok ? ActionResult.Done : ActionResult.Failed(why) with { Survivors = end.Survivors };
     }
 
     /// <summary>From the innermost mount outwards. Who keeps it busy is ended first, as the OCF agent Filesystem does, unless the resource forbids it.</summary>
-    public string? Stop(TimeSpan longest, CancellationToken cancellation)
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation)
     {
         var until = LeaseClock.Now + longest;
         var detachAt = LeaseClock.Now + (longest / 3 < LongestBeforeDetach ? longest / 3 : LongestBeforeDetach);
@@ -66,13 +64,14 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
             if (detaches && Detach(mount, until - LeaseClock.Now, cancellation))
                 continue;
             if (givesUp)
-                return users.Count == 0 ? end.Trouble ?? end.Said : Sentence.Text($"{end.Trouble ?? end.Said}; in use by {string.Join(", ", users.Take(10))}");
+                return ActionResult.Failed(
+                    users.Count == 0 ? end.Reason : $"{end.Reason}; in use by {string.Join(", ", users.Take(10))}");
             signal = Signal.Kill;
             cancellation.WaitHandle.WaitOne(Pause);
         }
 
         _record.Forget();
-        return null;
+        return ActionResult.Done;
     }
 
     /// <summary>Mounted anywhere, by anybody, in any mount namespace: another node must not mount it.</summary>
@@ -97,7 +96,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         }
 
         if (device.Trouble is { } trouble)
-            return ResourceWord.Unknown($"{trouble}");
+            return ResourceWord.Unknown(trouble);
         if (device.IsMissing && top is not null && MountDevice.NumberOf(top) is not null)
             return ResourceWord.Unknown(
                 $"{_source} cannot be found, and {top.Source} on {directory} may be the same disk: unmount it or correct the device");

@@ -9,33 +9,32 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
     /// <summary>Null: the clone is neither configured nor recorded as started here.</summary>
     private readonly PromotableCopy? _copy = copies.Find(role.Of) is { } clone ? new PromotableCopy(clone, around, copies) : null;
 
-    public bool StartDidNothing => _copy is null;
-
     private Sentence NoClone => $"There is no promotable ocf resource named {role.Of}.";
 
-    public string? Start(TimeSpan longest)
+    public ActionResult Start(TimeSpan longest)
     {
         if (_copy is null)
-            return Sentence.Text(NoClone);
+            return ActionResult.Failed(NoClone) with { DidNothing = true };
         if (copies.Rate(role.Of) is { Current.Count: > 0 } rating && !IsPrimary(_copy))
-            return Sentence.Text(rating.Stale(role.Of));
+            return ActionResult.Failed(rating.Stale(role.Of));
         copies.Hold(role.Of, held: true);
-        var refusal = _copy.Change("promote", longest, CancellationToken.None);
-        copies.Doubt(role.Of, refusal is not null && !_copy.ChangeEnded);
-        return refusal;
+        var promotion = _copy.Change("promote", longest, CancellationToken.None);
+        copies.Doubt(role.Of, promotion.Interrupted);
+        // Only the failure: a promotion that could not run does not prove that the copy is secondary.
+        return ActionResult.Of(promotion.Failure);
     }
 
     /// <summary>A failed primary may refuse the demotion. Stopping the copy ends the role too, as its monitor will notice.</summary>
-    public string? Stop(TimeSpan longest, CancellationToken cancellation)
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation)
     {
         if (_copy is null || Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero, cancellation) is
             { Condition: ResourceCondition.Stopped })
-            return null;
+            return ActionResult.Done;
         if (copies.IsInDoubt(role.Of))
             return _copy.Restart(cancellation);
         var failed = _copy.IsFailedPrimary;
-        var refusal = _copy.Change("demote", longest, cancellation);
-        return refusal is not null && failed ? _copy.Stop(longest, cancellation) : refusal;
+        var demotion = _copy.Change("demote", longest, cancellation);
+        return !demotion.Ok && failed ? _copy.Stop(longest, cancellation) : demotion;
     }
 
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)

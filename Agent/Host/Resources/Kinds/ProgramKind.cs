@@ -22,31 +22,22 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
     public bool StartsOnlyIfStopped { get; init; }
 
     /// <value>What the end of a failed start or stop means, if there is more to say than its exit code and output.</value>
-    public Func<ProgramEnd, string>? Explain { get; init; }
+    public Func<ProgramEnd, Sentence>? Explain { get; init; }
 
     public bool StartsInBackground { get; init; } = true;
 
-    public bool StartDidNothing { get; private set; }
-
-    public IReadOnlyList<string> StartSurvivors { get; private set; } = [];
-
-    /// <value>The last start or stop exited without being killed.</value>
-    public bool EndedByItself { get; private set; }
-
-    public string? Start(TimeSpan longest)
+    public ActionResult Start(TimeSpan longest)
     {
         var before = ProbeBeforeStart is { } probe ? Ask(probe, TimeSpan.Zero, CancellationToken.None) : null;
         if (StartsOnlyIfStopped && before is { Condition: ResourceCondition.Running })
-            return null;
+            return ActionResult.Done;
         var couldNotRun = before is { CannotRun: true };
-        var refusal = Run("start", longest, out var end);
-        StartSurvivors = end.Survivors;
+        var result = Run("start", longest, out var end);
         // In both LSB and OCF: invalid arguments, not implemented, no permission, not installed, not configured.
-        StartDidNothing = end.Missing || (couldNotRun && end.ExitCode is >= 2 and <= 6);
-        return refusal;
+        return result with { DidNothing = end.Missing || (couldNotRun && end.ExitCode is >= 2 and <= 6) };
     }
 
-    public string? Stop(TimeSpan longest, CancellationToken cancellation) => Run("stop", longest, out _, cancellation);
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation) => Run("stop", longest, out _, cancellation);
 
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
@@ -55,24 +46,24 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
         var end = ProgramRun.Run(status, longest, cancellation);
         return end switch
         {
-            { Missing: true } => ResourceWord.NotInstalled($"{end.Trouble}"),
+            { Missing: true } => ResourceWord.NotInstalled(end.Reason),
             { ExitCode: null } => ResourceWord.Unknown($"{status}: {WithOutput(end.Trouble!, end)}"),
             _ => read(end),
         };
     }
 
-    private string? Run(string verb, TimeSpan longest, out ProgramEnd end, CancellationToken cancellation = default)
+    private ActionResult Run(string verb, TimeSpan longest, out ProgramEnd end, CancellationToken cancellation = default)
     {
         var program = call(new ProgramTask(verb, longest, TimeSpan.Zero))! with { LeavesDaemon = verb == "start" };
         end = ProgramRun.Run(program, longest, cancellation);
-        EndedByItself = end.ExitCode is >= 0 and < 128;
         if (end.Ok)
-            return null;
-        return end.Trouble is { } trouble
-            ? Sentence.Text($"{program}: {WithOutput(trouble, end)}")
-            : Sentence.Text($"{program} ended with {Explain?.Invoke(end) ?? WithOutput(Sentence.Text($"exit code {end.ExitCode}"), end)}");
+            return ActionResult.Done;
+        var why = end.Trouble is { } trouble
+            ? (Sentence)$"{program}: {WithOutput(trouble, end)}"
+            : $"{program} ended with {Explain?.Invoke(end) ?? WithOutput($"exit code {end.ExitCode}", end)}";
+        return ActionResult.Failed(why) with { Interrupted = end.ExitCode is not (>= 0 and < 128), Survivors = end.Survivors };
     }
 
-    private static string WithOutput(string what, ProgramEnd end) =>
-        end.Said is { Length: > 0 } said ? Sentence.Text($"{what}: {said}") : what;
+    private static Sentence WithOutput(Sentence what, ProgramEnd end) =>
+        end.Said is { Length: > 0 } said ? (Sentence)$"{what}: {said}" : what;
 }

@@ -10,77 +10,72 @@ internal sealed class PromotableCopy(OcfResource clone, KindSurroundings around,
     /// <summary>The exit status of the last monitor action.</summary>
     private int? _status;
 
-    public bool StartDidNothing { get; private set; }
-
     /// <summary>By the last monitor action. 191 is a degraded primary.</summary>
     public bool IsPrimary => _status is 8 or 191;
 
     /// <summary>By the last monitor action: it is primary and has failed.</summary>
     public bool IsFailedPrimary => _status == 9;
 
-    /// <summary>The last <see cref="Change"/> exited by itself, so nothing of it can take effect later.</summary>
-    public bool ChangeEnded { get; private set; }
-
     private TimeSpan ProbeTimeout => TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs);
 
-    public static string Unwritable(string reason) => Sentence.Text($"its promotion score cannot be stored: {reason}");
+    private static Sentence NoScore(string reason) => $"its promotion score cannot be stored: {reason}";
+
+    /// <summary>The error may have come in the middle of the action.</summary>
+    private static ActionResult Unwritable(string reason) => ActionResult.Failed(NoScore(reason)) with { Interrupted = true };
 
     /// <summary>A start demotes, so it is not run below a primary role that the cluster holds. Any other primary is demoted.</summary>
-    public string? Start(TimeSpan longest) => copies.Act(clone.Name, () =>
+    public ActionResult Start(TimeSpan longest) => copies.Act(clone.Name, () =>
     {
         Probe(ProbeTimeout, TimeSpan.Zero, CancellationToken.None);
         if (IsPrimary && copies.IsHeld(clone.Name))
-            return null;
-        if (IsPrimary && Change("demote", longest, CancellationToken.None) is { } refusal)
-            return refusal;
+            return ActionResult.Done;
+        if (IsPrimary && Change("demote", longest, CancellationToken.None).Failure is { } refusal)
+            return ActionResult.Failed(refusal);
         copies.RemoveScore(clone.Name);
-        var agent = Agent(verb => verb);
-        var failure = agent.Start(longest);
-        StartDidNothing = agent.StartDidNothing;
-        return failure;
+        return Agent(verb => verb).Start(longest);
     }, Unwritable);
 
-    public string? Stop(TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
     {
         Probe(ProbeTimeout, TimeSpan.Zero, cancellation);
-        var refusal = IsPrimary ? Change("demote", longest, cancellation) : null;
-        refusal ??= Agent(verb => verb).Stop(longest, cancellation);
+        var result = IsPrimary && Change("demote", longest, cancellation) is { Ok: false } refused
+            ? refused
+            : Agent(verb => verb).Stop(longest, cancellation);
         copies.RemoveScore(clone.Name);
-        return refusal;
+        return result;
     }, Unwritable);
 
     /// <summary>A primary that no group holds is a failure: another node may be promoted beside it.</summary>
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) => copies.Act(clone.Name, () =>
         Probe(longest, interval, cancellation) is var word && interval > TimeSpan.Zero && IsPrimary && !copies.IsHeld(clone.Name)
             ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it")
-            : word, reason => ResourceWord.NotInstalled($"{Unwritable(reason)}"));
+            : word, reason => ResourceWord.NotInstalled(NoScore(reason)));
 
     /// <summary>Ends a promotion that may still be under way. If the start fails, the clone's monitor reports that.</summary>
-    public string? Restart(CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    public ActionResult Restart(CancellationToken cancellation) => copies.Act(clone.Name, () =>
     {
-        if (Stop(TimeSpan.FromMilliseconds(clone.StopTimeoutMs), cancellation) is { } refusal)
-            return refusal;
+        if (Stop(TimeSpan.FromMilliseconds(clone.StopTimeoutMs), cancellation) is { Ok: false } refused)
+            return refused;
         if (Status(ProbeTimeout, TimeSpan.Zero, cancellation) is { Condition: not ResourceCondition.Stopped } word)
-            return word.Detail;
+            return ActionResult.Failed(word.Detail);
         copies.Doubt(clone.Name, inDoubt: false);
         Start(TimeSpan.FromMilliseconds(clone.StartTimeoutMs));
-        return null;
+        return ActionResult.Done;
     }, Unwritable);
 
     /// <summary>The result of the monitor action as it is.</summary>
     public ResourceWord? Status(TimeSpan longest, TimeSpan interval, CancellationToken cancellation) =>
-        copies.Act(clone.Name, () => Probe(longest, interval, cancellation), reason => ResourceWord.NotInstalled($"{Unwritable(reason)}"));
+        copies.Act(clone.Name, () => Probe(longest, interval, cancellation), reason => ResourceWord.NotInstalled(NoScore(reason)));
 
     /// <summary>Runs promote or demote between its two notifications. As in Pacemaker, a failed notification changes nothing.</summary>
-    public string? Change(string action, TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
+    public ActionResult Change(string action, TimeSpan longest, CancellationToken cancellation) => copies.Act(clone.Name, () =>
     {
         Notify("pre", action, cancellation);
         var agent = Agent(_ => action, probes: false);
-        var refusal = action == "promote" ? agent.Start(longest) : agent.Stop(longest, cancellation);
-        ChangeEnded = agent.EndedByItself;
-        if (refusal is null)
+        var result = action == "promote" ? agent.Start(longest) : agent.Stop(longest, cancellation);
+        if (result.Ok)
             Notify("post", action, cancellation);
-        return refusal;
+        return result;
     }, Unwritable);
 
     private ResourceWord? Probe(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)

@@ -19,7 +19,7 @@ public enum ResourceCondition
 
 /// <summary>What a resource's own kind says of it.</summary>
 /// <param name="Detail">In words, e.g. <c>active (running)</c>.</param>
-public sealed record ResourceWord(ResourceCondition Condition, string Detail)
+public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
 {
     /// <value>It cannot be asked here, because a program or a setting is missing. That proves a stop only of what never ran.</value>
     public bool CannotRun { get; private init; }
@@ -35,9 +35,9 @@ public sealed record ResourceWord(ResourceCondition Condition, string Detail)
 
     public static ResourceWord NotInstalled(Sentence detail) => Unknown(detail) with { CannotRun = true };
 
-    public static ResourceWord Running(Sentence detail) => new(ResourceCondition.Running, Sentence.Text(detail));
+    public static ResourceWord Running(Sentence detail) => new(ResourceCondition.Running, detail);
 
-    public static ResourceWord Stopped(Sentence detail) => new(ResourceCondition.Stopped, Sentence.Text(detail));
+    public static ResourceWord Stopped(Sentence detail) => new(ResourceCondition.Stopped, detail);
 
-    public static ResourceWord Unknown(Sentence detail) => new(ResourceCondition.Unknown, Sentence.Text(detail));
+    public static ResourceWord Unknown(Sentence detail) => new(ResourceCondition.Unknown, detail);
 }

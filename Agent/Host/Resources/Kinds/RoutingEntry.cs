@@ -7,19 +7,19 @@ namespace ClusterPortal.Agent.Host.Resources.Kinds;
 /// <summary>What routes and rules share: each is an entry in the kernel that names a routing table.</summary>
 internal abstract class RoutingEntry(long? tableNumber, string? tableName) : IResourceKind
 {
-    public string? Start(TimeSpan longest) => RoutingTables.Number(tableNumber, tableName) is { } table
+    public ActionResult Start(TimeSpan longest) => RoutingTables.Number(tableNumber, tableName) is { } table
         ? Try(() => Add(table))
-        : Sentence.Text($"the routing table {tableName} is not in /etc/iproute2/rt_tables");
+        : ActionResult.Failed($"the routing table {tableName} is not in /etc/iproute2/rt_tables");
 
     // With an unknown table nothing was added, and a failed stop would keep the group from starting elsewhere.
-    public string? Stop(TimeSpan longest, CancellationToken cancellation) =>
-        RoutingTables.Number(tableNumber, tableName) is { } table ? Try(() => Remove(table)) : null;
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation) =>
+        RoutingTables.Number(tableNumber, tableName) is { } table ? Try(() => Remove(table)) : ActionResult.Done;
 
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
         var there = false;
-        return Try(() => there = RoutingTables.Number(tableNumber, tableName) is { } table && Exists(table)) is { } refusal
-            ? ResourceWord.Unknown($"{refusal}")
+        return Try(() => there = RoutingTables.Number(tableNumber, tableName) is { } table && Exists(table)).Failure is { } refusal
+            ? ResourceWord.Unknown(refusal)
             : there ? ResourceWord.Running($"in the table") : ResourceWord.Stopped($"not in the table");
     }
 
@@ -35,16 +35,16 @@ internal abstract class RoutingEntry(long? tableNumber, string? tableName) : IRe
         : IPAddress.TryParse(text, out var host) ? new IPNetwork(host, host.GetAddressBytes().Length * 8)
         : IPNetwork.Parse(text);
 
-    private static string? Try(Action ask)
+    private static ActionResult Try(Action ask)
     {
         try
         {
             ask();
-            return null;
+            return ActionResult.Done;
         }
         catch (KernelException e)
         {
-            return e.Message;
+            return ActionResult.Failed(e.Said);
         }
     }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
@@ -9,30 +10,27 @@ internal sealed class VirtualMachine(VmResource resource) : IResourceKind
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    public bool StartDidNothing { get; private set; }
-
-    public string? Start(TimeSpan longest)
+    public ActionResult Start(TimeSpan longest)
     {
         var domain = new Domain(resource, longest);
         var state = domain.State();
         if (state.Defunct && domain.Do("destroy").Ok)
             state = domain.State();
-        StartDidNothing = state.Word.CannotRun;
         if (state.Word.Condition is ResourceCondition.Unknown)
-            return state.Word.Detail;
+            return ActionResult.Failed(state.Word.Detail) with { DidNothing = state.Word.CannotRun };
         if (state.Word.Condition is ResourceCondition.Running)
         {
             domain.RememberName();
             domain.DropStaleMark(state);
-            return null;
+            return ActionResult.Done;
         }
 
         domain.ForgetName();
-        return Boot(new Domain(resource, domain.Left));
+        return ActionResult.Of(Boot(new Domain(resource, domain.Left)));
     }
 
     /// <summary>The guest shuts itself down; after four fifths of the time it is switched off.</summary>
-    public string? Stop(TimeSpan longest, CancellationToken cancellation)
+    public ActionResult Stop(TimeSpan longest, CancellationToken cancellation)
     {
         var domain = new Domain(resource, longest * 4 / 5, cancellation);
         var (state, asked) = (domain.State(), false);
@@ -45,8 +43,8 @@ internal sealed class VirtualMachine(VmResource resource) : IResourceKind
         }
 
         // With a time of its own: on a slow host nothing may be left, and a guest that is not switched off blocks its group.
-        return state.Word.Condition is ResourceCondition.Stopped ? null
-            : Domain.Refusal(new Domain(resource, TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), cancellation).Do("destroy"));
+        return ActionResult.Of(state.Word.Condition is ResourceCondition.Stopped ? null
+            : Domain.Refusal(new Domain(resource, TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), cancellation).Do("destroy")));
     }
 
     public ResourceWord? Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
@@ -62,7 +60,7 @@ internal sealed class VirtualMachine(VmResource resource) : IResourceKind
         return state.Word;
     }
 
-    private string? Boot(Domain domain)
+    private Sentence? Boot(Domain domain)
     {
         // Memory that was saved on this node no longer fits a disk that another node has used since.
         if (!resource.Config.StartsWith('/'))
