@@ -83,8 +83,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             RecordsComplete = state.NoteStartRecords,
         };
         _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
-        var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
-        _machine = new MachineWatch(node, kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
+        _machine = ComposeMachineWatch(parts);
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
         _conditions = ComposeConditions(parts, copies);
         copies.ScoreChanged = _conditions.LookNow;
@@ -164,6 +163,12 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _relayClient.Dispose();
         Events.Dispose();
         _board.Dispose();
+    }
+
+    private MachineWatch ComposeMachineWatch(DaemonParts parts)
+    {
+        var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
+        return new(parts.Identity.Node, parts.Kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
     }
 
     private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
