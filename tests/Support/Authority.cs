@@ -1,5 +1,4 @@
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -32,9 +31,8 @@ public static class Authority
         File.WriteAllText(Path.Combine(folder, "key.pem"), key.ExportPkcs8PrivateKeyPem());
     }
 
-    // Before anything in this process has looked at the system's trusted authorities, which happens once.
-    [ModuleInitializer]
-    internal static void Trust()
+    /// <summary>Call it from a module initializer: a process reads the system's trusted authorities only once.</summary>
+    public static void Trust()
     {
         var file = Path.Combine(Path.GetTempPath(), $"cpct-{Environment.ProcessId}.pem");
         File.WriteAllText(file, Root.ExportCertificatePem());
