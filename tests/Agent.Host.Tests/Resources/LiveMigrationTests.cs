@@ -48,7 +48,7 @@ public sealed class LiveMigrationTests : IDisposable
         Hosts.PowerOff(1);
         Hosts.Until(() => Hosts.Events(2, EventKind.MigrationFailed).Count == 1, "the migration is not aborted");
         Assert.StartsWith("running", State(2), StringComparison.Ordinal);
-        Assert.Equal(1, Hosts.Events(2, EventKind.GroupStopping).Count);
+        Assert.Single(Hosts.Events(2, EventKind.GroupStopping));
     }
 
     [RootFact]
@@ -67,7 +67,7 @@ public sealed class LiveMigrationTests : IDisposable
         Stall(1);
         Hosts.Ask(1, "online");
         Hosts.Until(() => State(1).StartsWith("paused", StringComparison.Ordinal), "the migration does not begin");
-        Assert.Equal(0, Hosts.Events(2, EventKind.GroupStopping).Count);
+        Assert.Empty(Hosts.Events(2, EventKind.GroupStopping));
         Hosts.PowerOff(2);
         Hosts.Until(() =>
             Hosts.TryReport(1)?.Placement is [{ WaitingFor: "fencing" }] && State(1) == "", "the target does not give up its copy");
