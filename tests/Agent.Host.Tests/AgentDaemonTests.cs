@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;

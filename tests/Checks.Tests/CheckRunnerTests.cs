@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterPortal.Checks.Tests.Servers;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 

@@ -2,7 +2,6 @@ using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using static ClusterPortal.Checks.Tests.Servers.Monitored;
 
 namespace ClusterPortal.Checks.Tests;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Linux;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Contracts;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
-using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Lab.Tests.Pair;
 using Xunit.Abstractions;
 using static ClusterPortal.Lab.Tests.Pair.PairNetwork;

@@ -1,7 +1,6 @@
 using System.Net;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Lab.Tests.Network;
-using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Lab.Tests;

@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterPortal.Lab.Tests.Directing;
-using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 

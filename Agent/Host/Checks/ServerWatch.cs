@@ -189,10 +189,10 @@ internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around
                 _since = now;
             _at = now;
             _last = outcome with
-        {
-            Detail = outcome.Detail.Equals(_last.Detail) ? _last.Detail : outcome.Detail,
-            Said = outcome.Ok ? "" : outcome.Said,
-        };
+            {
+                Detail = outcome.Detail.Equals(_last.Detail) ? _last.Detail : outcome.Detail,
+                Said = outcome.Ok ? "" : outcome.Said,
+            };
         }
         SayCertificate(outcome.CertificateEnds, now);
         if (after.IsUp == before.IsUp && !reweighted)

@@ -36,7 +36,8 @@ public static class TableText
             .Select(s => IpvsCompiler.Compile(s.Service, (_, _) => true) with { Destinations = [] });
         var rows = reading.Table.Services.Concat(missing)
             .Select(s => Service(services, reading, s)
-                with { Refused = [.. refused(s.Service.Key).Select(Sentence.Text)], ReadAt = readAt });
+                with
+            { Refused = [.. refused(s.Service.Key).Select(Sentence.Text)], ReadAt = readAt });
         return new TableReport { Kind = kind, Services = [.. rows] };
     }
 

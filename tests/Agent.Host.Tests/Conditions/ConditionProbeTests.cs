@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Conditions;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 

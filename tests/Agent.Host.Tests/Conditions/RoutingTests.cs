@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Conditions;

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,10 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Conditions;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 
 namespace ClusterPortal.Agent.Host.Tests.CutOver;
 

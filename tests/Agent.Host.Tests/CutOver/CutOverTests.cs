@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;

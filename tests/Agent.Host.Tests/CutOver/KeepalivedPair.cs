@@ -1,7 +1,4 @@
-using System.Diagnostics;
 using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Host.Fencing;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Scheduling;

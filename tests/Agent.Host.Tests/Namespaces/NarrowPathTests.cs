@@ -1,6 +1,4 @@
 using System.Net;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;

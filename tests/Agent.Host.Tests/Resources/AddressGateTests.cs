@@ -3,7 +3,6 @@ using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

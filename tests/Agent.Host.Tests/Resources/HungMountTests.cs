@@ -2,8 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,4 @@
 using ClusterPortal.Agent.Host.Tests.Conditions;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;

@@ -7,7 +7,6 @@ using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Monitoring;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Tests.Namespaces;
 using ClusterPortal.Agent.Host.Tests.Portal;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;

@@ -6,7 +6,6 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 using EventLog = ClusterPortal.Agent.Host.Events.EventLog;

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Benchmarks.Soak;

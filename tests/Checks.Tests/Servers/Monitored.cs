@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Shared.Contracts;

@@ -1,9 +1,4 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;

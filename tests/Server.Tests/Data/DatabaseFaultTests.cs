@@ -1,9 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Net.Sockets;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Shared.Contracts;
 using Npgsql;
 

@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Monitoring;
 using ClusterPortal.Server.Monitoring;
-using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Monitoring;
 

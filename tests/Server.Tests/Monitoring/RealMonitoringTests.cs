@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Monitoring;
-using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Server.Tests.Real;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;

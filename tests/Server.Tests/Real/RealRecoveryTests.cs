@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Tests.Cli;
-using ClusterPortal.Server.Tests.Install;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;

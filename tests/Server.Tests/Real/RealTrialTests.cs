@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;

@@ -1,9 +1,5 @@
-using System.Diagnostics;
 using System.Net;
-using System.Text.Json;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Tests.Support;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Agent.Linux.Memory;
 
 namespace ClusterPortal.Tests.Support;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Tests.Support;
 

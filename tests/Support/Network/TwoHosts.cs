@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Net;
 using System.Net.NetworkInformation;
 
 namespace ClusterPortal.Tests.Support;

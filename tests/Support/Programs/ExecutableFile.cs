@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterPortal.Tests.Support;
 
 public static class ExecutableFile
