@@ -28,6 +28,18 @@ public sealed class FailoverStoriesTests
     }
 
     [Fact]
+    public void A_failure_that_a_dying_node_reports_does_not_hide_its_death()
+    {
+        Runs("lb1", at: 0);
+        Say("lb1", 5_000, EventKind.GroupFailed, ("group", "vip"));
+        Say("lb1", 5_001, EventKind.OrderGiven, ("group", "vip"), ("reason", "stop"), ("cause", OrderCause.ResourceFailed));
+        Say("lb2", 7_000, EventKind.NodeDead, ("peer", "lb1"));
+        Say("lb2", 7_010, EventKind.OrderGiven, ("group", "vip"), ("reason", "start"), ("target", "lb2"), ("cause", OrderCause.NodeLost));
+        Runs("lb2", at: 7_020);
+        Assert.Equal(OrderCause.NodeLost, Tell(20_000)[0].Cause);
+    }
+
+    [Fact]
     public void A_resource_appended_to_a_running_group_is_not_a_move()
     {
         Runs("lb1", at: 0);

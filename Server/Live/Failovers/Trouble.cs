@@ -37,6 +37,10 @@ internal sealed record Trouble(string Cause, int At)
             _ => null,
         };
 
+        // A dying node can still report a failure, such as the loss of a link. The move then waited for its death, not for that.
+        if (history.Take(before).Any(e => e.Is(EventKind.OrderGiven, "group", group) && e.Said("cause") == OrderCause.NodeLost)
+            && Sign(OrderCause.NodeLost) is { } dead)
+            return dead;
         if (Ordered(group, from, before, history) is { } ordered)
             return Sign(ordered.Cause) ?? ordered with { At = Math.Min(ordered.At, left) };
         return Sign(OrderCause.NodeLost) ?? Sign(OrderCause.Standby) ?? Sign(OrderCause.Move) ?? Sign(OrderCause.ResourceFailed)
