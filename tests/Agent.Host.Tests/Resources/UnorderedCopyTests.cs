@@ -10,6 +10,7 @@ public sealed class UnorderedCopyTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly SeparateHosts _hosts = new(3);
+    private ClusterTopology? _topology;
 
     [RootFact]
     public void A_copy_on_a_standby_is_reported_and_adopted_when_the_original_has_vanished()
@@ -20,7 +21,7 @@ public sealed class UnorderedCopyTests : IDisposable
 
         File.WriteAllText(_hosts.Own(2, "on"), "");
         _hosts.Until(() => Faults(2).Contains(NodeWarning.UnorderedCopy), "the copy is not reported");
-        Assert.Equal(GroupState.Started, State(1));
+        Assert.True(State(1) == GroupState.Started, _hosts.Logs());
 
         File.Delete(_hosts.Own(1, "on"));
         _hosts.Until(() => State(2) == GroupState.Started, "the copy is not adopted");
@@ -77,7 +78,10 @@ public sealed class UnorderedCopyTests : IDisposable
             .Where(p => p.Severity > ProblemSeverity.Info && p.Data.ContainsKey("warning")).Select(p => p.Code),
     ];
 
-    private ClusterTopology Topology()
+    /// <summary>Only once: the script must not be written again while an agent runs it.</summary>
+    private ClusterTopology Topology() => _topology ??= Declare();
+
+    private ClusterTopology Declare()
     {
         var script = _folder.Script("service", $"""
             cd {_hosts.Here}
