@@ -97,7 +97,7 @@ build_all() {
 
 static_checks() {
   step "Format, scripts and migrations"
-  dotnet format whitespace ClusterPortal.sln --verify-no-changes --no-restore
+  dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
   shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
   shellcheck build/machines/{boot,qemu-root,client,arm64-init}
   shellcheck build/packaging/{link,install.sh,*/setup,server/clusterportal-server}
@@ -112,7 +112,7 @@ is_chosen() { [[ " ${projects[*]} " == *" $1 "* ]]; } # project
 has_suite() { # project
   case $suite in
     extended | soak) grep -rqsF --include='*.cs' "Trait(\"Suite\", \"$suite\")" "tests/$1" ;;
-    standard) [ "$1" != "$guests" ] ;;
+    standard | all) [ "$1" != "$guests" ] ;;
   esac
 }
 
@@ -146,6 +146,8 @@ run_real() {
   run_lane "${first_lane[@]}" &
   beside=$!
   run_lane "${second[@]}"
+  # This lane is the shorter one. The NativeAOT compiler is also the check that the CLI survives trimming.
+  if ((whole)) && [ "$suite" = all ]; then (renice -n 19 -p "$BASHPID" >/dev/null; package --arch x64 agent cli); fi
   wait "$beside"
 }
 
@@ -166,7 +168,7 @@ prepare_guests() {
 filter_of() { # project
   case $suite in
     standard) say 'Suite!=extended&Suite!=soak' ;;
-    all) if [ "$1" = "$guests" ]; then say Suite=extended; else say 'Suite!=soak'; fi ;; # the others belong to "soak guests"
+    all) say 'Suite!=soak' ;;
     selected) say "FullyQualifiedName~$only" ;;
     *) say "Suite=$suite" ;;
   esac

@@ -6,14 +6,15 @@ namespace ClusterPortal.EndToEnd.Tests;
 /// <summary>Two of the tour's views, that between them have both themes, languages and widths; <c>./portal look</c> shows all of them.</summary>
 [Collection(DemonstrationCollection.Name)] // after the others, not beside them
 [Trait("Retry", "allowed")]
-[Trait("Suite", "extended")]
 public sealed class LookTests
 {
     [Fact]
+    [Trait("Suite", "soak")]
     public Task Every_page_is_whole_and_accessible() => LookAsync(new View(ColorScheme.Light, "en", 1440), Stop.All);
 
     /// <summary>Each page once: what it shows in other states has been seen on the desk.</summary>
     [Fact]
+    [Trait("Suite", "extended")]
     public Task So_it_is_in_the_dark_in_Chinese_and_on_a_phone() => LookAsync(new View(ColorScheme.Dark, "zh-Hans", 390), Stop.All.DistinctBy(stop => stop.Name.Split('-')[0]));
 
     private static async Task LookAsync(View view, IEnumerable<Stop> stops)

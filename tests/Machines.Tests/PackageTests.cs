@@ -16,7 +16,7 @@ public sealed class PackageTests : IDisposable
     private MachineLab Lab => _pair.Lab;
 
     [RootFact]
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     public void The_pair_balances_traffic_through_an_upgrade_a_reboot_and_a_power_cut()
     {
         _pair.WaitForOwner(Master);
