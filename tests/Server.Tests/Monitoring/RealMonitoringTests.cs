@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
@@ -85,6 +86,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         }
 
         // Rules become pending at once, and fire only after a minute or more.
+        await EveryRuleEvaluatesAsync();
         await NoCriticalAlertAsync(_ => true);
         await _cluster.EndPortalAsync("KILL");
         _cluster.KillAgent(3);
@@ -92,8 +94,21 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
         await QueryAsync("ALERTS{alertname=\"ClusterPortalNodeLost\",cluster=\"real\",node=\"c\"}");
         await NoCriticalAlertAsync(labels => (string?)labels["cluster"] == "real");
         await QueryAsync("clusterportal_vip_held");
-        var rules = (await _client.GetFromJsonAsync<JsonNode>($"http://{_prometheus}/api/v1/rules"))!["data"]!["groups"]!.AsArray();
-        Assert.All(rules.SelectMany(g => g!["rules"]!.AsArray()), rule => Assert.Equal("ok", (string?)rule!["health"]));
+        await EveryRuleEvaluatesAsync();
+    }
+
+    /// <summary>A rule whose evaluation fails neither raises nor ends its alerts.</summary>
+    private async Task EveryRuleEvaluatesAsync()
+    {
+        var since = DateTimeOffset.UtcNow;
+        List<JsonNode> rules = [];
+        await Wait.UntilAsync(async () =>
+        {
+            rules = [.. (await GetAsync("rules"))["groups"]!.AsArray().SelectMany(group => group!["rules"]!.AsArray()).OfType<JsonNode>()];
+            return rules.TrueForAll(rule => DateTimeOffset.Parse((string)rule["lastEvaluation"]!, CultureInfo.InvariantCulture) > since);
+        }, "Prometheus evaluates every rule");
+        Assert.NotEmpty(rules);
+        Assert.All(rules, rule => Assert.True((string?)rule["health"] == "ok", $"{rule["name"]}: {rule["lastError"]}"));
     }
 
     private async Task<Child> StartPrometheusAsync()

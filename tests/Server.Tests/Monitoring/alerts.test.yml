@@ -128,6 +128,21 @@ tests:
               summary: Group vip of web runs nowhere
               description: Run "clusterportal-agent status" on a node to see what the group waits for.
 
+  - name: a group is down when one portal exports three nodes that all hear each other
+    interval: 1m
+    input_series:
+      - *portal
+      - { series: 'clusterportal_group_enabled{cluster="web", group="vip"}', values: 1x30 }
+      - { series: 'clusterportal_node_mode{cluster="web", node="b", mode="online"}', values: 1x30 }
+      - { series: 'clusterportal_agent_info{cluster="web", node="c"}', values: 1x30 }
+      - { series: 'clusterportal_peer_up{cluster="web", node="a", peer="c", instance="p1"}', values: 1x30 }
+      - { series: 'clusterportal_peer_up{cluster="web", node="b", peer="c", instance="p1"}', values: 1x30 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="ClusterPortalGroupDown", cluster="web", group="vip"}', value: 1 }
+
   - name: a waiting group is down even while a member is not heard
     interval: 1m
     input_series:

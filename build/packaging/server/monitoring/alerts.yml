@@ -110,7 +110,8 @@ groups:
           unless on (cluster, group) (
             clusterportal_group_enabled unless on (cluster, group) clusterportal_group_waiting
             and on (cluster) (
-              label_replace(clusterportal_peer_up == 1, "node", "$1", "peer", "(.*)") unless on (cluster, node) clusterportal_agent_info
+              label_replace(max by (cluster, peer) (clusterportal_peer_up) == 1, "node", "$1", "peer", "(.*)")
+              unless on (cluster, node) clusterportal_agent_info
             )
           )
         for: 1m
