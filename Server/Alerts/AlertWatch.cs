@@ -53,7 +53,7 @@ public sealed partial class AlertWatch(
         {
             try
             {
-                cluster.Happened(await store.SetAsync(cluster.Head, alert, open, cancellationToken));
+                cluster.Happened(await store.SetAsync(cluster.Head, alert, open, AlertingEvents.IsDue, cancellationToken));
             }
             catch (Npgsql.PostgresException e) when (!Database.IsAway(e))
             {

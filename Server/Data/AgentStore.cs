@@ -98,6 +98,20 @@ public sealed class AgentStore(IDbContextFactory<PortalDb> databases, AuditLog a
         return true;
     }
 
+    /// <summary>An adopted agent keeps its id, and replaces any other agent of its node.</summary>
+    internal static async Task EnrolAdoptedAsync(PortalDb db, AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        await db.Agents.Where(a => a.ClusterId == agent.ClusterId && a.Node == agent.Node && a.RevokedAt == null)
+            .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, now), cancellationToken);
+        await db.Database.ExecuteSqlAsync(
+            $"""
+            INSERT INTO agents (id, cluster_id, node, kind, public_key, enrolled_at)
+            VALUES ({agent.Id}, {agent.ClusterId}, {agent.Node}, {agent.Kind}, {agent.PublicKey}, {now})
+            ON CONFLICT (id) DO UPDATE SET public_key = excluded.public_key, revoked_at = NULL
+            """,
+            cancellationToken);
+    }
+
     /// <summary>One statement decides the race: only one transaction finds the token unused.</summary>
     internal static async Task<bool> UseAsync(
         PortalDb db, EnrollmentTokenRow token, string node, DateTimeOffset now, CancellationToken cancellationToken) =>

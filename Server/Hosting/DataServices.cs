@@ -1,5 +1,4 @@
 using ClusterPortal.Server.Access;
-using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Recovery;
 using Microsoft.AspNetCore.DataProtection;

@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
 using ClusterPortal.Shared.Status;

@@ -32,7 +32,7 @@ public sealed class AdoptionStore(
             return Answers.Not<ClusterHead>(Codes.Refused, AgentStore.TokenGone);
         if (row is null)
             row = await CreateAdoptedAsync(db, held, topology, now, cancellationToken);
-        await EnrolAdoptedAsync(db, agent, now, cancellationToken);
+        await AgentStore.EnrolAdoptedAsync(db, agent, now, cancellationToken);
         await recovery.ReconcileAsync(db, row, held, cancellationToken);
         if (row.TrialBase is not null && await ClusterRecords.IsLeftAsync(db, row.Id, cancellationToken))
             await CompleteTrialAsync(db, row, held, cancellationToken);
@@ -55,19 +55,6 @@ public sealed class AdoptionStore(
         return await db.Clusters.AnyAsync(c => c.Name == name && c.DeletedAt == null, cancellationToken)
             ? (Sentence)$"This portal has a different cluster named \"{name}\". Delete it first; adoption creates the cluster."
             : null;
-    }
-
-    private static async Task EnrolAdoptedAsync(PortalDb db, AgentRecord agent, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        await db.Agents.Where(a => a.ClusterId == agent.ClusterId && a.Node == agent.Node && a.RevokedAt == null)
-            .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, now), cancellationToken);
-        await db.Database.ExecuteSqlAsync(
-            $"""
-            INSERT INTO agents (id, cluster_id, node, kind, public_key, enrolled_at)
-            VALUES ({agent.Id}, {agent.ClusterId}, {agent.Node}, {agent.Kind}, {agent.PublicKey}, {now})
-            ON CONFLICT (id) DO UPDATE SET public_key = excluded.public_key, revoked_at = NULL
-            """,
-            cancellationToken);
     }
 
     private async Task<ClusterRow> CreateAdoptedAsync(

@@ -1,7 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
-using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;

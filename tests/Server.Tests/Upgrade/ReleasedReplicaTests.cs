@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,8 +1,7 @@
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
 
-namespace ClusterPortal.Server.Alerts;
+namespace ClusterPortal.Server.Data;
 
 /// <summary>The queue of alert messages. Each recipient gets its messages in order, from one replica at a time.</summary>
 public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimeProvider time)

@@ -1,10 +1,9 @@
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;
 
-namespace ClusterPortal.Server.Alerts;
+namespace ClusterPortal.Server.Data;
 
 /// <summary>Open alerts. Opening or resolving one stores its event in the same transaction, and that event is what is sent.</summary>
 public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore events, Replica replica, TimeProvider time)
@@ -24,9 +23,10 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
             .AnyAsync(cancellationToken);
     }
 
+    /// <param name="isAlert">See <see cref="EventBatch.IsAlert"/>.</param>
     /// <returns>The event; none if the alert was open or resolved already.</returns>
     public async Task<IReadOnlyList<ClusterEvent>> SetAsync(
-        ClusterHead cluster, ClusterAlert alert, bool open, CancellationToken cancellationToken)
+        ClusterHead cluster, ClusterAlert alert, bool open, Func<NodeEvent, bool> isAlert, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(alert);
@@ -55,7 +55,7 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
                 ? alert.Data
                 : alert.Data.Where(d => d.Key is "reason" or "subject" or "fault").ToDictionary(StringComparer.Ordinal),
         };
-        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [said]) { IsAlert = AlertingEvents.IsDue };
+        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [said]) { IsAlert = isAlert };
         var stored = await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);

@@ -1,6 +1,6 @@
 using Npgsql;
 
-namespace ClusterPortal.Server.Alerts;
+namespace ClusterPortal.Server.Data;
 
 /// <summary>One cluster's alert messages that have not arrived.</summary>
 /// <param name="Retrying">An attempt has failed, and another will follow.</param>
