@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Core;
 
 /// <summary>
 /// Leaving a view. A peer that still receives this node's heartbeats grants until it accepts a view without it, so a takeover would take
-/// two deadtimes. This node therefore stops, and releases its lease. See "Releasing a lease" in docs/protocol.md.
+/// two deadtimes. This node therefore stops, and releases its lease. See "Releasing a lease" in docs/dev/protocol.md.
 /// </summary>
 public sealed partial class ClusterNode
 {

@@ -1,6 +1,10 @@
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
+using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core;
 
@@ -20,19 +24,33 @@ public sealed partial class ClusterNode
         RevisionNumber = Revision,
         Membership = Membership(now),
         Peers = [.. OtherNodes().Select(other => Peer(other, now))],
-        Groups = [.. _groups.Table.All.Select(g => new GroupReport
-        {
-            Group = g.Name,
-            State = g.State,
-            FailCount = g.Failures.Count,
-            FailedResource = g.Failures.Count > 0 ? g.Failures.Resource : null,
-            CopyAdopted = g.Probe.Adopted?.Until > now ? true : null,
-            Error = g.Failures.Error,
-        })],
-        Placement = _coordinator.Report(_connectivity.Agreed),
-        Warnings = _groups.Probes.Warnings(now),
+        Groups = [.. _groups.Table.All.Select(group => GroupStatus.Of(group, _self.Started, now))],
+        Placement = _coordinator.Report(_connectivity.Agreed, now),
+        Warnings =
+        [
+            .. _groups.Probes.Warnings(now), .. GroupStatus.Warnings(_groups.Table), .. LongLeases.Warnings(_cluster, _peers, now),
+        ],
         Counters = _counters.Copy(),
     };
+
+    /// <summary>The declared VIPs that live peers report as starting or started.</summary>
+    public IReadOnlyList<IpResource> VipsOfPeers()
+    {
+        var vips = new List<IpResource>();
+        foreach (var other in _peers.Up)
+        {
+            var last = _peers[other].Last!;
+            foreach (var report in last.Groups)
+            {
+                // The hash does not tell non-exclusive resources apart.
+                if (report.State is GroupState.Starting or GroupState.Started && _cluster.Group(report.Group) is { } group)
+                    vips.AddRange(group.Resources.Take(GroupHash.Covered(report.Hash, group.Resources)).OfType<IpResource>()
+                        .Where(vip => vip.Exclusive || last.Revision >= Revision));
+            }
+        }
+
+        return vips;
+    }
 
     /// <summary>
     /// Logs at once for an installed view, and otherwise after two keepalives: nodes notice a failure one after the other, so partitions

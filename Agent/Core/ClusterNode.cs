@@ -312,6 +312,7 @@ public sealed partial class ClusterNode
         if (_removed.Update(_fencer, _groups.Table))
             Persist(wanted: true);
         _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
+        _groups.Retries.Advance(StartsUntil);
         _coordinator.Advance();
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
         _groups.Migrations.Advance(StartsUntil);
@@ -377,7 +378,7 @@ public sealed partial class ClusterNode
                 || last.Accepted != _views.Accepted || last.Incarnation != _views.Accepted.Id.ProposerIncarnation)
                 return true;
             orders = last.Orders;
-            if (last.Revision == Revision)
+            if (last.Revision == Revision && last.Boot == 0) // later releases name their boot
                 _groups.Orders.RestartUnextended(orders);
         }
 

@@ -55,7 +55,10 @@ public sealed record Link(int Index, string Name, PhysicalAddress HardwareAddres
 public interface IAddresses
 {
     /// <summary>The IPv4 addresses of an interface come in the order in which the kernel considers them as a source.</summary>
-    IReadOnlyList<InterfaceAddress> List();
+    IReadOnlyList<InterfaceAddress> List() => [.. ListWithLifetimes().Select(listed => listed.Address)];
+
+    /// <summary>The same, each with what is left of its lifetime; null: it is permanent.</summary>
+    IReadOnlyList<(InterfaceAddress Address, TimeSpan? Lifetime)> ListWithLifetimes();
 
     /// <summary>The interface whose connected network holds the address, as the routing table says; null when none does.</summary>
     string? InterfaceFor(IPAddress address) => InterfacesFor([address])[0];

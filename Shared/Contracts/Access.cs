@@ -65,5 +65,8 @@ public sealed record AuditEntry(long Id, DateTimeOffset At, string Who, string W
 /// <summary>A row of the revisions page.</summary>
 public sealed record RevisionInfo(long Number, DateTimeOffset At, string By, string Why, string Hash, int Changes)
 {
+    /// <value>Only in the response to the request that saves it: what that stops, restarts or moves, at most 100. Null: nothing.</value>
+    public IReadOnlyList<Impact>? Impacts { get; init; }
+
     public KeyedMessage? KeyedWhy { get => KeyedText.Of(Why); init => Why = KeyedText.Link(Why, value); }
 }

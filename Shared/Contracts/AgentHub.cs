@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>What an agent may call at <c>/hubs/agent</c>. Identity comes from the connection's credentials, never from a message.</summary>
@@ -83,6 +85,9 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
 
     /// <value>For describe-agent: for example <c>ocf:heartbeat:apache</c> or <c>fence_ipmilan</c>.</value>
     public string? Agent { get; init; }
+
+    /// <value>For check-draft.</value>
+    public DraftCheck? Draft { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>
@@ -90,6 +95,10 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
 {
     /// <value>For describe-agent.</value>
     public AgentDescription? Description { get; init; }
+
+    /// <value>For check-draft.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DraftAnswer? Draft { get; init; }
 
     public KeyedMessage? KeyedError { get => KeyedText.Of(Error); init => Error = KeyedText.Link(Error, value); }
 

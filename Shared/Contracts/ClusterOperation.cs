@@ -45,6 +45,9 @@ public sealed record ClusterOperation
 
     public KeyedMessage? KeyedError { get => KeyedText.Of(Error); init => Error = KeyedText.Link(Error, value); }
 
+    /// <value>Only in the response to the request that starts it: what it stops, restarts or moves, at most 100. Null: nothing.</value>
+    public IReadOnlyList<Impact>? Impacts { get; init; }
+
     /// <value>The revision that it made.</value>
     public long? Revision { get; init; }
 
@@ -143,4 +146,15 @@ public static class OperationKind
 /// <summary>An action that an operator asks for.</summary>
 /// <param name="Kind">One of <see cref="OperationKind"/> but apply and drill, which have requests of their own.</param>
 /// <param name="RealServer">address:port.</param>
-public sealed record OperationRequest(string Kind, string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null, string Why = "");
+public sealed record OperationRequest(
+    string Kind, string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null,
+    string Why = "")
+{
+    /// <summary>The code of a plan's warning that the action would be accepted, and then only wait.</summary>
+    public const string Obstructed = "action-obstructed";
+
+    /// <summary>The portal predicts what an action of this kind stops, restarts or moves.</summary>
+    public static bool HasPlan(string kind) => kind is OperationKind.Standby or OperationKind.Online or OperationKind.Maintenance
+        or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain or OperationKind.Move or OperationKind.Restart
+        or OperationKind.Fence;
+}

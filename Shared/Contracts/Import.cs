@@ -121,6 +121,10 @@ public sealed record ValidationProblem(string Pointer, string Code, string Messa
 
     public KeyedMessage? KeyedMessage => Said?.ToKeyed().Bounded();
 
+    /// <value>In a plan: true if the current revision has this warning too; otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Standing { get; init; }
+
     public static ValidationProblem Of(string pointer, string code, Sentence said, string severity = "error")
     {
         ArgumentNullException.ThrowIfNull(said);

@@ -74,6 +74,15 @@ public static class NodeWarning
     /// <summary>(resources, group and advice)</summary>
     public const string CopyAdopted = "copy-adopted";
 
+    /// <summary>(group) It is unmanaged, or the node is in maintenance, so a change of its resources has not been applied.</summary>
+    public const string EditDeferred = "edit-deferred";
+
+    /// <summary>(the time left) Leases from a revision with a longer deadtime have not expired.</summary>
+    public const string LongLease = "long-lease";
+
+    /// <summary>(peer, the time left) A peer that holds such a lease is unresponsive.</summary>
+    public const string FailoverDelayed = "failover-delayed";
+
     /// <summary>(the kernel's words)</summary>
     public const string WatchdogRefused = "watchdog-refused";
 

@@ -1,6 +1,6 @@
 namespace ClusterPortal.Shared.Contracts;
 
-/// <summary>Values of <see cref="ClusterProblem.Code"/>. docs/problems.md describes each.</summary>
+/// <summary>Values of <see cref="ClusterProblem.Code"/>. docs/troubleshooting.md describes each.</summary>
 public static class ProblemCode
 {
     public const string RevisionUnknown = "revision-unknown";
@@ -28,6 +28,7 @@ public static class ProblemCode
     public const string GroupBlocked = "group-blocked";
     public const string GroupTwice = "group-twice";
     public const string GroupFailed = "group-failed";
+    public const string GroupIncomplete = "group-incomplete";
     public const string GroupPinned = "group-pinned";
     public const string CloneIncomplete = "clone-incomplete";
     public const string AddressNowhere = "address-nowhere";

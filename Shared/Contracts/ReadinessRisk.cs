@@ -1,11 +1,13 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A single failure that a cluster would not survive.</summary>
-/// <param name="Failure">node or path.</param>
-/// <param name="Name">The node or heartbeat path that fails.</param>
+/// <param name="Failure">node, path or condition.</param>
+/// <param name="Name">The node, heartbeat path or condition that fails.</param>
 /// <param name="Effect">outage (groups run nowhere), split-brain (groups run twice) or no-real-server (services have none left).</param>
 /// <param name="Affected">The groups; for no-real-server the virtual services.</param>
-/// <param name="Reason">A stable word; docs/readiness.md lists them.</param>
+/// <param name="Reason">A stable word; docs/dashboard.md lists them.</param>
 /// <param name="Message">What would happen, in English.</param>
 /// <param name="Remedy">Why, and what to do about it, in English.</param>
 public sealed record ReadinessRisk(
@@ -13,10 +15,15 @@ public sealed record ReadinessRisk(
 {
     public const string Node = "node";
     public const string Path = "path";
+    public const string Condition = "condition";
 
     public const string Outage = "outage";
     public const string SplitBrain = "split-brain";
     public const string NoRealServer = "no-real-server";
+
+    /// <value>In a plan: true if the cluster has this risk now too; otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Standing { get; init; }
 
     public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
 

@@ -29,6 +29,7 @@ public static class ReportState
             Pings = b.Pings,
             Resources = b.Resources,
             ResourceFailures = b.ResourceFailures,
+            ResourceTimes = b.ResourceTimes,
             Conditions = b.Conditions,
             FenceDevices = b.FenceDevices,
             Warnings = b.Warnings,
@@ -48,6 +49,7 @@ public static class ReportState
         && All(a.Pings, b.Pings, static (x, y) => y == x with { RoundTripMs = y.RoundTripMs })
         && All(a.Resources, b.Resources, static (x, y) => y == x with { At = y.At })
         && All(a.ResourceFailures, b.ResourceFailures)
+        && All(a.ResourceTimes, b.ResourceTimes)
         && All(a.Conditions, b.Conditions)
         && All(a.FenceDevices, b.FenceDevices, static (x, y) => y == x with { At = y.At })
         && All(a.Warnings, b.Warnings)

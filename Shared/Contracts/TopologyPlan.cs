@@ -10,6 +10,19 @@ public sealed record TopologyPlan(IReadOnlyList<ValidationProblem> Problems, IRe
     /// <value>In the order in which nodes would take the change.</value>
     public IReadOnlyList<NodePlan> Nodes { get; init; } = [];
 
+    /// <value>Each VIP, virtual service and resource that would stop, restart or move, the stops first.</value>
+    public IReadOnlyList<Impact> Impacts { get; init; } = [];
+
+    /// <value>How it may interrupt service beyond <see cref="Impacts"/>, in English.</value>
+    public IReadOnlyList<string> Caveats { get; init; } = [];
+
+    public IReadOnlyList<KeyedMessage?>? KeyedCaveats { get => KeyedText.Of(Caveats); init => Caveats = KeyedText.Link(Caveats, value); }
+
+    /// <value>Why the portal would refuse it now although it is valid, in English; null: it would not.</value>
+    public string? Refusal { get; init; }
+
+    public KeyedMessage? KeyedRefusal { get => KeyedText.Of(Refusal); init => Refusal = KeyedText.Link(Refusal, value); }
+
     public IReadOnlyList<PlannedMove> Moves { get; init; } = [];
 
     public IReadOnlyList<HurtConnections> Hurt { get; init; } = [];

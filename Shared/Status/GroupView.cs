@@ -10,7 +10,8 @@ public sealed class GroupView
     {
         (Declared, Enabled, Plan, PlannedBy) = (declared, EnabledResources.Of(declared), plan, plannedBy);
         Reports = [.. reports];
-        Owners = [.. Reports.Where(r => r.Report.State == GroupState.Started).Select(r => r.Node)];
+        Owners = [.. Reports.Where(r => r.Report is { State: GroupState.Started } or { State: GroupState.Starting, RunsUpTo: not null })
+            .Select(r => r.Node)];
         Foremost = Reports.Where(r => r.Report.State != GroupState.Stopped).OrderBy(r => Rank(r.Report.State))
             .Select(r => ((string, GroupReport)?)r).FirstOrDefault();
     }
@@ -29,7 +30,7 @@ public sealed class GroupView
 
     public IReadOnlyList<(string Node, GroupReport Report)> Reports { get; }
 
-    /// <value>The nodes on which it has started.</value>
+    /// <value>The nodes on which it has started, also while resources are appended to it or removed from its end.</value>
     public IReadOnlyList<string> Owners { get; }
 
     /// <value>The report that stands for the group; null if it is stopped everywhere. A failure counts only while nothing runs.</value>
@@ -39,6 +40,9 @@ public sealed class GroupView
     public PlacementReport? Plan { get; }
 
     public string? PlannedBy { get; }
+
+    /// <value>The node to which a move has pinned it; null: none.</value>
+    public string? PinnedTo => Plan?.PinnedTo ?? Plan?.Candidates.FirstOrDefault(c => c is { Verdict: "chosen", Reason: "move" })?.Node;
 
     /// <value>How many nodes could run it now, its owner included; null without a plan.</value>
     public int? EligibleNodes => Plan?.Candidates.Count(c => c.Verdict != "ruled-out");

@@ -18,6 +18,8 @@ public static class PlacementWords
             WaitReasons.Fencing => Sentence.Text($"it may still run on {on}, which is not fenced yet"),
             WaitReasons.Copy => Sentence.Text($"a copy that the cluster did not start runs on {on}"),
             WaitReasons.Watchdog => Sentence.Text($"the watchdog of {on} has not reset it yet"),
+            WaitReasons.LeaseGrants when plan.WaitRemainingMs is { } ms =>
+                Sentence.Text($"the lease of {on} has not expired yet ({ms / 1_000} s left)"),
             WaitReasons.LeaseGrants => Sentence.Text($"the lease of {on} has not expired yet"),
             WaitReasons.Maintenance => Sentence.Text($"{on} is in maintenance"),
             WaitReasons.Reports => Sentence.Text($"{on} has not reported what it runs"),
@@ -80,7 +82,9 @@ public static class PlacementWords
             "confirm-fenced" => $"or check that {node} is powered off, then run: {program} confirm-fenced {node}",
             "stop-copy" => $"stop the copy of {remedy.Group} on {node} by hand; the cluster then goes on by itself",
             "power-on" => $"bring {node} back",
+            "votes" when remedy.Count <= 0 => $"restore the connection to the ping group that decides quorum", // from an older agent
             "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed" : $"{remedy.Count} more votes are needed",
+            "restore-gateway" => $"restore the connection from {node} to the ping group {remedy.Group}, or correct its addresses",
             "online" => throughPortal ? (Sentence)$"run: clusterportal online {node}" : $"run on {node}: clusterportal-agent online",
             "end-maintenance" => $"run: clusterportal end-maintenance {node}",
             "fix-condition" or "fix-host" => $"fix the failing condition on {node}; the group then starts by itself",

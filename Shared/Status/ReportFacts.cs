@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -12,6 +13,14 @@ public static class ReportFacts
     {
         ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.State == GroupState.Started);
+    }
+
+    /// <summary>How many of a running group's resources, counted from the first, are in service.</summary>
+    public static int InService(this GroupReport report, Group declared)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        ArgumentNullException.ThrowIfNull(declared);
+        return Math.Min(declared.Resources.Count, declared.Resources.TakeWhile(resource => resource.Name != report.RunsUpTo).Count() + 1);
     }
 
     /// <summary>The VIPs that are set and open in the VIP filter.</summary>

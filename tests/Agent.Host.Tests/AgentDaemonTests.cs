@@ -115,7 +115,7 @@ public sealed class AgentDaemonTests : IDisposable
     public async Task Each_verb_is_accepted_from_its_senders_and_from_no_other()
     {
         string[] portal = ["standby", "online", "move", "cleanup", "fence", "confirm-fenced", "drill", "run-check", "self-test",
-            AgentDescription.Verb, "cut-over", "restart"];
+            AgentDescription.Verb, DraftCheck.Verb, "cut-over", "restart"];
         string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
             SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over"];
         string[] member = ["report", "cleanup", "confirm-fenced"];
@@ -145,7 +145,8 @@ public sealed class AgentDaemonTests : IDisposable
     private static Group Group(int number) =>
         new() { Name = $"g{number}", Resources = [new IpResource { Name = $"ip{number}", Address = Address(number).ToString(), Interface = $"eth{number}" }] };
 
-    private static IEnumerable<string> Stopped(AgentDaemon daemon) => daemon.Events.Batch(1_000, 1_000_000).Where(e => e.Kind == EventKind.GroupStopping).Select(e => e.Data["group"]);
+    private static IEnumerable<string> Stopped(AgentDaemon daemon) =>
+        daemon.Events.Spooled().Where(e => e.Kind == EventKind.GroupStopping).Select(e => e.Data["group"]);
 
     private StateDirectory State(ClusterTopology? topology = null)
     {

@@ -52,9 +52,10 @@ public sealed class AnnouncerTests
                 kernel.Announcer.Announce("eth0", vip);
                 return true;
             });
-            Assert.True(
-                SpinWait.SpinUntil(() => TwoHosts.Command("ip", $"-n {client} neigh show {vip} dev eth0").Contains("02:99:00:00:00:01", StringComparison.Ordinal), 5000),
-                $"the client did not learn {vip}");
+            Wait.Until(
+                () => TwoHosts.Command("ip", $"-n {client} neigh show {vip} dev eth0")
+                    .Contains("02:99:00:00:00:01", StringComparison.Ordinal),
+                $"the client learns {vip}");
         }
     }
 

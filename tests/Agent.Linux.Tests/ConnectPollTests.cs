@@ -18,8 +18,10 @@ public sealed class ConnectPollTests
         var open = (IPEndPoint)listener.LocalEndPoint!;
         using var poll = new ConnectPoll<string>(2);
         Assert.Equal(0, End(poll, open));
-        listener.Dispose();
-        Assert.Equal(Refused, End(poll, open));
+        // Not the listener's port: a process that another test is starting can hold a closed listener open.
+        using var closed = new Socket(open.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(open.Address, 0));
+        Assert.Equal(Refused, End(poll, (IPEndPoint)closed.LocalEndPoint!));
         Assert.Equal(0, poll.Count);
     }
 

@@ -28,6 +28,7 @@ public sealed partial class AgentProcess
                 RulesOut = condition.Value.RulesOut,
                 Weight = condition.Value.Weight,
             }), .. _machine.PromotionReports],
+            ResourceTimes = _programs.Times.All,
             Warnings = _machine.DiskFails ? [.. report.Warnings, NodeWarning.StateUnwritable] : report.Warnings,
         };
     }

@@ -236,6 +236,8 @@ public sealed partial class AgentProcess
                     _cluster.Trace.Write(_machine.Name, $"        {input}");
                 if (input is RevisionStored revision)
                     _gate.Install(revision.Topology, _machine.Name);
+                if (input is RevisionStored && _cluster.Troubles.MissingInterface is not null)
+                    _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
                 if (input is RevisionStored or GroupResult)
                     _gate.Tidy(_addresses.Set);
                 Step(input);

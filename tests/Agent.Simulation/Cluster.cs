@@ -167,7 +167,8 @@ public sealed class Cluster
         // By the revision that it has read: a newer one may still wait behind the request to stop.
         var topology = process.Cluster.Revisions[(int)process.Core.Revision - 1];
         var maintained = topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
-        var unmanaged = topology.Groups.Where(group => group.Unmanaged == true)
+        var unmanaged = process.Cluster.Revisions.SelectMany(revision => revision.Groups) // an edit of such a group waits
+            .Where(group => topology.Groups.Any(now => now.Name == group.Name && now.Unmanaged == true))
             .SelectMany(group => group.Resources).Select(r => r.Identity);
         var kernel = process.Machine.Kernel;
         if (notStopped is []

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>
-/// The steps of the argument in docs/protocol.md, checked in the moment in which one agent decides. Two owners need a broken rule and bad luck; this needs
+/// The steps of the argument in docs/dev/protocol.md, checked in the moment in which one agent decides. Two owners need a broken rule and bad luck; this needs
 /// the broken rule alone.
 /// </summary>
 internal sealed class DecisionChecker(AgentProcess process)

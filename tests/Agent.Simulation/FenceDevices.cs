@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation;
 
@@ -12,7 +13,7 @@ internal static class FenceDevices
         {
             if (cluster.Troubles.Unfenceable.Contains(node))
             {
-                process.Guarded(() => process.Enqueue(new FenceFailed(node, "the device does not answer")));
+                process.Guarded(() => process.Enqueue(new FenceFailed(node, Sentence.Verbatim("the device does not answer"))));
                 return;
             }
 

@@ -15,15 +15,21 @@ public sealed class GateChecker(Cluster cluster)
 
     private readonly Dictionary<IPAddress, int> _owners = [];
 
+    private readonly Dictionary<IPAddress, int> _opened = [];
+
     public long Openings { get; private set; }
 
     /// <value>Openings of an address that answered on another machine before.</value>
     public long Moves { get; private set; }
 
+    /// <summary>On any machine. Once means that clients have seen no gap, if the address still answers.</summary>
+    public int OpeningsOf(IPAddress address) => _opened.GetValueOrDefault(address);
+
     public void Opened(AgentProcess process, IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(process);
         Openings++;
+        _opened[address] = OpeningsOf(address) + 1;
         cluster.Trace.Add(20, process.Machine.Index, Openings);
         if (_owners.TryGetValue(address, out var last) && last != process.Machine.Index)
             Moves++;

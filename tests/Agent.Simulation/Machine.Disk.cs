@@ -13,7 +13,7 @@ public sealed partial class Machine
 
     public bool IsClone { get; private init; }
 
-    /// <value>Votes, nodes and timing are as they were then. Else docs/operations.md has the core's state deleted after a restore.</value>
+    /// <value>Votes, nodes and timing are as they were then. Else docs/guides/backup.md says to delete the core's state.</value>
     public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestGrant == _disk.LongestGrant
         && _backup.AbsentNodes.SequenceEqual(_disk.AbsentNodes) && _backup.Replicas.SequenceEqual(_disk.Replicas)
         && _backup.Nodes.SequenceEqual(_disk.Nodes, StringComparer.Ordinal)
@@ -36,7 +36,7 @@ public sealed partial class Machine
 
     /// <summary>
     /// Without this disk, those who do not know the agreed votes would be a quorum beside those who do: by earlier votes, or by heads as a new cluster.
-    /// docs/protocol.md assumes that it is not lost then.
+    /// docs/dev/protocol.md assumes that it is not lost then.
     /// </summary>
     public bool IsLastToRemember()
     {

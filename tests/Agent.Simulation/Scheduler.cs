@@ -14,6 +14,9 @@ public sealed class Scheduler
 
     public long Executed { get; private set; }
 
+    /// <value>Called after everything that happens, so that it misses no state however short.</value>
+    public Action? AfterEach { get; set; }
+
     public void At(long time, Action action) =>
         _queue.Enqueue(action, (Math.Max(time, Now) << OrderBits) | (_order++ & ((1 << OrderBits) - 1)));
 
@@ -28,6 +31,7 @@ public sealed class Scheduler
             Now = key >> OrderBits;
             Executed++;
             action();
+            AfterEach?.Invoke();
         }
 
         Now = time;

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>What goes wrong with single resources and fence devices, and how long it takes, as somebody arranged it.</summary>
@@ -12,6 +14,15 @@ public sealed class Troubles
 
     /// <value>What a start or stop takes longer than usual.</value>
     public TimeSpan Takes { get; set; }
+
+    /// <value>By resource: how much longer its start takes, whether it then succeeds or fails.</value>
+    public Dictionary<string, TimeSpan> SlowStarts { get; } = new(StringComparer.Ordinal);
+
+    /// <value>Null: no program's behaviour depends on its declaration.</value>
+    public Func<Resource, ProgramBehaviour>? Behaviour { get; set; }
+
+    /// <value>No machine has an interface of this name.</value>
+    public string? MissingInterface { get; set; }
 
     /// <value>How long a probe takes, by machine; otherwise no time.</value>
     public Dictionary<string, TimeSpan> Probes { get; } = new(StringComparer.Ordinal);
@@ -47,6 +58,7 @@ public sealed class Troubles
         _starts.Clear();
         _stops.Clear();
         _ended.Clear();
+        SlowStarts.Clear();
         Unfenceable.Clear();
         MigrationsFail = false;
     }

@@ -46,7 +46,7 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         _monitor.Follow([.. Enumerable.Range(0, 100).Select(i => Service(server, Connect) with { Name = $"www{i}", RealServers = [Real(server, hanging), Real(server) with { Port = 2001, Check = Connect with { Port = 2000 } }] })]);
         await Wait.UntilAsync(() => _monitor.Reports().Count(r => r.State == CheckState.Up) == 100);
         Assert.Equal(100, _monitor.Reports().Count(r => r.State == CheckState.Unknown));
-        Assert.True(_changes >= 100);
+        await Wait.UntilAsync(() => Volatile.Read(ref _changes) >= 100);
     }
 
     [Fact]
@@ -196,6 +196,6 @@ public sealed class HealthMonitorTests : IAsyncLifetime
     private async Task<IEnumerable<string>> Events(int count)
     {
         await Wait.UntilAsync(() => _events.Pending >= count);
-        return _events.Batch(100, 100_000).Select(e => e.Kind);
+        return _events.Spooled().Select(e => e.Kind);
     }
 }

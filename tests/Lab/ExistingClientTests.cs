@@ -96,7 +96,10 @@ public sealed class ExistingClientTests(ITestOutputHelper output) : IAsyncLifeti
         foreach (var scheduler in (string[])["sh", "mh"])
         {
             Follow(service with { Scheduler = scheduler, SchedulerFlags = [scheduler + "-port"] });
-            Wait.Until(() => Table() is var t && t.Service.Scheduler == scheduler && t.Destinations.Any(d => d.Weight == 0), "r1 is out");
+            Wait.Until(
+                () => Table() is { Destinations.Count: 2 } t && t.Service.Scheduler == scheduler
+                    && t.Destinations.All(d => (d.Weight == 0) == (d.Key.Address.ToString() == Real("r1").Address)),
+                "only r1 is out");
             Assert.All(_cluster.Client.Ask(Cluster.Vip, 80, 24), name => Assert.Equal("r2", name));
         }
     }

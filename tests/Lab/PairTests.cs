@@ -29,7 +29,7 @@ public sealed class PairTests(ITestOutputHelper output)
         ReloadFirewalls(network, agents);
         StopAgent(network, agents);
 
-        var before = agents.Log.Count;
+        var before = agents.LogOf(Backup).Count;
         var clock = Stopwatch.StartNew();
         agents.PowerOff(Master);
         agents.Until(() => network.Lists(Backup, "web1"), "the backup directs");
@@ -45,7 +45,8 @@ public sealed class PairTests(ITestOutputHelper output)
     private static void ReloadFirewalls(PairNetwork network, PairAgents agents)
     {
         var filtered = network.Hosts[Master].Kernel.Gate.Supported;
-        var before = agents.Log.Count;
+        agents.Until(() => Told(agents, 0, Master, "group-started", ""), "the start is logged");
+        var before = agents.LogOf(Master).Count;
         for (var round = 0; round < (filtered ? 3 : 1); round++)
         {
             // What nftables.service runs. User-mode Linux lacks the file's inet family, so there only its first line is run.
@@ -70,7 +71,6 @@ public sealed class PairTests(ITestOutputHelper output)
         agents.WaitUntilWhole();
     }
 
-    private static bool Told(PairAgents agents, int since, string node, string kind, string detail) => agents.Log.Skip(since).Any(line =>
-        line.StartsWith(node + " ", StringComparison.Ordinal) && line.Contains(" " + kind, StringComparison.Ordinal)
-        && line.Contains(detail, StringComparison.Ordinal));
+    private static bool Told(PairAgents agents, int since, string node, string kind, string detail) => agents.LogOf(node).Skip(since)
+        .Any(line => line.Contains(" " + kind, StringComparison.Ordinal) && line.Contains(detail, StringComparison.Ordinal));
 }

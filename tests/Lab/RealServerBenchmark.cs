@@ -28,7 +28,6 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
     public void Failed_requests_after_a_real_server_loses_power()
     {
         var runs = int.Parse(Environment.GetEnvironmentVariable("BENCH_RUNS") ?? "1", CultureInfo.InvariantCulture);
-        ThreadPool.SetMinThreads(8, 8); // this test blocks the only thread that a pool for one processor starts with
         var check = PairAgents.Topology.VirtualServices[0].Check;
         output.WriteLine($"a request every {Spacing.TotalMilliseconds} ms, scheduler {Scheduler}; checks every {check.IntervalMs} ms "
             + $"with a timeout of {check.TimeoutMs} ms; deadtime {PairAgents.Topology.Timing.DeadtimeMs} ms");

@@ -7,5 +7,24 @@ public sealed class TemporaryFolder : IDisposable
 
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    /// <summary>Waits for a worker or program that writes its last file here while the test ends.</summary>
+    public void Dispose()
+    {
+        var error = "";
+        Wait.Until(IsDeleted, () => $"{Path} cannot be deleted: {error}", TimeSpan.FromSeconds(10));
+
+        bool IsDeleted()
+        {
+            try
+            {
+                Directory.Delete(Path, recursive: true);
+            }
+            catch (IOException e)
+            {
+                error = e.Message;
+            }
+
+            return !Directory.Exists(Path);
+        }
+    }
 }

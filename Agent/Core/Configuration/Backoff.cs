@@ -13,6 +13,8 @@ internal static class Backoff
     public static int Threshold(Group group) => Math.Max(1, group.MigrationThreshold);
 
     /// <summary>1 s at the migration threshold, doubled with each failure beyond it.</summary>
-    public static TimeSpan Delay(Group group, int failures) =>
-        TimeSpan.FromSeconds(Math.Min(LongestSeconds, 1 << Math.Clamp(failures - Threshold(group), 0, 5)));
+    public static TimeSpan Delay(Group group, int failures) => Delay(failures - Threshold(group));
+
+    /// <summary>1 s, doubled with each retry that has failed.</summary>
+    public static TimeSpan Delay(int retries) => TimeSpan.FromSeconds(Math.Min(LongestSeconds, 1 << Math.Clamp(retries, 0, 5)));
 }

@@ -29,17 +29,21 @@ public static class GroupHash
     }
 
     /// <summary>The hash is that of a proper, non-empty prefix of the resources.</summary>
-    internal static bool IsOfPrefix(uint holds, IReadOnlyList<Resource> resources)
+    internal static bool IsOfPrefix(uint holds, IReadOnlyList<Resource> resources) =>
+        Covered(holds, resources) is > 0 and var count && count < resources.Count;
+
+    /// <summary>How many of the first resources have this hash; 0: it is that of others.</summary>
+    internal static int Covered(uint holds, IReadOnlyList<Resource> resources)
     {
         var hash = Basis;
-        for (var i = 0; i < resources.Count - 1; i++)
+        for (var i = 0; i < resources.Count; i++)
         {
             hash = With(hash, resources[i]);
             if (Math.Max(hash, 1) == holds)
-                return true;
+                return i + 1;
         }
 
-        return false;
+        return 0;
     }
 
     internal static uint Hash(string identity) => With(Basis, identity);

@@ -25,7 +25,7 @@ internal sealed class AppendOrders(ClusterConfig cluster, MemberReports members,
         if (group.Order.NamesOtherThan(owner))
             return null;
         if (report.Eligibility.State is EligibilityState.Unready or EligibilityState.Pending)
-            return new Wait(WaitReason.Conditions, cluster.Name(owner)); // a start that fails would stop the whole group
+            return new Wait(WaitReason.Conditions, cluster.Name(owner)); // the start would fail, or an earlier append is failing
         if ((members.Conflict(declared, owner) ?? proof.Missing(declared) ?? copies.BeforeStart(group, owner)) is { } wait)
             return wait;
         orders.Start(group, owner);

@@ -62,7 +62,7 @@ internal sealed class Coordinator
 
     public Moves Moves { get; }
 
-    public IReadOnlyList<PlacementReport> Report(NodeSet partition) => _report.For(partition);
+    public IReadOnlyList<PlacementReport> Report(NodeSet partition, Instant now) => _report.For(partition, now);
 
     public void ApplyRevision()
     {

@@ -79,10 +79,17 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
         _held[member] = held = new HeldIdentities(cluster);
         foreach (var report in peers[member].Last!.Groups)
         {
-            if (!report.Idle)
-                held.Add(report.Group, cluster.History.ResourcesOf(report));
+            if (!report.Idle && cluster.History.ResourcesOf(report) is var resources && (resources is not null || !Defers(member, report)))
+                held.Add(report.Group, resources);
         }
 
         return held;
     }
+
+    /// <summary>
+    /// A deferred edit can outlast this node's memory of the revision that the group runs by. The member would have stopped the group if
+    /// the current revision gave one of its resources to another, so it holds up no start.
+    /// </summary>
+    private bool Defers(int member, GroupEntry report) => report.State == GroupState.Started && RevisionOf(member) == cluster.Revision
+        && cluster.Group(report.Group) is { } group && (group.Unmanaged == true || cluster.Declared(member) is { Maintenance: true });
 }

@@ -49,6 +49,7 @@ internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electo
             {
                 Group = group.Name,
                 Target = plan.Target >= 0 ? input.Nodes[plan.Target].Name : null,
+                PinnedTo = plan.Group.MoveTarget >= 0 ? input.Nodes[plan.Group.MoveTarget].Name : null,
                 WaitingFor = wait.Code,
                 WaitingOn = wait.On,
                 Cause = cause?.Code(),
@@ -76,18 +77,27 @@ internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electo
     }
 
     /// <summary>Without quorum nobody coordinates, so the best node of the partition reports what is missing.</summary>
-    public IReadOnlyList<PlacementReport> For(NodeSet partition)
+    public IReadOnlyList<PlacementReport> For(NodeSet partition, Instant now)
     {
         if (quorum.Quorate(partition) || cluster.Best(partition) != cluster.Self)
-            return _published;
+            return AnyWaits ? Array.ConvertAll(_published, report => WithTimeLeft(report, now)) : _published;
         var rule = quorum.Deciding(partition);
-        var missing = new List<RemedyReport> { new("votes", Count: rule.Needed - rule.Votes(partition)) };
+        var missing = new List<RemedyReport>();
+        if (!rule.Quorate(partition))
+            missing.Add(new RemedyReport("votes", Count: rule.Needed - rule.Votes(partition)));
+        foreach (var member in rule.Quorate(partition) ? partition : NodeSet.None) // the votes are enough, so the ping group is missing
+            missing.Add(new RemedyReport("restore-gateway", cluster.Name(member), cluster.Topology.Quorum.PingGroup));
         foreach (var other in cluster.Nodes - partition)
             missing.Add(new RemedyReport("power-on", cluster.Name(other)));
         var code = new Wait(WaitReason.Quorum).Code;
         return [.. cluster.Topology.Groups.Where(group => !group.Disabled)
             .Select(group => new PlacementReport { Group = group.Name, WaitingFor = code, Remedies = missing })];
     }
+
+    /// <summary>In whole seconds, so that not every report counts as a change.</summary>
+    private PlacementReport WithTimeLeft(PlacementReport report, Instant now) => LastWait(report.Group).Until is { } until && until > now
+        ? report with { WaitRemainingMs = (long)Math.Ceiling((until - now).TotalSeconds) * 1_000 }
+        : report;
 
     private static CandidateReport ReportOf(Candidate candidate, NodeFacts node, CandidateFacts facts, Group group) =>
         new(node.Name, PlanCodes.Of(candidate.Verdict), candidate.Score, PlanCodes.ReasonOf(candidate))

@@ -100,7 +100,7 @@ internal sealed class StopProof(
                     ("peer", cluster.Name(grantee)), ("group", group.Name), ("remainingMs", EventField.Ms(latest - step.Now)));
             }
 
-            return new Wait(WaitReason.Grants, cluster.Name(grantee));
+            return new Wait(WaitReason.Grants, cluster.Name(grantee)) { Until = latest };
         }
 
         if (_logged.Remove(group.Name, out var logged))

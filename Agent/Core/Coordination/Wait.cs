@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Topology;
 
@@ -33,6 +34,9 @@ internal enum WaitReason
 internal sealed record Wait(WaitReason Reason, string? On = null, bool NeedsOperator = false)
 {
     public static readonly Wait None = new(WaitReason.None);
+
+    /// <summary>When time alone ends the wait; null: not known.</summary>
+    public Instant? Until { get; init; }
 
     public bool IsNone => Reason == WaitReason.None;
 

@@ -14,14 +14,14 @@ public enum LinkState
 
 /// <summary>Where a VIP belongs on this host, and the state of that interface.</summary>
 /// <param name="Address">Null: no interface was found for it, and <paramref name="Trouble"/> says why.</param>
-public record AddressPlace(IpResource Resource, InterfaceAddress? Address, LinkState State, string? Trouble)
+public record AddressPlace(IpResource Resource, InterfaceAddress? Address, LinkState State, Sentence? Trouble)
 {
     /// <summary>Null when the interface can carry traffic.</summary>
-    public static string? TroubleOf(string name, LinkState state) => state switch
+    public static Sentence? TroubleOf(string name, LinkState state) => state switch
     {
-        LinkState.Missing => Sentence.Text($"there is no interface {name}"),
-        LinkState.Down => Sentence.Text($"{name} is down"),
-        LinkState.NoCarrier => Sentence.Text($"{name} has no carrier"),
+        LinkState.Missing => (Sentence)$"there is no interface {name}",
+        LinkState.Down => (Sentence)$"{name} is down",
+        LinkState.NoCarrier => (Sentence)$"{name} has no carrier",
         _ => null,
     };
 }

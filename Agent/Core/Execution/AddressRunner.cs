@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -10,12 +11,12 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// <param name="onLoop">Runs something on the loop's thread later.</param>
 /// <param name="lost">A VIP of a running group is gone and cannot be restored.</param>
 internal sealed class AddressRunner(
-    VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, string> lost)
+    VipFilterControl vipFilter, IAddressKeeper keeper, Action<Action> onLoop, Action<GroupRun, Resource, Sentence> lost)
 {
     private readonly Steps _starts = new();
     private readonly Steps _stops = new();
 
-    public static string NoCarrier(string name) => AddressPlace.TroubleOf(name, LinkState.NoCarrier)!;
+    public static Sentence NoCarrier(string name) => AddressPlace.TroubleOf(name, LinkState.NoCarrier)!;
 
     /// <summary>Finds the interfaces, puts the filter in place, adds the addresses, opens the filter and announces.</summary>
     public void Start(AddressStep step)
@@ -88,7 +89,7 @@ internal sealed class AddressRunner(
         }
     }
 
-    private void Open(List<AddressStep> steps, IReadOnlyDictionary<InterfaceAddress, string> refusals)
+    private void Open(List<AddressStep> steps, IReadOnlyDictionary<InterfaceAddress, Sentence> refusals)
     {
         steps.ForEach(s => s.FailIfRefused(refusals));
         var going = steps.FindAll(s => s.Starting);

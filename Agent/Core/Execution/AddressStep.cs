@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -15,7 +16,7 @@ internal sealed class AddressStep(GroupRun run, IReadOnlyList<IpResource> resour
 
     public IEnumerable<InterfaceAddress> Addresses => run.AddressesOf(resources);
 
-    public (Resource Resource, string Error)? Failure { get; set; }
+    public (Resource Resource, Sentence Error)? Failure { get; set; }
 
     /// <summary>The interface whose missing carrier is the failure.</summary>
     public string? WithoutCarrier { get; set; }
@@ -23,7 +24,7 @@ internal sealed class AddressStep(GroupRun run, IReadOnlyList<IpResource> resour
     /// <summary>Nothing has failed, and no stop has overtaken the start.</summary>
     public bool Starting => Failure is null && run.Phase == RunPhase.Starting;
 
-    public void FailIfRefused(IReadOnlyDictionary<InterfaceAddress, string> refusals)
+    public void FailIfRefused(IReadOnlyDictionary<InterfaceAddress, Sentence> refusals)
     {
         if (refusals.Count == 0)
             return;

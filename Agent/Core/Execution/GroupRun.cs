@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -24,8 +25,23 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>While stopping: the resource from which on all are started again; null: everything stops.</summary>
     public int? RestartFrom { get; set; }
 
-    /// <summary>The resources from <see cref="RestartFrom"/> on leave the group instead.</summary>
-    public bool Trims { get; set; }
+    /// <summary>How many resources are to run when the start ends.</summary>
+    public int Goal { get; set; } = resources.Count;
+
+    /// <summary>A failed start of one of so many resources stops the whole group. Those beyond were appended.</summary>
+    public int Required { get; set; } = int.MaxValue;
+
+    /// <summary>The resources from here on leave the group once they have stopped.</summary>
+    public int? TrimsTo { get; set; }
+
+    /// <summary>A restart in place is under way.</summary>
+    public bool Restarts { get; set; }
+
+    /// <summary>Resources that were leaving are wanted again, so those that still run need not stop.</summary>
+    public bool TakesBack { get; set; }
+
+    /// <summary>All that is left to stop is wanted again.</summary>
+    public bool MaySkipStop => TakesBack && Started > RestartFrom && Started <= Goal;
 
     /// <summary>An earlier incarnation left its services running: they are not started, nor is anything else yet.</summary>
     public bool LeftRunning { get; set; }
@@ -34,7 +50,7 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     public bool Busy { get; set; }
 
     /// <summary>What made the start fail.</summary>
-    public (string Resource, string Error)? Failure { get; set; }
+    public (string Resource, Sentence Error)? Failure { get; set; }
 
     /// <summary>How many resources keep running while those after them are appended or restarted.</summary>
     public int Untouched { get; set; }
@@ -47,7 +63,23 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     public IEnumerable<InterfaceAddress> AddressesOf(IEnumerable<Resource> some) =>
         some.Select(resource => Addresses.GetValueOrDefault(resource)).OfType<InterfaceAddress>();
 
-    public bool InService(Resource resource) => Phase == RunPhase.Started
+    /// <summary>-1: that instance is not, or no longer, part of the group.</summary>
+    public int IndexOf(Resource resource)
+    {
+        for (var i = 0; i < Resources.Count; i++)
+        {
+            if (ReferenceEquals(Resources[i], resource))
+                return i;
+        }
+
+        return -1;
+    }
+
+    /// <summary>Begins a change of a started group. What runs now keeps running if an appended resource fails.</summary>
+    public void BeginChange(uint attempt, RunPhase phase) =>
+        (Attempt, Phase, Required, Untouched, Goal) = (attempt, phase, Started, Started, Resources.Count);
+
+    public bool InService(Resource resource) => (Phase == RunPhase.Started && Resources.Take(Started).Contains(resource))
         || (Phase == RunPhase.Starting && Addresses.ContainsKey(resource))
         || Resources.Take(Untouched).Contains(resource);
 }

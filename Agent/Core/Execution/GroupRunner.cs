@@ -14,7 +14,7 @@ public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer
 /// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
 /// the loop's own thread, addresses on the keeper's, programs on a thread for each group. Used by the loop's thread alone.
 /// </summary>
-public sealed class GroupRunner(
+public sealed partial class GroupRunner(
     ILease lease, VipFilterControl vipFilter, IAddressKeeper keeper, IProgramRunner programs, RunnerPorts ports)
 {
     private readonly Dictionary<string, GroupRun> _runs = new(StringComparer.Ordinal);
@@ -56,7 +56,7 @@ public sealed class GroupRunner(
 
         if (found is { LeftRunning: false })
         {
-            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, Error: Sentence.Text($"the group is still being stopped here")));
+            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, Error: $"the group is still being stopped here"));
             return;
         }
 
@@ -132,12 +132,8 @@ public sealed class GroupRunner(
             return;
         }
 
-        Vips.Close(run, run.Resources);
         run.Attempt = order.Attempt;
-        run.Phase = RunPhase.Stopping;
-        run.RestartFrom = null;
-        run.Failure = null;
-        run.Untouched = 0;
+        StopAll(run, failure: null);
         Advance(run);
     }
 
@@ -145,19 +141,22 @@ public sealed class GroupRunner(
     public void Restart(RestartGroup order)
     {
         ArgumentNullException.ThrowIfNull(order);
-        if (!_runs.TryGetValue(order.Group, out var run) || run.Phase != RunPhase.Started)
+        if (order.TrimsTo is { } count)
         {
-            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, order.Resource, Sentence.Text($"the group does not run here")));
+            Resize(order, count);
             return;
         }
 
-        var from = order.TrimsTo ?? Math.Max(0, run.Resources.Index().FirstOrDefault(r => r.Item.Name == order.Resource).Index);
-        Vips.Close(run, run.Resources.Skip(from));
-        run.Attempt = order.Attempt;
-        run.Phase = RunPhase.Stopping;
-        run.RestartFrom = from;
-        run.Trims = order.TrimsTo is not null;
-        run.Untouched = from;
+        if (!_runs.TryGetValue(order.Group, out var run) || run.Phase != RunPhase.Started)
+        {
+            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, order.Resource, $"the group does not run here"));
+            return;
+        }
+
+        var from = Math.Min(run.Started, run.Resources.Index().FirstOrDefault(r => r.Item.Name == order.Resource).Index);
+        run.BeginChange(order.Attempt, RunPhase.Stopping);
+        run.Restarts = true;
+        StopFrom(run, from);
         Advance(run);
     }
 
@@ -172,32 +171,17 @@ public sealed class GroupRunner(
             keeper.Announce([.. run.Addresses.Values]);
     }
 
-    // The running resources stay the instances that were started, because their monitors are found by reference.
-    private void Append(GroupRun run, StartGroup order)
-    {
-        run.Attempt = order.Attempt;
-        run.Phase = RunPhase.Starting;
-        if (order.Keeps == run.Resources.Count)
-        {
-            run.Resources = [.. run.Resources, .. order.Resources.Skip(order.Keeps)];
-            run.Untouched = order.Keeps;
-        }
-        else
-        {
-            FailStart(run, run.Resources[^1], Sentence.Text($"the group runs here with other resources than the start expects"));
-        }
-
-        Advance(run);
-    }
-
     private void Advance(GroupRun run)
     {
         while (!run.Busy)
         {
             switch (run.Phase)
             {
-                case RunPhase.Starting when run.Started < run.Resources.Count:
+                case RunPhase.Starting when run.Started < run.Goal:
                     StartOne(run, run.Resources[run.Started]);
+                    break;
+                case RunPhase.Starting when run.Started > run.Goal:
+                    StopFrom(run, run.Goal);
                     break;
                 case RunPhase.Starting:
                     AllStarted(run);
@@ -206,13 +190,14 @@ public sealed class GroupRunner(
                     // Services that were left running may stand beyond the point at which this start ended.
                     (run.Started, run.LeftRunning) = (run.Resources.Count, false);
                     break;
+                case RunPhase.Stopping when run.MaySkipStop:
+                    TakeBack(run, run.Resources[run.Started - 1]);
+                    break;
                 case RunPhase.Stopping when run.Started > (run.RestartFrom ?? 0):
                     StopOne(run, run.Resources[run.Started - 1]);
                     break;
                 case RunPhase.Stopping when run.RestartFrom is not null:
-                    run.Resources = run.Trims ? [.. run.Resources.Take(run.Started)] : run.Resources;
-                    run.Phase = RunPhase.Starting;
-                    run.RestartFrom = null;
+                    (run.Phase, run.RestartFrom, run.TakesBack) = (RunPhase.Starting, null, false);
                     break;
                 case RunPhase.Stopping:
                     _runs.Remove(run.Group);
@@ -228,11 +213,12 @@ public sealed class GroupRunner(
 
     private void AllStarted(GroupRun run)
     {
-        run.Phase = RunPhase.Started;
-        run.LeftRunning = false;
+        var result = new GroupResult(run.Group, run.Attempt, GroupState.Started, run.Failure?.Resource, run.Failure?.Error);
+        run.Resources = run.TrimsTo is { } count ? [.. run.Resources.Take(count)] : run.Resources;
+        (run.Phase, run.LeftRunning, run.Restarts, run.TrimsTo, run.Failure) = (RunPhase.Started, false, false, null, null);
         Monitor(run);
-        ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Started));
-        if (run.FailedMeanwhile is { } failure)
+        ports.Answer(result with { Running = run.Started });
+        if (run.FailedMeanwhile is { } failure && run.Resources.Take(run.Started).Any(resource => resource.Name == failure.Resource))
             ports.Answer(failure);
         run.FailedMeanwhile = null;
     }
@@ -243,7 +229,7 @@ public sealed class GroupRunner(
         switch (resource)
         {
             case IpResource:
-                Vips.Start(new AddressStep(run, Consecutive(run.Resources.Skip(run.Started)), AddressesStarted));
+                Vips.Start(new AddressStep(run, Consecutive(run.Resources.Take(run.Goal).Skip(run.Started)), AddressesStarted));
                 break;
             case DirectorResource:
                 ports.Directing(run.Group, true);
@@ -269,20 +255,42 @@ public sealed class GroupRunner(
     }
 
     // What failed is stopped with the rest: a start that failed half way may have left something.
-    private void StartEnded(GroupRun run, Resource resource, string? error, int count = 1)
+    private void StartEnded(GroupRun run, Resource resource, Sentence? error, int count = 1)
     {
         run.Busy = false;
         run.Started += count;
         if (error is not null && run.Phase == RunPhase.Starting)
-            FailStart(run, resource, error);
+            FailStart(run, resource, error, from: run.Started - count);
         Advance(run);
     }
 
-    private void FailStart(GroupRun run, Resource resource, string error)
+    /// <param name="from">The first resource of the step that failed. Its addresses before the failed one start again.</param>
+    private void FailStart(GroupRun run, Resource resource, Sentence error, int from)
     {
-        run.Failure = (resource.Name, error);
-        run.Phase = RunPhase.Stopping;
+        var failed = run.IndexOf(resource);
+        if (failed < Math.Min(run.Required, run.Goal))
+        {
+            StopAll(run, (resource.Name, error));
+            return;
+        }
+
+        if (failed < run.Goal) // otherwise it is leaving the group anyway
+            (run.Failure, run.Goal) = ((resource.Name, error), failed);
+        StopFrom(run, Math.Min(from, run.Goal));
+    }
+
+    private void StopAll(GroupRun run, (string Resource, Sentence Error)? failure)
+    {
         Vips.Close(run, run.Resources);
+        (run.Phase, run.RestartFrom, run.Failure, run.Untouched) = (RunPhase.Stopping, null, failure, 0);
+    }
+
+    /// <summary>The resources from this one on stop. Those of them that are wanted then start again.</summary>
+    private void StopFrom(GroupRun run, int from)
+    {
+        from = Math.Min(from, run.RestartFrom ?? from);
+        Vips.Close(run, run.Resources.Skip(from));
+        (run.Phase, run.RestartFrom, run.Untouched) = (RunPhase.Stopping, from, Math.Min(run.Untouched, from));
     }
 
     private void StopOne(GroupRun run, Resource resource)
@@ -307,19 +315,19 @@ public sealed class GroupRunner(
     private void AddressesStopped(AddressStep step) =>
         StopEnded(step.Run, step.Failure?.Resource ?? step.Resources[0], step.Failure?.Error, step.Resources.Count);
 
-    private void StopEnded(GroupRun run, Resource resource, string? error, int count = 1)
+    private void StopEnded(GroupRun run, Resource resource, Sentence? error, int count = 1)
     {
         run.Busy = false;
-        if (error is null)
+        if (error is null || run.MaySkipStop)
         {
-            for (var i = 0; i < count; i++)
+            for (var i = 0; error is null && i < count; i++)
                 run.Addresses.Remove(run.Resources[--run.Started]);
             Advance(run);
             return;
         }
 
         run.Phase = RunPhase.Blocked;
-        ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Blocked, resource.Name, error));
+        ports.Answer(new GroupResult(run.Group, run.Attempt, GroupState.Blocked, resource.Name, error) { Running = run.RestartFrom });
         var ended = new ResourceEnded(run.Group, run.Attempt);
         if (resource is not IpResource)
             programs.AwaitEnd(run.Group, resource, () => ports.OnLoop(() => ports.Answer(ended)));
@@ -327,14 +335,14 @@ public sealed class GroupRunner(
 
     private void Monitor(GroupRun run)
     {
-        foreach (var resource in run.Resources)
+        foreach (var resource in run.Resources.Take(run.Started))
         {
             if (resource is not (IpResource or DirectorResource))
                 programs.Monitor(run.Group, resource, failure => ports.OnLoop(() => Failed(run, resource, failure)));
         }
     }
 
-    private void Failed(GroupRun run, Resource resource, string error) =>
+    private void Failed(GroupRun run, Resource resource, Sentence error) =>
         Failed(run, resource, new GroupFailure(run.Group, resource.Name, error));
 
     private void Failed(GroupRun run, Resource resource, GroupFailure failure)
@@ -343,7 +351,7 @@ public sealed class GroupRunner(
             _withoutCarrier.Add((run.Group, address.Interface));
         if (_runs.GetValueOrDefault(run.Group) != run || !run.InService(resource))
             return;
-        if (run.Phase == RunPhase.Started)
+        if (run.Phase is RunPhase.Started or RunPhase.Blocked)
             ports.Answer(failure);
         else
             run.FailedMeanwhile ??= failure;

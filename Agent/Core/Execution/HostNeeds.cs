@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// <summary>The built-in conditions: what addresses, routes and directors need of this host. Used by one thread at a time.</summary>
 /// <param name="resolve">Where each address belongs now, in their order.</param>
 /// <param name="ipvsTrouble">Null when a director can run here.</param>
-public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<AddressPlace>> resolve, Func<string?> ipvsTrouble)
+public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<AddressPlace>> resolve, Func<Sentence?> ipvsTrouble)
 {
     /// <summary>A switch port may forward only seconds after its carrier is up, and a bad cable flaps.</summary>
     public static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
@@ -16,15 +16,18 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     private readonly Dictionary<string, (string Resource, Instant At)> _lacked = new(StringComparer.Ordinal);
 
     /// <value>By the name of a group with a director: what a failback to this node should wait for, or null.</value>
-    public Func<string, string?> DirectorWaitsFor { get; init; } = _ => null;
+    public Func<string, Sentence?> DirectorWaitsFor { get; init; } = _ => null;
+
+    /// <value>A new VIP of the group that must not be started, or not yet; null: none.</value>
+    public Func<Group, VipObstacle?> NewVip { get; init; } = _ => null;
 
     /// <summary>At most one report for each group: the first thing that it lacks, or lacked a moment ago.</summary>
     public IReadOnlyList<ConditionReport> Look(IReadOnlyList<Group> groups, Instant now)
     {
         ArgumentNullException.ThrowIfNull(groups);
-        var needs = groups.SelectMany(group => Needs(group).Select(need => (Group: group.Name, Need: need))).ToList();
+        var needs = groups.SelectMany(group => Of(group).Where(n => n.Certain).Select(n => (Group: group.Name, Need: n.Address))).ToList();
         var places = needs.Count == 0 ? [] : resolve(needs.ConvertAll(need => need.Need));
-        var lacking = new Dictionary<string, (string Resource, string Trouble)>(StringComparer.Ordinal);
+        var lacking = new Dictionary<string, (string Resource, Sentence Trouble)>(StringComparer.Ordinal);
         foreach (var ((group, need), place) in needs.Zip(places))
         {
             if (!lacking.ContainsKey(group) && Trouble(place) is { } trouble)
@@ -36,14 +39,21 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         {
             if (ipvsTrouble() is { } noIpvs && group.Resources.OfType<DirectorResource>().FirstOrDefault() is { } director)
                 lacking.TryAdd(group.Name, (director.Name, noIpvs));
+            var vip = NewVip(group);
+            if (vip is { State: ConditionState.Failing })
+                lacking.TryAdd(group.Name, (vip.Resource, vip.Detail));
             if (lacking.TryGetValue(group.Name, out var lack))
             {
                 _lacked[group.Name] = (lack.Resource, now);
                 reports.Add(Report(group.Name, lack.Resource, ConditionState.Failing, lack.Trouble));
             }
+            else if (vip is not null)
+            {
+                reports.Add(Report(group.Name, vip.Resource, vip.State, vip.Detail));
+            }
             else if (_lacked.TryGetValue(group.Name, out var last) && now < last.At + Steady)
             {
-                reports.Add(Report(group.Name, last.Resource, ConditionState.Settling, Sentence.Text($"available again")));
+                reports.Add(Report(group.Name, last.Resource, ConditionState.Settling, $"available again"));
             }
             else
             {
@@ -56,37 +66,42 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         return reports;
     }
 
-    private static string? Trouble(AddressPlace place) =>
-        place.Address is { } address ? AddressPlace.TroubleOf(address.Interface, place.State) : place.Trouble;
+    /// <summary>Null when the need is met.</summary>
+    public static Sentence? Trouble(AddressPlace place)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        return place.Address is { } address ? AddressPlace.TroubleOf(address.Interface, place.State) : place.Trouble;
+    }
 
-    private static ConditionReport Report(string group, string resource, ConditionState state, string detail) => new()
+    private static ConditionReport Report(string group, string resource, ConditionState state, Sentence detail) => new()
     {
         Group = group,
         Name = resource,
         Kind = ConditionReport.HostKind,
         State = state,
         RulesOut = state == ConditionState.Failing,
-        Detail = detail,
+        Detail = Sentence.Text(detail),
     };
 
     /// <summary>
-    /// Each need as an address that must find an interface. Left out is whatever the cluster may provide itself: everything after a
-    /// service or another group, which may create the interface, and networks that an earlier address of the group brings along.
+    /// What each VIP and route needs, as an address that must find an interface. One that names no interface is left out if an earlier
+    /// address of the group brings its network along.
     /// </summary>
-    private static IEnumerable<IpResource> Needs(Group group)
+    /// <returns>A need after a service or another group is not certain, because that may create the interface.</returns>
+    public static IEnumerable<(IpResource Address, bool Certain)> Of(Group group)
     {
-        if (group.Constraints.Any(constraint => constraint.Kind != ConstraintKind.Apart))
-            yield break;
-        var provided = new List<IPNetwork>();
-        foreach (var resource in group.Resources.TakeWhile(r => r.Has(ResourceTraits.NetworkOnly)))
+        var certain = group.Constraints.All(constraint => constraint.Kind == ConstraintKind.Apart);
+        var provided = new HashSet<IPNetwork>();
+        foreach (var resource in group.Resources)
         {
+            certain &= resource.Has(ResourceTraits.NetworkOnly);
             var need = resource is RouteResource { Type: null } route
                 ? new IpResource { Name = route.Name, Address = route.Via ?? "0.0.0.0", Interface = route.Interface }
                 : resource as IpResource;
-            if (need is null || !IPAddress.TryParse(need.Address, out var address)
-                || provided.Exists(network => network.Contains(address)))
+            if (need is null || !IPAddress.TryParse(need.Address, out var address))
                 continue;
-            yield return need;
+            if (need.Interface is not null || !provided.Any(network => network.Contains(address)))
+                yield return (need, certain);
             if (resource is RouteResource { Via: null } onLink && IPNetwork.TryParse(onLink.Destination, out var reached))
                 provided.Add(reached);
             else if (need.PrefixLength is { } prefix && prefix < address.GetAddressBytes().Length * 8)
@@ -94,3 +109,6 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         }
     }
 }
+
+/// <param name="State">Failing: the address belongs to another. Pending: that is not known yet.</param>
+public sealed record VipObstacle(string Resource, ConditionState State, Sentence Detail);

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -14,7 +15,7 @@ public interface IAddressKeeper
 
     /// <summary>Where no filter holds them back, none is added after the lease has ended.</summary>
     /// <param name="done">Gets the refusals, by address.</param>
-    void Add(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done);
+    void Add(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done);
 
     /// <summary>Their filter has opened: they are announced, and restored when they go, until <see cref="Withdraw"/>.</summary>
     void Serve(IReadOnlyList<AddressService> services);
@@ -29,10 +30,10 @@ public interface IAddressKeeper
     void Withdraw(IEnumerable<InterfaceAddress> addresses);
 
     /// <param name="done">Gets the refusals, by address.</param>
-    void Remove(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done);
+    void Remove(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done);
 }
 
 /// <summary>A VIP whose filter is open.</summary>
 /// <param name="Burst">How many announcements follow each other closely at the start of a series.</param>
 /// <param name="Lost">Called on the keeper's thread, with the kernel's refusal, when the address is gone and cannot be restored.</param>
-public sealed record AddressService(InterfaceAddress Address, int Burst, Action<string> Lost);
+public sealed record AddressService(InterfaceAddress Address, int Burst, Action<Sentence> Lost);

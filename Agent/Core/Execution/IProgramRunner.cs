@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
@@ -7,13 +8,13 @@ namespace ClusterPortal.Agent.Core.Execution;
 public interface IProgramRunner
 {
     /// <param name="done">Gets null, or why it did not start.</param>
-    void Start(string group, Resource resource, Action<string?> done);
+    void Start(string group, Resource resource, Action<Sentence?> done);
 
     /// <param name="done">Gets null once it has stopped for certain, or why that is not certain.</param>
-    void Stop(string group, Resource resource, Action<string?> done);
+    void Stop(string group, Resource resource, Action<Sentence?> done);
 
     /// <param name="done">Gets null, or why the step failed; before the answer to any later start or stop of the group.</param>
-    void Migrate(MigrateGroup order, Action<string?> done);
+    void Migrate(MigrateGroup order, Action<Sentence?> done);
 
     /// <param name="done">Gets the resources that run; never called if a later probe or start of the group has cut this one short.</param>
     void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done);
@@ -23,4 +24,8 @@ public interface IProgramRunner
 
     /// <summary>After a failed stop, and until the next one: probes it, and calls back once if it has stopped.</summary>
     void AwaitEnd(string group, Resource resource, Action ended);
+
+    /// <summary>Withdraws a stop that has failed or not begun, if the resource still runs. It then needs <see cref="Monitor"/>.</summary>
+    /// <param name="done">Gets false if its status says anything else; a resource without a status counts as running.</param>
+    void Retain(string group, Resource resource, Action<bool> done);
 }

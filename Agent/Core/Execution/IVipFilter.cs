@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Execution;
 
@@ -20,18 +21,18 @@ public interface IVipFilter
     void Adopt(IPAddress address, Instant leaseEnd);
 
     /// <summary>Filters these VIPs, each with its interface if that is known. Open ones stay open.</summary>
-    string? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors);
+    Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors);
 
-    string? Remove();
+    Sentence? Remove();
 
     /// <summary>Also moves the end of the lease. False: the lease has ended, or the kernel refused.</summary>
-    bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out string? refusal);
+    bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal);
 
     /// <summary>False: the lease had already ended, or the kernel refused.</summary>
-    bool Renew(Instant leaseEnd, out string? refusal);
+    bool Renew(Instant leaseEnd, out Sentence? refusal);
 
     void Close(IReadOnlyList<IPAddress> addresses);
 
     /// <summary>Undoes what other programs did to the filter, and returns what that was, or null. Safe from any thread.</summary>
-    string? Repair();
+    Sentence? Repair();
 }

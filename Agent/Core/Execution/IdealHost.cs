@@ -1,10 +1,13 @@
+using System.Net;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>
 /// A host on which every start, stop and write succeeds, for playing the core and its executor in virtual time. What reaches beyond the
-/// host is left to the subclass.
+/// host is left to the subclass, which may also make programs slow or missing.
 /// </summary>
 public abstract class IdealHost : IEffectHandler
 {
@@ -12,7 +15,7 @@ public abstract class IdealHost : IEffectHandler
 
     protected IdealHost()
     {
-        var system = new IdealSystem(() => Now);
+        var system = new IdealSystem(this, () => Now);
         var vipFilter = new VipFilterControl(system, system, system);
         _groups = new GroupRunner(system, vipFilter, system, system, new RunnerPorts(Later, Answer, (_, _) => { }));
     }
@@ -40,7 +43,7 @@ public abstract class IdealHost : IEffectHandler
 
     public void Handle(AnnounceGroup effect) => _groups.Announce(effect.Group);
 
-    public void Handle(MigrateGroup effect) => _groups.Migrate(effect);
+    public virtual void Handle(MigrateGroup effect) => _groups.Migrate(effect);
 
     public void Handle(ProbeGroup effect) => _groups.Probe(effect);
 
@@ -54,6 +57,17 @@ public abstract class IdealHost : IEffectHandler
     public void Handle(ReplicaStatus effect)
     {
         // A prediction takes the promotion scores from the reported conditions, which already exclude a stale copy.
+    }
+
+    protected internal virtual void Start(Resource resource, Action<Sentence?> done) => done(null);
+
+    protected internal virtual void Stop(Resource resource, Action<Sentence?> done) => done(null);
+
+    protected internal virtual bool Lacks(IpResource vip) => false;
+
+    /// <summary>The VIPs begin or cease to answer here.</summary>
+    protected internal virtual void Serve(IEnumerable<IPAddress> vips, bool serves)
+    {
     }
 
     /// <summary>Runs it after the current step.</summary>

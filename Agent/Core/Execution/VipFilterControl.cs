@@ -33,7 +33,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     private readonly HashSet<IPAddress> _retired = [];
     private readonly List<IPAddress> _closing = [];
     private IReadOnlyList<PhysicalAddress> _passFrom = [];
-    private volatile string? _trouble;
+    private volatile Sentence? _trouble;
     private bool _removed;
     private bool _collecting;
     private Instant _minuteEnds = Instant.Past;
@@ -42,7 +42,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     public bool Supported { get; } = filter.Supported;
 
     /// <summary>The last change was refused: starts fail until it succeeds. Readable from any thread.</summary>
-    public string? Trouble => _trouble;
+    public Sentence? Trouble => _trouble;
 
     /// <summary>IP resources of the groups a node may run: where there are directors, only they hold addresses.</summary>
     public static IReadOnlyList<IpResource> VipsOf(ClusterTopology topology, string node)
@@ -57,12 +57,13 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     public bool IsOpen(IPAddress address) => _open.Contains(address);
 
     /// <summary>In place, closed, for all that this node may hold. Called before anything else, and at each revision.</summary>
-    public void Install(ClusterTopology topology, string node)
+    /// <param name="own">VIPs that are addresses of the host itself. The filter would cut the host off.</param>
+    public void Install(ClusterTopology topology, string node, IReadOnlySet<IPAddress>? own = null)
     {
         _retired.UnionWith(_held.Keys);
         foreach (var resource in VipsOf(topology, node))
         {
-            if (!IPAddress.TryParse(resource.Address, out var address))
+            if (!IPAddress.TryParse(resource.Address, out var address) || own?.Contains(address) == true)
                 continue;
             _held[address] = resource.Interface;
             _retired.Remove(address);
@@ -95,7 +96,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     }
 
     /// <summary>Null, or why none of the addresses may be set: the filter must be in place before the address.</summary>
-    public string? Prepare(IReadOnlyList<InterfaceAddress> addresses)
+    public Sentence? Prepare(IReadOnlyList<InterfaceAddress> addresses)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         var moved = false;
@@ -118,17 +119,17 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     }
 
     /// <summary>Opens all or none until the lease's end, in one request to the kernel; null, or why not.</summary>
-    public string? OpenFor(IReadOnlyList<IPAddress> addresses)
+    public Sentence? OpenFor(IReadOnlyList<IPAddress> addresses)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         var left = lease.End - lease.Now;
         if (left < filter.ShortestLease)
-            return Sentence.Text($"the lease expired before the address was ready");
+            return $"the lease expired before the address was ready";
         var refusal = Cover(addresses);
         if (refusal is not null || (Supported && !filter.Open(addresses, lease.End, out refusal)) || lease.Now >= lease.End)
         {
             Close(addresses, "expired");
-            return refusal ?? Sentence.Text($"the lease expired while the VIP filter was being opened");
+            return refusal ?? $"the lease expired while the VIP filter was being opened";
         }
 
         _open.UnionWith(addresses);
@@ -194,7 +195,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
         if (lease.Now >= _minuteEnds)
             (_minuteEnds, _repairs) = (lease.Now + TimeSpan.FromMinutes(1), 0);
         if (++_repairs <= MostRepairEventsAMinute)
-            events.Emit(EventKind.GateRestored, EventSeverity.Warning, ("reason", reason));
+            events.Emit(EventKind.GateRestored, EventSeverity.Warning, ("reason", Sentence.Text(reason)));
     }
 
     /// <summary>After a clean stop, when no VIP is set any more: nothing stays behind that would block another program's.</summary>
@@ -207,7 +208,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
 
     private string? InterfaceOf(IPAddress address) => _held.GetValueOrDefault(address) ?? _placed.GetValueOrDefault(address);
 
-    private string? Cover(IEnumerable<IPAddress> addresses, bool moved = false)
+    private Sentence? Cover(IEnumerable<IPAddress> addresses, bool moved = false)
     {
         var unknown = addresses.Where(address => _held.TryAdd(address, null)).ToList();
         _retired.UnionWith(unknown);

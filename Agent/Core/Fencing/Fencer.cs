@@ -161,7 +161,7 @@ internal sealed class Fencer(
         step.Emit(EventKind.NodeFenced, EventSeverity.Info, ("target", cluster.Name(other)));
     }
 
-    private void Failed(int other, string error)
+    private void Failed(int other, Sentence error)
     {
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
@@ -170,7 +170,7 @@ internal sealed class Fencer(
         (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));
         step.Changed = true;
         step.Emit(EventKind.FencingFailed, EventSeverity.Error,
-            ("target", cluster.Name(other)), ("reason", error), ("againMs", EventField.Ms(pause)));
+            ("target", cluster.Name(other)), ("reason", Sentence.Text(error)), ("againMs", EventField.Ms(pause)));
     }
 
     /// <summary>

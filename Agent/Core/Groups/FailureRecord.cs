@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
@@ -19,7 +20,10 @@ internal sealed class FailureRecord
     /// <summary>The one that failed last; null if an earlier process counted the failure.</summary>
     public string? Resource { get; private set; }
 
-    public string? Error { get; set; }
+    public Sentence? Error { get; set; }
+
+    /// <summary>For the report: the failure that the current start follows. That start has reset the error, and maybe the count.</summary>
+    public (Sentence Error, int Count)? Retried { get; private set; }
 
     /// <summary>Only fencing this node ends what the group runs.</summary>
     public bool FenceMe { get; set; }
@@ -29,14 +33,17 @@ internal sealed class FailureRecord
     /// <summary>A start at or above the migration threshold is a retry: no other node was left.</summary>
     public void BeginStart(bool idle)
     {
+        Retried = Error is not null && Count > 0 ? (Error, Count) : null;
         if (idle && Count >= Threshold && !StopsEverywhere)
             (_retries, Count) = (Count - Threshold + 1, 0);
         Error = null;
     }
 
+    public void CompleteStart() => (Error, Retried) = (null, null);
+
     /// <summary>Returns the number of retries that led to the run that failed.</summary>
     /// <param name="wasStable">It had run for <see cref="Backoff.Stable"/>.</param>
-    public int Add(int failures, string resource, string error, bool wasStable, Instant now)
+    public int Add(int failures, string resource, Sentence error, bool wasStable, Instant now)
     {
         if (wasStable)
             _retries = 0;
@@ -52,5 +59,5 @@ internal sealed class FailureRecord
 
     public void Restore(int count, string? resource, Instant at) => (Count, Resource, At) = (count, resource, at);
 
-    public void Clear() => (Count, _retries, Error, FenceMe) = (0, 0, null, false);
+    public void Clear() => (Count, _retries, Error, Retried, FenceMe) = (0, 0, null, null, false);
 }

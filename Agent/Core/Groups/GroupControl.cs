@@ -26,12 +26,29 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
     }
 
     /// <summary>Stops the resources from this one on, and starts them again.</summary>
-    /// <param name="kept">Not null: these stay, and nothing starts again.</param>
-    public void Restart(LocalGroup group, string resource, IReadOnlyList<Resource>? kept = null)
+    public void Restart(LocalGroup group, string resource)
     {
-        group.BeginRestart(kept, step.Now);
+        group.BeginRestart(resource, step.Now);
         step.Changed = true;
-        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource) { TrimsTo = kept?.Count });
+        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource));
+    }
+
+    /// <summary>Stops the resources beyond so many, and starts those of the others that do not run.</summary>
+    public void Resize(LocalGroup group, int count)
+    {
+        var first = group.Resources[Math.Min(Math.Min(count, group.Established), group.Resources.Count - 1)];
+        group.BeginResize(count, step.Now);
+        step.Changed = true;
+        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, first.Name) { TrimsTo = count });
+    }
+
+    /// <summary>Tries the stop that blocks the group again, and no more than that stop.</summary>
+    public void Unblock(LocalGroup group, StopReason reason)
+    {
+        if (group.BlockedAtEnd)
+            Resize(group, (group.Kept ?? group.Resources).Count);
+        else
+            Stop(group, reason);
     }
 
     /// <summary>Also interrupts a start, and retries a blocked stop. The groups here that need this one stop first.</summary>

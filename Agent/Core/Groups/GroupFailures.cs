@@ -23,8 +23,26 @@ internal sealed class GroupFailures(
 
     public void Take(GroupFailure failure)
     {
-        if (groups.Find(failure.Group) is not { State: GroupState.Started } group || cluster.Group(group.Name) is not { } declared)
+        if (groups.Find(failure.Group) is not { } group || cluster.Group(group.Name) is not { } declared)
             return;
+        var serves = group.Serves && group.Resources.Take(group.Established).Any(resource => resource.Name == failure.Resource);
+        if (group.State == GroupState.Started || (serves && group.BlockedAtEnd))
+            Apply(group, declared, failure);
+        else if (serves)
+            group.FailedMeanwhile ??= failure;
+    }
+
+    /// <summary>After the result of a start: the failure that had to wait for it.</summary>
+    public void TakeDeferred(LocalGroup group)
+    {
+        if (group.FailedMeanwhile is not { } failure)
+            return;
+        group.FailedMeanwhile = null;
+        Take(failure);
+    }
+
+    private void Apply(LocalGroup group, Group declared, GroupFailure failure)
+    {
         var action = declared.Resources.FirstOrDefault(r => r.Name == failure.Resource)?.OnFail ?? FailureAction.Restart;
         var (record, unmanaged) = (group.Failures, groups.IsUnmanaged(group));
         var failures = failure.NeedsAnotherNode && !unmanaged ? Math.Max(1, record.Threshold - record.Count) : 1;
@@ -33,7 +51,8 @@ internal sealed class GroupFailures(
             return;
         switch (action)
         {
-            case FailureAction.Restart when record.Count < declared.MigrationThreshold && restarts.CanRestartInPlace(group):
+            case FailureAction.Restart
+                when record.Count < declared.MigrationThreshold && !group.BlockedAtEnd && restarts.CanRestartInPlace(group):
                 step.Emit(EventKind.GroupRestarting, EventSeverity.Warning, ("group", group.Name), ("resource", failure.Resource),
                     ("failures", EventField.Number(record.Count)), ("threshold", EventField.Number(declared.MigrationThreshold)));
                 restarts.RestartAfterProbes(group, failure.Resource);
@@ -41,7 +60,7 @@ internal sealed class GroupFailures(
             case FailureAction.Block:
                 group.Block();
                 step.Emit(EventKind.GroupBlocked, EventSeverity.Error,
-                    ("group", group.Name), ("resource", failure.Resource), ("reason", failure.Error));
+                    ("group", group.Name), ("resource", failure.Resource), ("reason", Sentence.Text(failure.Error)));
                 return;
             case FailureAction.Stop:
                 record.StopEverywhere();
@@ -70,7 +89,7 @@ internal sealed class GroupFailures(
     }
 
     /// <summary>A failed start reaches the migration threshold at once, as with Pacemaker's start-failure-is-fatal.</summary>
-    public void CountFailedStart(LocalGroup group, string resource, string error)
+    public void CountFailedStart(LocalGroup group, string resource, Sentence error)
     {
         var threshold = cluster.Group(group.Name)?.MigrationThreshold ?? 1;
         Count(group, resource, error, Math.Max(1, threshold - group.Failures.Count));
@@ -84,10 +103,12 @@ internal sealed class GroupFailures(
             return;
         group.Failures.Clear();
         group.Probe.Adopted = null;
+        if (group.FailedAppend is { } append)
+            group.FailedAppend = append with { RetryAt = step.Now };
         if (group.State == GroupState.Failed)
             group.Reset();
         else if (group.State == GroupState.Blocked)
-            control.Stop(group, StopReason.Cleanup);
+            control.Unblock(group, StopReason.Cleanup);
         step.Changed = true;
     }
 
@@ -100,13 +121,19 @@ internal sealed class GroupFailures(
         }
     }
 
-    private void Count(LocalGroup group, string resource, string error, int failures)
+    /// <param name="retries">How many retries in a row led to this failure.</param>
+    public void Log(LocalGroup group, string resource, Sentence error, int retries)
+    {
+        (string, string)[] data = [("group", group.Name), ("resource", resource), ("reason", Sentence.Text(error))];
+        step.Emit(EventKind.GroupFailed, EventSeverity.Error, retries == 0 ? data : [.. data, ("retry", EventField.Number(retries))]);
+    }
+
+    private void Count(LocalGroup group, string resource, Sentence error, int failures)
     {
         var wasStable = group.State == GroupState.Started && step.Now - group.Since >= Backoff.Stable;
         var retries = group.Failures.Add(failures, resource, error, wasStable, step.Now);
         step.Changed = true;
-        (string, string)[] data = [("group", group.Name), ("resource", resource), ("reason", error)];
-        step.Emit(EventKind.GroupFailed, EventSeverity.Error, retries == 0 ? data : [.. data, ("retry", EventField.Number(retries))]);
+        Log(group, resource, error, retries);
     }
 
     /// <summary>The failures of a blocked group do not expire.</summary>

@@ -45,7 +45,7 @@ internal sealed class GroupMigrations(
         {
             step.Emit(EventKind.MigrationFailed, EventSeverity.Warning,
                 ("group", order.Group), ("target", order.Step == MigrationStep.Send ? order.Peer : cluster.Name(cluster.Self)),
-                ("reason", result.Error));
+                ("reason", Sentence.Text(result.Error)));
         }
 
         if (order.Step != MigrationStep.Send || groups.Find(order.Group) is not { Migration.State: MigrationState.Sending } group)

@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 
 /// <summary>Takes the driver's results of starts and stops.</summary>
 internal sealed class GroupResults(
-    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupFailures failures)
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupFailures failures, GroupRevisions revisions)
 {
     public void Take(GroupResult result)
     {
@@ -19,8 +19,7 @@ internal sealed class GroupResults(
         switch (result.State)
         {
             case GroupState.Started when group.State == GroupState.Starting:
-                group.CompleteStart();
-                step.Emit(EventKind.GroupStarted, EventSeverity.Info, ("group", group.Name), ("tookMs", took));
+                CompleteStart(group, result, took);
                 break;
             case GroupState.Stopped:
                 group.CompleteStop();
@@ -29,16 +28,18 @@ internal sealed class GroupResults(
                 break;
             case GroupState.Failed when group.State == GroupState.Starting:
                 group.FailStart();
-                failures.CountFailedStart(group, result.Resource ?? "", result.Error ?? "");
+                failures.CountFailedStart(group, result.Resource ?? "", result.Error ?? Sentence.Verbatim(""));
                 break;
             default:
-                group.FailStop(result.Error);
-                group.Failures.FenceMe = cluster.CanBeFenced(cluster.Self) && !groups.IsUnmanaged(group) && !group.Foreign;
+                group.FailStop(result.Error, result.Running);
+                group.Failures.FenceMe = cluster.CanBeFenced(cluster.Self) && !groups.IsUnmanaged(group)
+                    && group is { Foreign: false, BlockedAtEnd: false };
                 step.Emit(EventKind.GroupBlocked, EventSeverity.Error,
-                    ("group", group.Name), ("resource", result.Resource ?? ""), ("reason", result.Error ?? ""));
+                    ("group", group.Name), ("resource", result.Resource ?? ""), ("reason", Sentence.TextOrNull(result.Error) ?? ""));
                 break;
         }
 
+        failures.TakeDeferred(group);
         control.IssueStops();
     }
 
@@ -50,6 +51,21 @@ internal sealed class GroupResults(
         group.Failures.FenceMe = false;
         if (group.Failures.Count == 0)
             group.Failures.Error = null;
-        control.Stop(group, StopReason.Unblocked);
+        control.Unblock(group, StopReason.Unblocked);
+    }
+
+    private void CompleteStart(LocalGroup group, GroupResult result, string took)
+    {
+        if (result is not { Resource: { } resource, Error: { } error })
+        {
+            group.CompleteStart(result.Running);
+            step.Emit(EventKind.GroupStarted, EventSeverity.Info, ("group", group.Name), ("tookMs", took));
+            return;
+        }
+
+        var retries = group.FailedAppend?.Resource == resource ? group.FailedAppend.Count : 0;
+        group.CompleteStart(result.Running, new AppendFailure(resource, error, retries + 1, step.Now));
+        failures.Log(group, resource, error, retries);
+        revisions.Follow(group); // a revision may have changed the resource's timeouts during this start
     }
 }

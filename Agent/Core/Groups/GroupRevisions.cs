@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -11,7 +12,7 @@ internal sealed class GroupRevisions(
     ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupFailures failures, GroupProbes probes,
     GroupEligibility eligibility)
 {
-    /// <summary>Drops or stops the groups that are no longer declared, and stops those whose resources have changed.</summary>
+    /// <summary>Drops or stops the groups that are no longer declared, and applies changed resources to the others.</summary>
     public void Apply()
     {
         groups.InvalidateConflicts();
@@ -29,10 +30,40 @@ internal sealed class GroupRevisions(
         {
             if (group.Idle)
                 groups.RemoveIfUndeclared(group);
-            else if (cluster.Group(group.Name) is not { } declared || !(KeepsRunning(group, declared) || TryTrim(group, declared)))
-                control.Stop(group, StopReason.Revision);
+            else
+                Follow(group);
         }
     }
+
+    /// <summary>Brings a group that is not idle in line with its declaration, and touches as few resources as it can.</summary>
+    public void Follow(LocalGroup group)
+    {
+        group.DeferredEdit = null;
+        if (cluster.Group(group.Name) is not { } declared)
+        {
+            control.Stop(group, StopReason.Revision);
+            return;
+        }
+
+        var (common, held) = (CommonStart(group, declared), (group.Kept ?? group.Resources).Count);
+        var runs = group is { State: GroupState.Started or GroupState.Starting, LeftRunning: false } or { StillRuns: true };
+        if (common == held && (common == declared.Resources.Count || (runs && common > 0)))
+            return;
+        if (common > held)
+            control.Resize(group, common); // what was leaving is declared again
+        else if (runs && MayDefer(group))
+            group.DeferredEdit = new(common, [.. group.Resources.Skip(common).Select(resource => AsPrevious(resource, declared))]);
+        else if (runs && MayTrim(group, declared, common))
+            Trim(group, common);
+        else
+            control.Stop(group, StopReason.Revision);
+    }
+
+    private static PreviousResource AsPrevious(Resource resource, Group declared) => new(resource.Name, (resource as IpResource)?.Address)
+    {
+        IsDirector = resource is DirectorResource,
+        DeclaredAs = declared.Resources.FirstOrDefault(now => RevisionHistory.SameRun([resource with { Name = now.Name }], [now]))?.Name,
+    };
 
     /// <summary>The declaration of the failed resource has changed, so its failures no longer apply.</summary>
     private static bool IsCorrected(LocalGroup group, Group declared)
@@ -44,19 +75,46 @@ internal sealed class GroupRevisions(
             of.Resources.Where(resource => group.Failures.Resource is null || resource.Name == group.Failures.Resource);
     }
 
-    private static bool KeepsRunning(LocalGroup group, Group declared) =>
-        RevisionHistory.SameRun(group.Kept ?? group.Resources, declared.Resources)
-        || (group is { State: GroupState.Started or GroupState.Starting, LeftRunning: false }
-            && GroupHash.Kept(group.Kept ?? group.Resources, declared.Resources) > 0);
+    /// <summary>
+    /// How many of the held resources the declaration begins with. After a failed append any difference counts for those that do not run,
+    /// because a longer timeout may be the correction.
+    /// </summary>
+    private static int CommonStart(LocalGroup group, Group declared) => ReferenceEquals(group.Resources, declared.Resources)
+        ? group.Resources.Count
+        : group.Resources.Zip(declared.Resources).TakeWhile((pair, i) => group.FailedAppend is not null && i >= group.Established
+            ? RevisionHistory.SameDeclarations([pair.First], [pair.Second])
+            : RevisionHistory.SameRun([pair.First], [pair.Second])).Count();
 
-    /// <summary>Stops the last resources if the declaration has lost only those. They count as held until they have stopped.</summary>
-    private bool TryTrim(LocalGroup group, Group declared)
+    /// <summary>
+    /// Nothing would start an unmanaged group again, so it is not stopped for an edit, unless another group now declares one of its
+    /// resources. The coordinator relies on that exception (<c>MemberReports.HeldBy</c>).
+    /// </summary>
+    private bool MayDefer(LocalGroup group)
     {
-        if (group.State != GroupState.Started || GroupHash.Kept(declared.Resources, group.Resources) == 0)
+        if (!groups.IsUnmanaged(group) || group.Migration.State != MigrationState.None)
             return false;
-        if (groups.IsNeeded(group) && group.Resources.Skip(declared.Resources.Count).Any(resource => !resource.EndsWithLease))
-            return false; // the groups above may use what goes, so they stop first
-        control.Restart(group, group.Resources[declared.Resources.Count].Name, kept: declared.Resources);
-        return true;
+        var held = new HeldIdentities(cluster);
+        held.Add(group.Name, group.Resources);
+        return !cluster.Topology.Groups.Any(other => other.Name != group.Name && held.Conflict(other));
+    }
+
+    /// <summary>The declaration has only lost resources at its end, or differs only in those that have not run.</summary>
+    private bool MayTrim(LocalGroup group, Group declared, int common)
+    {
+        if (common == 0 || (common < declared.Resources.Count && (group.Established == 0 || common < group.Established)))
+            return false;
+        if (group is { State: GroupState.Blocked, BlockedAtEnd: false }
+            && (group.Failures.FenceMe || group.Resources.Skip(common).All(resource => resource.Name != group.Failures.Resource)))
+            return false; // the cause of the block stays
+        var leaving = group.Resources.Take(group.Established > 0 ? group.Established : group.Resources.Count).Skip(common);
+        return !groups.IsNeeded(group) || leaving.All(resource => resource.EndsWithLease); // the groups above may use what goes
+    }
+
+    /// <summary>The resources that leave count as held until they have stopped.</summary>
+    private void Trim(LocalGroup group, int count)
+    {
+        if (group is { State: GroupState.Blocked, BlockedAtEnd: false })
+            group.Failures.Clear();
+        control.Resize(group, count);
     }
 }

@@ -9,17 +9,17 @@ internal sealed class InheritedGroups(StepContext step, ClusterConfig cluster, L
 {
     private bool _hasUnissuedStops;
 
-    /// <summary>Null while a group is in transition, because the next process could not know the outcome.</summary>
+    /// <summary>Null while a group is in transition or differs from its declaration: the next process could not know what runs.</summary>
     public IReadOnlyList<GroupHandover>? HandOver()
     {
         var handovers = new List<GroupHandover>(groups.All.Length);
         foreach (var group in groups.All)
         {
             if ((!group.Idle && group.State != GroupState.Started) || groups.IsIncomplete(group) || group.Migration.Report != default
-                || group.DeferredRestart is not null)
+                || group is { DeferredRestart: not null } or { FailedAppend: not null } or { DeferredEdit: not null })
                 return null;
             handovers.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,
-                group.Obeyed.Number, group.Failures.Count, group.Failures.At, group.Failures.Error)
+                group.Obeyed.Number, group.Failures.Count, group.Failures.At, Sentence.TextOrNull(group.Failures.Error))
             {
                 Eligibility = group.Eligibility,
             });

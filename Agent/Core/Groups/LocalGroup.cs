@@ -13,6 +13,7 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// Stopped, Failed              BeginStart, AwaitMigration    Starting
 /// Starting                     BeginStart                    Starting   (left running, or its migrated copy has arrived)
 /// Started                      BeginStart, BeginRestart      Starting   (appended resources; a restart in place)
+/// Starting, Started, Blocked   BeginResize                   Starting   (its last resources stop, or are tried again)
 /// Starting                     CompleteStart                 Started
 /// Starting                     FailStart                     Failed
 /// Starting                     CancelMigration               Stopped
@@ -65,6 +66,30 @@ internal sealed class LocalGroup(string name)
     /// <summary>While a revision takes resources off its end: those that stay.</summary>
     public IReadOnlyList<Resource>? Kept { get; private set; }
 
+    /// <summary>
+    /// How many of its first resources have completed a start and are to stay. The others are being appended or removed, or have failed
+    /// to start; they count as held all the same.
+    /// </summary>
+    public int Established { get; private set; }
+
+    /// <summary>While a restart in place is under way, or blocked: the position of its first resource.</summary>
+    public int? RestartsFrom { get; private set; }
+
+    /// <summary>Blocked by the stop of a resource beyond the established ones, which keep running.</summary>
+    public bool BlockedAtEnd { get; private set; }
+
+    /// <summary>The established resources are in service, whatever happens to those after them.</summary>
+    public bool Serves => Established > 0 && RestartsFrom is null && (State != GroupState.Blocked || BlockedAtEnd);
+
+    /// <summary>The appended resource that does not start. It is no failure of the group, which would stop what serves.</summary>
+    public AppendFailure? FailedAppend { get; set; }
+
+    /// <summary>An established resource has failed during a start. That is reported only once, so it waits for the result.</summary>
+    public GroupFailure? FailedMeanwhile { get; set; }
+
+    /// <summary>Its declaration has changed, and that waits until the group is managed again.</summary>
+    public DeferredEdit? DeferredEdit { get; set; }
+
     /// <summary>A restart from this resource on waits for the other candidates to answer this probe round.</summary>
     public (string Resource, uint Round, Instant Until)? DeferredRestart { get; set; }
 
@@ -88,7 +113,7 @@ internal sealed class LocalGroup(string name)
     public GroupEntry Report => new(Name, State, Obeyed.Term, Obeyed.Number, ReportedFailures)
     {
         Hash = Idle ? 0 : _hash,
-        Eligibility = Eligibility,
+        Eligibility = ReportedEligibility,
         Migration = Migration.Report,
         Probe = Probe.Report,
     };
@@ -98,6 +123,13 @@ internal sealed class LocalGroup(string name)
         ? Math.Max(Failures.Count, Failures.Threshold)
         : Failures.Count;
 
+    /// <summary>
+    /// A failback would start the whole group, with the resource that fails. Every coordinator that appends postpones it while the
+    /// owner's conditions are pending.
+    /// </summary>
+    private Eligibility ReportedEligibility =>
+        FailedAppend is null || Eligibility.RulesOut ? Eligibility : Eligibility with { State = EligibilityState.Pending };
+
     public void BeginStart(IReadOnlyList<Resource> resources, Instant now)
     {
         Require(State is not (GroupState.Stopping or GroupState.Blocked));
@@ -106,11 +138,24 @@ internal sealed class LocalGroup(string name)
         BeginAttempt(GroupState.Starting, now);
     }
 
-    /// <param name="kept">Null: all resources start again.</param>
-    public void BeginRestart(IReadOnlyList<Resource>? kept, Instant now)
+    public void BeginRestart(string resource, Instant now)
     {
         Require(State == GroupState.Started);
-        Kept = kept;
+        RestartsFrom = Resources.Index().FirstOrDefault(other => other.Item.Name == resource).Index;
+        BeginAttempt(GroupState.Starting, now);
+    }
+
+    /// <param name="count">How many of its resources are to run.</param>
+    public void BeginResize(int count, Instant now)
+    {
+        Require(State is GroupState.Starting or GroupState.Started or GroupState.Blocked);
+        if (State == GroupState.Blocked)
+            Failures.Error = null;
+        if (count <= Established)
+            (Established, FailedAppend) = (count, null);
+        if (count <= RestartsFrom)
+            RestartsFrom = null;
+        (Kept, StillRuns, BlockedAtEnd) = ([.. Resources.Take(count)], false, false);
         BeginAttempt(GroupState.Starting, now);
     }
 
@@ -130,25 +175,31 @@ internal sealed class LocalGroup(string name)
         State = GroupState.Stopped;
     }
 
-    public void CompleteStart()
+    /// <param name="running">How many resources run; null: all.</param>
+    /// <param name="failure">The appended resource that has not started. It stays held, so that a retry needs no order.</param>
+    public void CompleteStart(int? running = null, AppendFailure? failure = null)
     {
         Require(State == GroupState.Starting);
-        if (Kept is { } kept)
-            Resources = kept;
-        (State, Kept, Failures.Error) = (GroupState.Started, null, null);
+        var held = Kept ?? Resources;
+        Established = running ?? held.Count;
+        Resources = failure is null && Established < held.Count ? [.. held.Take(Established)] : held;
+        (State, Kept, RestartsFrom, FailedAppend) = (GroupState.Started, null, null, failure);
+        Failures.CompleteStart();
     }
 
     /// <summary>The driver has stopped again what it had started.</summary>
     public void FailStart()
     {
         Require(State == GroupState.Starting);
-        (State, Kept) = (GroupState.Failed, null);
+        State = GroupState.Failed;
+        EndRun();
     }
 
     public void BeginStop(StopReason reason, Instant now)
     {
         Require(State is GroupState.Starting or GroupState.Started or GroupState.Blocked);
-        (DeferredStop, StillRuns, LeftRunning, Kept, DeferredRestart) = (reason, false, false, null, null);
+        (DeferredStop, StillRuns, LeftRunning, DeferredRestart) = (reason, false, false, null);
+        EndRun();
         BeginAttempt(GroupState.Stopping, now);
     }
 
@@ -158,22 +209,25 @@ internal sealed class LocalGroup(string name)
     public void CompleteStop()
     {
         Require(State is GroupState.Starting or GroupState.Stopping);
-        (State, Kept) = (Failures.Error is null ? GroupState.Stopped : GroupState.Failed, null);
+        State = Failures.Error is null ? GroupState.Stopped : GroupState.Failed;
+        EndRun();
     }
 
-    public void FailStop(string? error)
+    /// <param name="running">How many resources the stop has left in service; null: it was a stop of the whole group.</param>
+    public void FailStop(Sentence? error, int? running = null)
     {
         Require(State is GroupState.Starting or GroupState.Stopping);
+        BlockedAtEnd = Serves && running >= Established;
         // A restart in place leaves the VIPs before the failed resource open.
-        StillRuns = State == GroupState.Starting && Resources.Any(resource => resource.EndsWithLease);
-        (State, Kept, Failures.Error) = (GroupState.Blocked, null, error);
+        StillRuns = BlockedAtEnd || (State == GroupState.Starting && Resources.Any(resource => resource.EndsWithLease));
+        (State, Kept, Failures.Error) = (GroupState.Blocked, BlockedAtEnd ? Kept : null, error);
     }
 
     /// <summary>For <c>onFail: block</c>: the other resources keep running.</summary>
     public void Block()
     {
-        Require(State == GroupState.Started);
-        (State, StillRuns) = (GroupState.Blocked, true);
+        Require(State == GroupState.Started || BlockedAtEnd);
+        (State, StillRuns, BlockedAtEnd, Kept) = (GroupState.Blocked, true, false, null);
     }
 
     public void Reset()
@@ -187,7 +241,7 @@ internal sealed class LocalGroup(string name)
     {
         Require(Attempt == 0);
         (Resources, Since, LeftRunning) = (resources, now, resources.Any(resource => resource.EndsWithLease));
-        State = LeftRunning ? GroupState.Starting : GroupState.Started;
+        (State, Established) = LeftRunning ? (GroupState.Starting, 0) : (GroupState.Started, resources.Count);
     }
 
     /// <summary>An initial state: the agent could not prove the group stopped.</summary>
@@ -203,9 +257,16 @@ internal sealed class LocalGroup(string name)
         Require(Attempt == 0);
         (State, Attempt, Resources, Eligibility) = (handover.State, handover.Attempt, resources, handover.Eligibility);
         Obeyed = (handover.ObeyedTerm, handover.ObeyedNumber);
+        Established = State == GroupState.Started ? resources.Count : 0;
         Notified = State == GroupState.Started ? NotifyEvent.Start : null;
         Failures.Restore(handover.FailCount, Failures.Resource, handover.FailedAt);
-        Failures.Error = handover.Error;
+        Failures.Error = handover.Error is null ? null : Sentence.Verbatim(handover.Error);
+    }
+
+    private void EndRun()
+    {
+        (Kept, Established, RestartsFrom, BlockedAtEnd) = (null, 0, null, false);
+        (FailedAppend, FailedMeanwhile, DeferredEdit) = (null, null, null);
     }
 
     private void BeginAttempt(GroupState state, Instant now) => (State, Attempt, Since) = (state, Attempt + 1, now);

@@ -87,7 +87,7 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
 
     /// <summary>It runs, and its declaration has more resources.</summary>
     public bool IsIncomplete(LocalGroup group) =>
-        group.State == GroupState.Started && cluster.Group(group.Name)?.Resources.Count > group.Resources.Count;
+        group is { State: GroupState.Started, DeferredEdit: null } && cluster.Group(group.Name)?.Resources.Count > group.Resources.Count;
 
     /// <summary>A running group here cannot continue without this one.</summary>
     public bool IsNeeded(LocalGroup group) => Array.Exists(_all, other => !other.Idle && Needs(other, group));

@@ -19,9 +19,10 @@ internal sealed class NodeGroups
         Control = new GroupControl(step, Table, Probes);
         _restarts = new GroupRestarts(step, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
-        _results = new GroupResults(step, cluster, Table, Control, _failures);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);
+        _results = new GroupResults(step, cluster, Table, Control, _failures, Revisions);
+        Retries = new AppendRetries(step, self, peers, Table, Control);
         Migrations = new GroupMigrations(step, cluster, self, peers, Table, Control);
         Orders = new OrderFollower(step, cluster, Table, Control, Migrations);
         Inherited = new InheritedGroups(step, cluster, Table, Control);
@@ -37,6 +38,8 @@ internal sealed class NodeGroups
 
     public GroupRevisions Revisions { get; }
 
+    public AppendRetries Retries { get; }
+
     public GroupMigrations Migrations { get; }
 
     public OrderFollower Orders { get; }
@@ -47,8 +50,8 @@ internal sealed class NodeGroups
 
     public Notifications Notifications { get; }
 
-    public Instant NextDeadline =>
-        Instant.Min(Instant.Min(_failures.NextDeadline, Probes.NextDeadline), Instant.Min(_restarts.NextDeadline, Clones.NextDeadline));
+    public Instant NextDeadline => Instant.Min(Retries.NextDeadline,
+        Instant.Min(Instant.Min(_failures.NextDeadline, Probes.NextDeadline), Instant.Min(_restarts.NextDeadline, Clones.NextDeadline)));
 
     /// <summary>Ignores the inputs of other parts.</summary>
     public void Take(NodeInput input)

@@ -41,7 +41,10 @@ public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effe
 /// </summary>
 public sealed record RestartGroup(string Group, uint Attempt, string Resource) : Effect
 {
-    /// <value>Not null: the group keeps that many resources. The others are stopped and not started again.</value>
+    /// <value>
+    /// Not null: nothing restarts, and the group is to run that many of its resources. Those beyond are stopped and leave it, and missing
+    /// ones are started. This may overtake a start or another resize, and retries one that is blocked.
+    /// </value>
     public int? TrimsTo { get; init; }
 
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);

@@ -5,7 +5,7 @@ namespace ClusterPortal.Agent.Core.Model;
 /// <summary>The length of grants, given that clocks differ in rate.</summary>
 public static class LeaseMath
 {
-    /// <summary>How much the rates of two clocks may differ, in parts of a hundred: rho of docs/protocol.md.</summary>
+    /// <summary>How much the rates of two clocks may differ, in parts of a hundred: rho of docs/dev/protocol.md.</summary>
     public const int RhoPercent = 1;
 
     /// <summary>The kernel's jiffies, and stopping.</summary>

@@ -1,4 +1,6 @@
+using ClusterPortal.Shared.Contracts;
+
 namespace ClusterPortal.Agent.Core.Model;
 
 /// <param name="Error">Null: the step succeeded.</param>
-public sealed record MigrationResult(MigrateGroup Order, string? Error) : NodeInput;
+public sealed record MigrationResult(MigrateGroup Order, Sentence? Error) : NodeInput;

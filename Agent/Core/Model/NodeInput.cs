@@ -24,10 +24,17 @@ public sealed record RevisionStored(ClusterTopology Topology, long Number, ulong
 /// stopped again) or Blocked (a stop failed).
 /// </summary>
 /// <param name="Attempt">As in the effect; older ones are ignored.</param>
-public sealed record GroupResult(string Group, uint Attempt, GroupState State, string? Resource = null, string? Error = null) : NodeInput;
+public sealed record GroupResult(string Group, uint Attempt, GroupState State, string? Resource = null, Sentence? Error = null) : NodeInput
+{
+    /// <value>
+    /// For Started: how many resources run; null: all. With an <see cref="Error"/>, an appended resource has failed and is stopped again.
+    /// For Blocked: how many were not to stop; null: none.
+    /// </value>
+    public int? Running { get; init; }
+}
 
 /// <summary>A running group's resource failed by itself (monitor, carrier lost).</summary>
-public sealed record GroupFailure(string Group, string Resource, string Error) : NodeInput
+public sealed record GroupFailure(string Group, string Resource, Sentence Error) : NodeInput
 {
     /// <value>A restart on this node cannot help, so the failure counts as reaching the migration threshold.</value>
     public bool NeedsAnotherNode { get; init; }
@@ -110,7 +117,7 @@ public sealed record FenceRequested(string Node) : NodeInput;
 public sealed record NodeFenced(string Node) : NodeInput;
 
 /// <summary>No device could fence the node.</summary>
-public sealed record FenceFailed(string Node, string Error) : NodeInput;
+public sealed record FenceFailed(string Node, Sentence Error) : NodeInput;
 
 /// <summary>A planned restart is about to begin, so the node requests a lease that outlasts it.</summary>
 public sealed record RestartPlanned : NodeInput;

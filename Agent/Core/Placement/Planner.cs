@@ -229,7 +229,8 @@ public static class Planner
         if (best < 0 || group.Owner < 0 || best == group.Owner)
             return Instant.Past;
         var (to, from) = (group.At(best), group.At(group.Owner));
-        if (!IsReady(group, best, followers) || from.Eligibility.State == EligibilityState.Pending)
+        if (!IsReady(group, best, followers)
+            || followers.Append(group).Any(moved => moved.At(group.Owner).Eligibility.State == EligibilityState.Pending))
             return Instant.Never;
         var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs) ?? 0;
         var delay = Math.Max(Math.Min(damping, LongestDampingMs), group.Failback.Mode == FailbackMode.After ? group.Failback.AfterMs : 0);

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Core.Quorum;
 /// The voting rules in force, with joint consensus for a change. The coordinator proposes its revision's rule, and a node that has stored
 /// it needs a quorum under both. Once all members have, they stop granting to nodes that count without it; when their earlier grants have
 /// expired, the new rule applies alone. A view is a Paxos ballot (Lamport, 1998): the next coordinator continues the proposal with the
-/// highest term, so two rules are never agreed for one slot. docs/protocol.md has the argument.
+/// highest term, so two rules are never agreed for one slot. docs/dev/protocol.md has the argument.
 /// </summary>
 internal sealed class Electorate
 {

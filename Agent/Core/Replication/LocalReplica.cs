@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Replication;
 
-/// <summary>Decides what this node writes into a disk's record, from what DRBD shows here. docs/protocol.md has the argument.</summary>
+/// <summary>Decides what this node writes into a disk's record, from what DRBD shows here. See docs/dev/protocol.md.</summary>
 internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, PeerTable peers, ViewAgreement views, ReplicaRegister register)
 {
     /// <summary>A waiting handler repeats its request twice a second.</summary>

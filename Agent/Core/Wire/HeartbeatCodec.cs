@@ -4,8 +4,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Wire;
 
 /// <summary>
-/// Encodes and decodes heartbeats; docs/wire.md has the layout. Each packet has exactly one form for a given order of the sender's roster.
-/// Decoding never throws: an invalid packet is refused with a reason.
+/// Encodes and decodes heartbeats; docs/dev/wire.md has the layout. Each packet has exactly one form for a given order of the
+/// sender's roster. Decoding never throws: an invalid packet is refused with a reason.
 /// </summary>
 public static class HeartbeatCodec
 {

@@ -4,7 +4,7 @@ namespace ClusterPortal.Agent.Core.Wire;
 
 /// <summary>
 /// Chooses the keys that seal a packet: the one to send with, and any that a peer still uses. So all members can authenticate each other
-/// throughout a rotation (docs/wire.md, "Two keys").
+/// throughout a rotation (docs/dev/wire.md, "Two keys").
 /// </summary>
 public sealed class KeyChoice
 {

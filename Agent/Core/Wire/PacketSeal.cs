@@ -26,7 +26,7 @@ public readonly ref struct OpenedPacket
 
 /// <summary>
 /// The envelope around every packet between agents: whose cluster, which key, and a tag that only a holder of the key can make
-/// (HMAC-SHA-256, RFC 2104). docs/wire.md has the layout. Nothing is allocated.
+/// (HMAC-SHA-256, RFC 2104). docs/dev/wire.md has the layout. Nothing is allocated.
 /// </summary>
 public static class PacketSeal
 {

@@ -97,6 +97,7 @@ internal static partial class RunCommand
             SettingsProblems = () => metrics?.Problem is { } problem ? [.. settings.Problems, problem] : settings.Problems,
             Resolves = NameWatch.SystemResolves,
             SeesPredecessors = true,
+            ProbesVips = settings.ProbesVips,
             Time = time,
             PortalIsAway = () => link is not { Connected: true },
         });

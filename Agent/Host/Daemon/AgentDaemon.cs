@@ -40,6 +40,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly AddressKeeper _keeper;
     private readonly VipFilterControl _gate;
     private readonly DuplicateWatch _duplicates;
+    private readonly NewVips _newVips;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
     private readonly NodeFencing _fencing;
@@ -65,7 +66,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new VipFilterControl(_inheritance, _lease, Events);
-        _duplicates = ComposeDuplicateWatch(parts);
+        (_duplicates, _newVips) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts));
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
         {
@@ -90,7 +91,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
 
         _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates);
-        _observer = new Observer(parts, Memory, _inheritance, _director, _programs, Events);
+        _observer = ComposeObserver(parts);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
         var status = ComposeStatus(parts, commands);
@@ -101,7 +102,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var cluster = new ClusterCommands(status, commands, _relayClient);
         var cutOver = ComposeCutOver(parts, commands);
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
-        Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement);
+        Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
+            new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips });
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys) };
 
@@ -148,6 +150,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop.Dispose();
         _pings.Dispose();
         _replicas.Dispose();
+        _newVips.Dispose();
         _conditions.Dispose();
         _hooks.Dispose();
         _duplicates.Dispose();
@@ -171,6 +174,20 @@ internal sealed class AgentDaemon : IAsyncDisposable
         return new(parts.Identity.Node, parts.Kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
     }
 
+    private Observer ComposeObserver(DaemonParts parts) =>
+        new(parts, Memory, _inheritance, _director, _programs, Events) { Accepted = _newVips.Accepted, Ownership = _keeper.Ownership };
+
+    private NewVips ComposeNewVips(DaemonParts parts)
+    {
+        var accepted = new AcceptedVips(parts.State, Memory, _disk);
+        var vips = new NewVips(parts.Identity.Node, parts.Kernel, _keeper, accepted, () => _conditions?.LookSoon())
+        {
+            Probes = parts.ProbesVips,
+        };
+        _keeper.Veto = vips.Refusal;
+        return vips;
+    }
+
     private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
@@ -182,9 +199,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private ConditionWatch ComposeConditions(DaemonParts parts, PromotableCopies copies)
     {
-        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => Sentence.TextOrNull(_director.Unusable))
+        var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => _director.Unusable)
         {
-            DirectorWaitsFor = group => Sentence.TextOrNull(_director.FailbackWaitsFor(group)),
+            DirectorWaitsFor = _director.FailbackWaitsFor,
+            NewVip = _newVips.ObstacleTo,
         };
         return new ConditionWatch(parts.Identity.Node, parts.Kernel, needs, Events, parts.Time, PostToLoop)
         {
@@ -200,6 +218,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             Disk = _diskWatch,
             Replicas = _replicas,
+            NewVips = _newVips,
         },
         parts.Time);
 
@@ -240,6 +259,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Gate = _gate,
         Keeper = _keeper,
         Inheritance = _inheritance,
+        NewVips = _newVips,
         Programs = _programs,
         Fencing = _fencing.Runner,
         Lease = _lease,

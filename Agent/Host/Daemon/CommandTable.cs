@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Shared.Contracts;
 
@@ -8,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Every verb of the agent, with its handler for each sender: the portal, the control socket and other members.</summary>
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
-    Replacement replacement) : ICommandExecutor
+    Replacement replacement, DraftChecker drafts) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -26,6 +27,7 @@ internal sealed class CommandTable(
         new("run-check", Portal: here.RunCheckAsync),
         new("self-test", Portal: here.SelfTestAsync),
         new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync),
+        new(DraftCheck.Verb, Portal: command => drafts.CheckAsync(command.Draft, cutOver.Observing)),
         new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command)),
         new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),
         new(SoleCopy.UnverifiedVerb, Socket: call => replicas.WriteAlone(call.Request)),

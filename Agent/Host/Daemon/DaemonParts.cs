@@ -25,6 +25,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>The host's processes and units belong to this agent's kernel, so a predecessor among them counts.</value>
     public bool SeesPredecessors { get; init; }
 
+    /// <value>A new VIP is probed before its first start.</value>
+    public bool ProbesVips { get; init; } = true;
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <value>While the portal is there, revisions come from it alone.</value>

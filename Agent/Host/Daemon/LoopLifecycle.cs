@@ -45,6 +45,8 @@ internal sealed class LoopLifecycle(
             _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal);
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
+        parts.Keeper.Ownership.AllowFor(memory.Core?.LongestGrant ?? TimeSpan.Zero);
+        FollowAddresses(topology);
         _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart
         {
             Name = daemon.Identity.Node,
@@ -78,6 +80,7 @@ internal sealed class LoopLifecycle(
     {
         if (_loop is not { } loop)
             return false;
+        FollowAddresses(topology);
         conditions.Follow(topology, []);
         loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash)));
         _watch?.Follow(topology);
@@ -116,5 +119,11 @@ internal sealed class LoopLifecycle(
     {
         _watch?.Dispose();
         _loop?.Dispose();
+    }
+
+    private void FollowAddresses(ClusterTopology topology)
+    {
+        parts.Keeper.Ownership.AllowFor(TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs));
+        parts.NewVips?.Follow(topology);
     }
 }

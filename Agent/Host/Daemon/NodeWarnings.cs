@@ -20,9 +20,11 @@ internal sealed class NodeWarnings(
 
     public required ReplicaWatch Replicas { get; init; }
 
+    public required NewVips NewVips { get; init; }
+
     public List<string> Collect()
     {
-        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings, .. Replicas.Warnings];
+        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings, .. NewVips.Warnings, .. Replicas.Warnings];
         if (!gate.Supported)
             warnings.Add(NodeWarning.NoGate);
         if (gate.Trouble is { } trouble)

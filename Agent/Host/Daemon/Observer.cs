@@ -41,6 +41,10 @@ internal sealed class Observer(
     /// <value>Applies the revision that is held, once the node no longer observes.</value>
     public Action? Joining { get; set; }
 
+    public required AcceptedVips Accepted { get; init; }
+
+    public required AddressOwnership Ownership { get; init; }
+
     /// <value>This process has left the cluster and is about to start again. It must begin nothing.</value>
     public bool Released { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -113,6 +117,10 @@ internal sealed class Observer(
             new TableMemory(parts.State.TableFile).Write(HostFindings.Declared(parts.Kernel.Ipvs.Read().Table, host.Topology));
         foreach (var group in File.Record!.Retired.Count > 0 ? host.Topology.Groups : [])
             inheritance.Notified(group.Name, NotifyEvent.Stop);
+        Ownership.Inherit(host.Groups.SelectMany(g => g.Addresses));
+        Accepted.Add(File.Record.Retired.Count > 0
+            ? AcceptedVips.Declared(host.Topology)
+            : host.Groups.SelectMany(g => g.Addresses).Select(a => a.Address));
         foreach (var (group, addresses, _) in host.Groups.Where(g => g.IsComplete))
         {
             inheritance.Add(group.Name, addresses);

@@ -24,7 +24,7 @@ internal sealed class Release(
     {
         observer.Released = true;
         loop.End();
-        var held = keeper.Held;
+        var held = keeper.Added.ToList();
         keeper.Dispose();
         gate.Remove();
         kernel.Addresses.SetAll([.. held.Select(address => new AddressSetting(address, Lifetime: null))]);

@@ -94,6 +94,8 @@ internal sealed partial class Replacement(
     // What the next process would find of such a group is not known.
     private string Unsettled() => board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
         ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Fix the cause first, then run cleanup."
+        : board.Latest?.Groups.Any(g => g is { State: GroupState.Started, RunsUpTo: not null } or { DeferredEdit: not null }) == true
+            ? "A group runs here with other resources than the topology declares. See status, and complete or roll back that change."
         : "A group is being started or stopped here. Try again when that is done.";
 
     public ControlResponse AskedForPlace(bool replacesFilter)

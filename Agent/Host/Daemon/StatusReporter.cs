@@ -54,6 +54,7 @@ internal sealed class StatusReporter(
             Pings = sources.Pings.Reports,
             Resources = sources.Programs.Reports,
             ResourceFailures = sources.Programs.Failures,
+            ResourceTimes = sources.Programs.Times.All,
             Conditions = sources.Conditions.Reports,
             FenceDevices = sources.FenceDevices.Reports,
             Counters = counters,

@@ -54,6 +54,7 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     {
         var entry = IpvsCompiler.Compile(health.Weigh(declared.Service, before), (service, server) => health.IsUp(service, server, before));
         entry = entry with { Destinations = [.. entry.Destinations, .. Undecided(declared, entry, before)] };
+        entry = Bridged(declared, entry, before);
         if (standbyAddresses is { } own)
         {
             var servers = entry.Destinations.Where(d => d.Key != declared.Fallback);
@@ -94,6 +95,24 @@ internal sealed class ServiceShaper(HealthMonitor health, Transitions transition
     private IEnumerable<IpvsDestination> Undecided(DeclaredService declared, IpvsServiceEntry entry, IpvsServiceEntry? before) =>
         (before?.Destinations ?? []).Where(d => d.Weight == 0).ExceptBy(entry.Destinations.Select(d => d.Key), d => d.Key)
             .Where(d => declared.Servers.Contains(d.Key) && !HasFailed(declared, d.Key));
+
+    /// <summary>
+    /// A revision that replaces all servers would leave none until the first check of a new one has ended. Until then, the servers that
+    /// took connections keep their weights.
+    /// </summary>
+    private IpvsServiceEntry Bridged(DeclaredService declared, IpvsServiceEntry entry, IpvsServiceEntry? before)
+    {
+        if (before is null || entry.Destinations.Any(Serves) || !declared.Service.RealServers.Any(AwaitsFirstCheck))
+            return entry;
+        var kept = before.Destinations.Where(d => Serves(d) && !HasFailed(declared, d.Key)).ToList();
+        return kept.Count == 0 ? entry
+            : entry with { Destinations = [.. kept.UnionBy(entry.Destinations.Where(d => d.Key != declared.Fallback), d => d.Key)] };
+
+        bool Serves(IpvsDestination destination) => destination.Weight > 0 && destination.Key != declared.Fallback;
+
+        bool AwaitsFirstCheck(RealServer server) => server is { Weight: > 0, Drain: false }
+            && (server.Check ?? declared.Service.Check).Type != CheckType.Off && health.IsUp(declared.Service, server) is null;
+    }
 
     private bool HasFailed(DeclaredService declared, IpvsDestinationKey key) => Server(declared, key) is { } server
         && (server.Check ?? declared.Service.Check).Type switch

@@ -67,7 +67,7 @@ public sealed class Transitions(DirectorNotes notes)
         var result = new List<IpvsDestination>();
         foreach (var destination in wanted.Destinations)
         {
-            if (!draining.Contains(destination.Key))
+            if (!draining.Contains(destination.Key) || (destination.Weight > 0 && destination.Key != declared.Fallback))
                 result.Add(Returning(declared, destination, old.GetValueOrDefault(destination.Key)?.Weight ?? 0, now));
             else if (old.ContainsKey(destination.Key) && Stays(destination.Key))
                 result.Add(destination);

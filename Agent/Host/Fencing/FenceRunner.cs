@@ -23,7 +23,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
 
     /// <summary>A node that is being fenced is not fenced twice: the first call answers.</summary>
     /// <param name="done">On another thread, the moment it is certain: null, or why no level could do it.</param>
-    public void Fence(ClusterTopology topology, string node, Action<string?> done)
+    public void Fence(ClusterTopology topology, string node, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(topology);
         if (_underWay.TryAdd(node, 0))
@@ -37,7 +37,7 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
             worker.Dispose();
     }
 
-    private void Fence(IReadOnlyList<IReadOnlyList<FenceDevice>> levels, string node, Action<string?> done)
+    private void Fence(IReadOnlyList<IReadOnlyList<FenceDevice>> levels, string node, Action<Sentence?> done)
     {
         var refusals = new List<Sentence>();
         var off = new List<FenceAgent>();
@@ -71,10 +71,10 @@ public sealed partial class FenceRunner(ILogger<FenceRunner> log) : IDisposable
             : refusals.Aggregate((earlier, next) => (Sentence)$"{earlier}; {next}"));
     }
 
-    private void Answer(string node, Action<string?> done, Sentence? refusal)
+    private void Answer(string node, Action<Sentence?> done, Sentence? refusal)
     {
         _underWay.TryRemove(node, out _);
-        done(Sentence.TextOrNull(refusal));
+        done(refusal);
     }
 
     /// <summary>Why the level's success would prove nothing; null if it would.</summary>

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace ClusterPortal.Agent.Host.Heartbeat;
 
 /// <summary>
-/// A part of a heartbeat that is too long for a narrow path (docs/wire.md). IP fragments will not do: they are as long as the sender's
+/// A part of a heartbeat that is too long for a narrow path (docs/dev/wire.md). IP fragments will not do: they are as long as the sender's
 /// MTU, and a switch with a smaller one drops them without telling anybody.
 /// </summary>
 internal readonly ref struct HeartbeatPiece

@@ -41,6 +41,7 @@ public sealed partial class AgentLoop : IDisposable
     private readonly ILogger _log;
     private ClusterNode _node = null!;
     private ClusterTopology _topology;
+    private OwnAddresses? _own;
     private Instant _reportAt = LeaseClock.Now;
     private Instant _reportedAt = LeaseClock.Now;
     private long _allocatedByReports;
@@ -59,6 +60,7 @@ public sealed partial class AgentLoop : IDisposable
         _parts = parts;
         _start = start;
         _topology = start.Topology;
+        _own = parts.NewVips?.Own;
         _log = parts.Loggers.CreateLogger<AgentLoop>();
         _inbox = new LoopInbox(_waiter);
         _paths = new PathSet(start.Name, _waiter, parts.Counters, parts.Loggers.CreateLogger<PathSet>());
@@ -91,12 +93,16 @@ public sealed partial class AgentLoop : IDisposable
     public void Post(NodeInput input) => _inbox.Post(() => _inputs.Enqueue(input));
 
     /// <summary>From any thread: a newer revision, verified and on disk.</summary>
-    public void Post(RevisionStored revision) => _inbox.Post(() =>
+    public void Post(RevisionStored revision)
     {
-        _topology = revision.Topology;
-        Follow();
-        _inputs.Enqueue(revision);
-    });
+        var own = _parts.NewVips?.Own; // by the loop's next turn, they may be those of a later revision
+        _inbox.Post(() =>
+        {
+            (_topology, _own) = (revision.Topology, own);
+            Follow();
+            _inputs.Enqueue(revision);
+        });
+    }
 
     public void Post(KeyRing keys) => _inbox.Post(() => _parts.Packets.Use(keys));
 
@@ -188,10 +194,10 @@ public sealed partial class AgentLoop : IDisposable
     // What an earlier life of this agent left.
     private void ClearUp()
     {
-        _parts.Gate.Install(_topology, _start.Name);
+        _parts.Gate.Install(_topology, _start.Name, _own?.Addresses);
         _parts.Gate.Rehearse();
         var others = _parts.Inheritance.Others(_topology);
-        LeftOvers.Clear(others, _start.Name, _parts.Kernel, _parts.Events, _log);
+        LeftOvers.Clear(others, _start.Name, _parts.Kernel, _parts.Keeper.Ownership, _parts.Events, _log);
         _parts.Keeper.Rehearse(VipFilterControl.VipsOf(others, _start.Name));
         foreach (var group in _topology.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
             _groups.Find(group);
@@ -274,12 +280,20 @@ public sealed partial class AgentLoop : IDisposable
     // Everything of the topology that lives outside the core.
     private void Follow()
     {
-        _parts.Gate.Install(_topology, _start.Name);
+        _parts.Gate.Install(_topology, _start.Name, _own?.Addresses);
         // A removed node keeps its paths for a while: the others wait for its report that its services have stopped.
         var removed = _topology.Nodes.All(n => n.Name != _start.Name);
         _keepsPathsUntil = removed ? LeaseClock.Now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) : Instant.Never;
         if (!removed)
             _paths.Apply(_topology, LeaseClock.Now);
+    }
+
+    private void FollowNewVips(NewVips vips)
+    {
+        if (vips.Any)
+            vips.ServedByPeers(_node.VipsOfPeers());
+        if (vips.Own is var own && ReferenceEquals(own.Topology, _topology) && own != _own && !own.Addresses.SetEquals(_own!.Addresses))
+            _parts.Gate.Install(_topology, _start.Name, (_own = own).Addresses);
     }
 
     private void LeavePathsOnceStopped(NodeReport report, Instant now)
@@ -302,6 +316,8 @@ public sealed partial class AgentLoop : IDisposable
         _withdrawn = _node.Withdrawn;
         var before = GC.GetAllocatedBytesForCurrentThread();
         _parts.Counters.Highest("loop-allocated-bytes", before - _allocatedByReports);
+        if (_parts.NewVips is { } vips)
+            FollowNewVips(vips);
         _parts.Gate.Tidy(_parts.Keeper.Set);
         _reportedAt = now;
         _reportAt = now + ReportInterval;

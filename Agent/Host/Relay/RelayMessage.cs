@@ -3,7 +3,7 @@ using System.Text;
 
 namespace ClusterPortal.Agent.Host.Relay;
 
-/// <summary>An operator's command on its way to another member, or the reply (docs/wire.md).</summary>
+/// <summary>An operator's command on its way to another member, or the reply (docs/dev/wire.md).</summary>
 /// <param name="Id">Chosen at random by the node that asks.</param>
 /// <param name="Ticket">Chosen at random by the node that is asked; 0 in the first request.</param>
 /// <param name="Node">In a request, the node that is asked; empty in a reply.</param>

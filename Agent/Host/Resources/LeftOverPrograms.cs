@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -203,7 +204,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
             {
                 if (_gone)
                     return;
-                Note(resource.Name, refusal);
+                Note(resource.Name, Sentence.TextOrNull(refusal));
                 if (--open == 0)
                     Finish(resources, cleared, again);
             }));

@@ -62,8 +62,10 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <inheritdoc cref="ResourceFailures.All"/>
     public IReadOnlyList<ResourceReport>? Failures => _failures.All;
 
+    public ResourceTimeLog Times { get; } = new();
+
     /// <param name="done">On another thread: null, or why it did not start.</param>
-    public void Start(string group, Resource resource, Action<string?> done)
+    public void Start(string group, Resource resource, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(resource);
         _probes.Cancel(group);
@@ -72,16 +74,19 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             Say(group, resource, GroupState.Starting);
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
-            refusal ??= _probes.TakeFound(group, resource) ? Control(resource).Adopt(_end.Token) : Control(resource).Start(_end.Token);
+            var (began, adopts) = (LeaseClock.Now, refusal is null && _probes.TakeFound(group, resource));
+            refusal ??= adopts ? Control(resource).Adopt(_end.Token) : Control(resource).Start(_end.Token);
+            if (refusal is null && !adopts)
+                Times.Started(group, resource.Name, LeaseClock.Now - began);
             Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
-            done(Sentence.TextOrNull(refusal));
+            done(refusal);
             if (refusal is null)
                 Keep(group, resource);
         });
     }
 
     /// <param name="done">On another thread: null once its own kind says that it is stopped, or why that is not certain.</param>
-    public void Stop(string group, Resource resource, Action<string?> done)
+    public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(resource);
         if (_monitored.TryRemove(resource, out var monitoring))
@@ -90,17 +95,20 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _probes.Cancel(group);
         Of(group).Post(() =>
         {
+            var (began, ran) = (LeaseClock.Now, _reports.GetValueOrDefault(resource.Name)?.State == GroupState.Started);
             Say(group, resource, GroupState.Stopping);
             var refusal = Release(resource, control => control.Stop(_end.Token));
+            if (refusal is null && ran)
+                Times.Stopped(group, resource.Name, LeaseClock.Now - began);
             if (refusal is null)
                 Forget(group, resource);
             else
                 Say(group, resource, GroupState.Blocked, refusal);
-            done(Sentence.TextOrNull(refusal));
+            done(refusal);
         });
     }
 
-    public void Migrate(MigrateGroup order, Action<string?> done)
+    public void Migrate(MigrateGroup order, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(order);
         _probes.Cancel(order.Group);
@@ -114,7 +122,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
                 _failures.Note(report with { State = GroupState.Failed, Detail = Sentence.Text($"live migration failed: {refusal}") });
             }
 
-            done(Sentence.TextOrNull(refusal));
+            done(refusal);
         });
     }
 
@@ -157,6 +165,17 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         });
     }
 
+    public void Retain(string group, Resource resource, Action<bool> done) => Of(group).Post(() =>
+    {
+        var word = GroupConditions.IsStoredScript(resource) ? null : Control(resource).Probe(_end.Token);
+        var runs = word is null or { Condition: ResourceCondition.Running };
+        if (runs && _monitored.TryRemove(resource, out var waiting))
+            waiting.Cancel();
+        if (runs && _reports.ContainsKey(resource.Name))
+            Say(group, resource, GroupState.Started, word?.Detail);
+        done(runs);
+    });
+
     /// <summary>Asks whether an earlier life of this agent left all of these running.</summary>
     /// <param name="done">On another thread.</param>
     public void Find(string group, IReadOnlyList<Resource> resources, Action<bool> done) => Of(group).Post(() =>
@@ -169,7 +188,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     /// <summary>What an earlier life of this agent may have left is stopped.</summary>
     /// <param name="done">On another thread: null when it does not run, or why that is not certain.</param>
-    public void Clear(string group, Resource resource, Action<string?> done) => Of(group).Post(() =>
+    public void Clear(string group, Resource resource, Action<Sentence?> done) => Of(group).Post(() =>
     {
         var ran = false;
         var refusal = Release(resource, control => control.Clear(out ran, _end.Token));
@@ -177,7 +196,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             Forget(group, resource);
         if (refusal is null && ran)
             LeftOverStopped?.Invoke(group, resource);
-        done(Sentence.TextOrNull(refusal));
+        done(refusal);
     });
 
     public void Dispose()
@@ -212,7 +231,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
             Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail);
             if (monitoring.Well && !runs)
-                failed(new GroupFailure(group, resource.Name, Sentence.Text(word.Detail)) { NeedsAnotherNode = word.Unreachable });
+                failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
             MonitorLater(monitoring with { Well = runs, TransitionSince = null });
         });
 

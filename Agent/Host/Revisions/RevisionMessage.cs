@@ -4,8 +4,8 @@ using System.Text;
 namespace ClusterPortal.Agent.Host.Revisions;
 
 /// <summary>
-/// What members say about revisions, sealed like heartbeats and told from them by the body's first byte (docs/wire.md): a question for a
-/// parcel from some byte on, or a piece of it.
+/// What members say about revisions, sealed like heartbeats and told from them by the body's first byte (docs/dev/wire.md):
+/// a question for a parcel from some byte on, or a piece of it.
 /// </summary>
 public readonly ref struct RevisionMessage
 {

@@ -32,6 +32,9 @@ public sealed class AgentSettings
     /// <value>Where metrics are served; null: nowhere.</value>
     public IPEndPoint? Metrics { get; private set; }
 
+    /// <value>False for a network in which a proxy answers ARP probes for unused addresses.</value>
+    public bool ProbesVips { get; private set; } = true;
+
     /// <value>Never quotes a line: it may hold a password.</value>
     public IReadOnlyList<Sentence> Problems => _problems;
 
@@ -76,7 +79,7 @@ public sealed class AgentSettings
             value = value[1..^1];
         switch (key)
         {
-            case "portal" or "ca-file" or "proxy" or "watchdog" or "watchdog-seconds" or "metrics" when value.Length == 0:
+            case "portal" or "ca-file" or "proxy" or "watchdog" or "watchdog-seconds" or "metrics" or "probe-vips" when value.Length == 0:
                 return null;
             case "portal" when IsPortal(value):
                 Portal = value;
@@ -97,6 +100,9 @@ public sealed class AgentSettings
             case "metrics" when IPEndPoint.TryParse(value, out var address) && address.Port > 0:
                 Metrics = address;
                 return null;
+            case "probe-vips" when value is "yes" or "no":
+                ProbesVips = value == "yes";
+                return null;
             default:
                 return Remedy(key);
         }
@@ -111,6 +117,7 @@ public sealed class AgentSettings
             "proxy" => "http://proxy.example:3128",
             "watchdog" => "/dev/watchdog",
             "metrics" => "192.0.2.11:9469",
+            "probe-vips" => "no",
             _ => null,
         };
         if (example is not null)
@@ -119,7 +126,7 @@ public sealed class AgentSettings
     }
 
     private static Sentence Unknown() =>
-        (Sentence)$"write key = value with one of the keys portal, ca-file, proxy, metrics, watchdog and watchdog-seconds";
+        (Sentence)$"write key = value with one of the keys portal, ca-file, proxy, metrics, probe-vips, watchdog and watchdog-seconds";
 
     private static bool IsPortal(string value)
     {

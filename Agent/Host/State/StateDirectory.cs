@@ -54,6 +54,8 @@ public sealed class StateDirectory
 
     private string CaFile => In("portal-ca.pem");
 
+    private string VipsFile => In("vips.json");
+
     private string StandbyFile => In("standby");
 
     /// <exception cref="AgentException">It cannot be made or is open to others.</exception>
@@ -81,6 +83,10 @@ public sealed class StateDirectory
     public RevisionEnvelope? ReadRevision() => Told(AtomicFile.ReadJson(RevisionFile, ContractJson.Default.RevisionEnvelope));
 
     public CoreState? ReadCore() => Told(AtomicFile.ReadJson(CoreFile, StateJson.Default.CoreState));
+
+    public string[]? ReadAcceptedVips() => Told(AtomicFile.ReadJson(VipsFile, StateJson.Default.StringArray));
+
+    public void WriteAcceptedVips(string[] addresses) => AtomicFile.WriteJson(VipsFile, addresses, StateJson.Default.StringArray);
 
     public bool ReadStandby() => File.Exists(StandbyFile);
 

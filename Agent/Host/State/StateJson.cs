@@ -7,4 +7,5 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AgentIdentity))]
 [JsonSerializable(typeof(CoreState))]
+[JsonSerializable(typeof(string[]))]
 internal sealed partial class StateJson : JsonSerializerContext;

@@ -44,17 +44,26 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _lease = lease;
         _events = events;
         _log = log;
+        Ownership = new AddressOwnership(kernel, lease);
         _lifetimes = new AddressLifetimes(kernel, lease);
         _announcements = new AddressAnnouncements(kernel, lease, events, _worker, log);
         _upkeep = new AddressUpkeep(kernel, lease, events, _lifetimes, _announcements, log);
         _watch = new AddressWatch(kernel, _worker, Changed, log);
     }
 
-    /// <summary>The addresses that this agent has added and not yet removed. Readable from any thread.</summary>
+    /// <summary>The addresses that this agent has taken and not yet given up. Readable from any thread.</summary>
     public IReadOnlySet<IPAddress> Set => All.Select(a => a.Address.Address).ToHashSet();
 
     /// <summary>Those of them that are there, with their interfaces. Readable from any thread.</summary>
     public IReadOnlyList<InterfaceAddress> Held => [.. All.Where(a => a.MissingSince is null).Select(a => a.Address)];
+
+    /// <summary>Those of <see cref="Held"/> that an agent added. Readable from any thread.</summary>
+    internal IEnumerable<InterfaceAddress> Added => All.Where(a => a is { MissingSince: null, Foreign: false }).Select(a => a.Address);
+
+    internal AddressOwnership Ownership { get; }
+
+    /// <value>Why an address must not be added; null: it may.</value>
+    internal Func<IPAddress, Sentence?> Veto { get; set; } = _ => null;
 
     private IEnumerable<HeldAddress> All => _held.Select(pair => pair.Value);
 
@@ -75,17 +84,20 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         ServiceAddresses.Locate(resources, _kernel);
 
     public void Add(
-        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done) => _worker.Post(() =>
+        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) => _worker.Post(() =>
     {
-        var adding = addresses.Select(a => new HeldAddress(a)).ToList();
+        var refusals = new Dictionary<InterfaceAddress, Sentence>();
+        var taking = Take(addresses, refusals);
+        foreach (var foreign in taking.Where(a => a.Foreign))
+            _held[foreign.Address] = foreign;
+        var adding = taking.FindAll(a => !a.Foreign);
         _lifetimes.Expect(All.Concat(adding).Count(a => a.IPv6));
-        var refusals = new Dictionary<InterfaceAddress, string>();
         foreach (var batch in adding.Chunk(AddressLifetimes.BatchLength))
         {
             if (!_kernel.Gate.Supported && !_lease.Holds)
             {
                 foreach (var late in batch)
-                    refusals[late.Address] = Sentence.Text($"the lease expired before the address was ready");
+                    refusals[late.Address] = $"the lease expired before the address was ready";
                 continue;
             }
 
@@ -94,13 +106,14 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
                 if (refusal is null)
                     _held[address.Address] = address;
                 else
-                    refusals[address.Address] = refusal.Message;
+                    refusals[address.Address] = refusal.Said;
             }
 
             RenewInTime();
         }
 
-        Report(EventKind.AddressAdded, addresses.Where(a => !refusals.ContainsKey(a)), refusals);
+        RenewInTime();
+        Report(EventKind.AddressAdded, adding.Select(a => a.Address).Where(a => !refusals.ContainsKey(a)), refusals);
         done(refusals);
     });
 
@@ -131,7 +144,12 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
 
     public void Adopt(IReadOnlyList<AddressService> services)
     {
-        var adopted = services.Select(service => new HeldAddress(service.Address) { Service = service }).ToList();
+        var foreign = ForeignPlaces(services.Count);
+        var adopted = services.Select(service => new HeldAddress(service.Address)
+        {
+            Service = service,
+            Foreign = foreign.Contains(AddressOwnership.Place(service.Address)),
+        }).ToList();
         foreach (var address in adopted)
             _held[address.Address] = address;
         _worker.Post(() =>
@@ -145,19 +163,23 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     /// Before there is anything to do: removes an address that is not there, so that the first takeover finds its code ready.
     /// </summary>
     public void Rehearse(IEnumerable<IpResource> resources) => _worker.Post(() =>
-        _kernel.Addresses.RemoveAll([.. ServiceAddresses.ResolveAll([.. resources.Take(1)], _kernel)
-            .Select(r => r.Address).OfType<InterfaceAddress>()]));
+    {
+        var first = ServiceAddresses.ResolveAll([.. resources.Take(1)], _kernel).Select(r => r.Address).OfType<InterfaceAddress>();
+        _kernel.Addresses.RemoveAll([.. Take([.. first], refusals: []).Where(a => !a.Foreign).Select(a => a.Address)]);
+    });
 
     public void Remove(
-        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done) => _worker.Post(() =>
+        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) => _worker.Post(() =>
     {
-        var (removed, refusals) = (new List<InterfaceAddress>(), new Dictionary<InterfaceAddress, string>());
-        foreach (var batch in addresses.Chunk(AddressLifetimes.BatchLength))
+        var (removed, refusals) = (new List<InterfaceAddress>(), new Dictionary<InterfaceAddress, Sentence>());
+        var held = Find(addresses); // the stop after a refused start also names addresses that were never added
+        Release([.. held.Where(a => a.Foreign).Select(a => a.Address)], refusals);
+        foreach (var batch in held.Where(a => !a.Foreign).Select(a => a.Address).Chunk(AddressLifetimes.BatchLength))
         {
             foreach (var (address, removal) in batch.Zip(_kernel.Addresses.RemoveAll(batch)))
             {
                 if (removal.Refusal is { } refusal)
-                    refusals[address] = refusal.Message;
+                    refusals[address] = refusal.Said;
                 else
                     _held.TryRemove(address, out _);
                 if (removal.WasThere)
@@ -193,6 +215,54 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
 
     private List<HeldAddress> Find(IEnumerable<InterfaceAddress> addresses) =>
         [.. addresses.Select(address => _held.GetValueOrDefault(address)).OfType<HeldAddress>()];
+
+    /// <summary>Those that may be served, each marked if someone else has put it there already.</summary>
+    private List<HeldAddress> Take(IReadOnlyList<InterfaceAddress> addresses, Dictionary<InterfaceAddress, Sentence> refusals)
+    {
+        var taken = new List<HeldAddress>(addresses.Count);
+        try
+        {
+            var foreign = ForeignPlaces(addresses.Count);
+            foreach (var address in addresses)
+            {
+                if (Veto(address.Address) is { } veto)
+                    refusals[address] = veto;
+                else
+                    taken.Add(new HeldAddress(address) { Foreign = foreign.Contains(AddressOwnership.Place(address)) });
+            }
+        }
+        catch (KernelException e)
+        {
+            foreach (var address in addresses)
+                refusals[address] = e.Said;
+        }
+
+        return taken;
+    }
+
+    /// <summary>Without a VIP filter a foreign address goes on answering, so its stop fails: no second node may start it.</summary>
+    private void Release(List<InterfaceAddress> foreign, Dictionary<InterfaceAddress, Sentence> refusals)
+    {
+        try
+        {
+            var answering = ForeignPlaces(_kernel.Gate.Supported ? 0 : foreign.Count);
+            foreach (var one in foreign)
+            {
+                if (answering.Contains(AddressOwnership.Place(one)))
+                    refusals[one] = $"{one.Address} stays on {one.Interface}, because the agent did not add it and has no VIP filter "
+                        + $"here. Remove the address.";
+                else
+                    _held.TryRemove(one, out _);
+            }
+        }
+        catch (KernelException e)
+        {
+            foreign.ForEach(one => refusals[one] = e.Said);
+        }
+    }
+
+    private HashSet<(string Interface, IPAddress Address)> ForeignPlaces(int wanted) =>
+        wanted == 0 ? [] : [.. Ownership.Read().Foreign.Select(AddressOwnership.Place)];
 
     private void Changed(IReadOnlySet<int> disturbed)
     {
@@ -250,11 +320,11 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         });
     }
 
-    private void Report(string kind, IEnumerable<InterfaceAddress> changed, Dictionary<InterfaceAddress, string> refusals)
+    private void Report(string kind, IEnumerable<InterfaceAddress> changed, Dictionary<InterfaceAddress, Sentence> refusals)
     {
         AddressEvents.Emit(_events, kind, EventSeverity.Info, changed);
         if (refusals.Count > 0)
-            LogRefused(refusals.Values.First());
+            LogRefused(refusals.Values.First().ToString());
     }
 
     [LoggerMessage(LogLevel.Warning, "the kernel refused: {Refusal}")]

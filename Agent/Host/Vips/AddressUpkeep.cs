@@ -49,14 +49,18 @@ internal sealed partial class AddressUpkeep(
         {
             var links = kernel.Links.List().DistinctBy(l => l.Name, StringComparer.Ordinal)
                 .ToDictionary(l => l.Name, StringComparer.Ordinal);
-            var sources = new SourceAddresses(kernel.Addresses.List(), links, held.Select(a => a.Address.Address).ToHashSet());
-            foreach (var address in held)
+            var listed = kernel.Addresses.List();
+            foreach (var address in held.Where(a => a.Foreign)) // once it is gone, the agent adds its own
+                address.Foreign = listed.Select(AddressOwnership.Place).Contains(AddressOwnership.Place(address.Address));
+            var added = held.Where(a => !a.Foreign).ToList();
+            var sources = new SourceAddresses(listed, links, added.Select(a => a.Address.Address).ToHashSet());
+            foreach (var address in added)
                 address.MissingSince = sources.IsListed(address.Address) ? null : address.MissingSince ?? LeaseClock.Now;
             var serving = held.Where(a => a.Service is not null).ToList();
             var restored = Restore(serving.FindAll(a => a.MissingSince is not null));
             var changed = ChangedLinks(links);
             announcements.Begin([.. restored.Union(serving.Where(a => changed.Contains(a.Address.Interface)))]);
-            KeepFromSource(serving.FindAll(a => a.MissingSince is null), sources);
+            KeepFromSource(serving.FindAll(a => a is { MissingSince: null, Foreign: false }), sources);
         }
         catch (KernelException e)
         {
@@ -68,7 +72,7 @@ internal sealed partial class AddressUpkeep(
     public void Renew(IReadOnlyList<HeldAddress> held)
     {
         var next = LeaseClock.Now + AddressLifetimes.RenewInterval;
-        Write([.. held.Where(a => a.MissingSince is null && a.RenewAt <= next)]);
+        Write([.. held.Where(a => a is { MissingSince: null, Foreign: false } && a.RenewAt <= next)]);
     }
 
     private List<HeldAddress> Restore(List<HeldAddress> missing)
@@ -87,7 +91,7 @@ internal sealed partial class AddressUpkeep(
             else if (LeaseClock.Now - address.MissingSince!.Value >= LongestMissing)
             {
                 address.MissingSince = LeaseClock.Now;
-                address.Service?.Lost(refusal.Message);
+                address.Service?.Lost(refusal.Said);
             }
         }
 

@@ -121,9 +121,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     {
         try
         {
-            return kernel.Announcer.WhoHas(name, addresses, AnswerWait).ToDictionary(c => c.Key, claims => string.Join(", ", claims
-                .Select(hardware => string.Join(':', hardware.GetAddressBytes().Select(b => b.ToString("x2", null))))
-                .Order(StringComparer.Ordinal)));
+            return kernel.Announcer.WhoHas(name, addresses, AnswerWait).ToDictionary(c => c.Key, AddressProbe.Describe);
         }
         catch (KernelException e)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -34,21 +35,27 @@ internal sealed partial class ForeignAddresses(IKernel kernel, AddressKeeper kee
             .Select(one => NodeWarning.Of(NodeWarning.ForeignAddress, $"{one.Interface}: {one.Address}"))]);
     }
 
+    /// <summary>Those that are VIPs. A real server's copy on the loopback, a tunnel or a dummy does not count.</summary>
+    /// <exception cref="KernelException">The links cannot be read.</exception>
+    public static List<InterfaceAddress> Among(IEnumerable<InterfaceAddress> addresses, IEnumerable<IpResource> vips, IKernel kernel)
+    {
+        var declared = vips.ToLookup(vip => IPAddress.Parse(vip.Address), vip => vip.Interface);
+        var found = addresses.Where(a => declared.Contains(a.Address)).ToList();
+        if (found.Count == 0)
+            return found;
+        var silent = kernel.Links.List().Where(l => l.Loopback || l.NoArp).Select(l => l.Name).ToHashSet(StringComparer.Ordinal);
+        return found.FindAll(a => !silent.Contains(a.Interface) || declared[a.Address].Contains(a.Interface, StringComparer.Ordinal));
+    }
+
     private HashSet<(IPAddress Address, string Interface)> Find()
     {
-        var declared = vips().ToLookup(vip => IPAddress.Parse(vip.Address), vip => vip.Interface);
+        var declared = vips();
         if (declared.Count == 0)
             return [];
         try
         {
-            var found = kernel.Addresses.List().Where(a => declared.Contains(a.Address)).Select(a => (a.Address, a.Interface)).ToHashSet();
-            found.ExceptWith(keeper.Held.Select(a => (a.Address, a.Interface)));
-            if (found.Count == 0)
-                return found;
-            // A director that is also a real server has the VIP on the loopback, a tunnel or a dummy.
-            var silent = kernel.Links.List().Where(l => l.Loopback || l.NoArp).Select(l => l.Name).ToHashSet(StringComparer.Ordinal);
-            found.RemoveWhere(one => silent.Contains(one.Interface)
-                && !declared[one.Address].Contains(one.Interface, StringComparer.Ordinal));
+            var found = Among(kernel.Addresses.List(), declared, kernel).Select(a => (a.Address, a.Interface)).ToHashSet();
+            found.ExceptWith(keeper.Added.Select(a => (a.Address, a.Interface)));
             return found;
         }
         catch (KernelException e)
@@ -58,7 +65,7 @@ internal sealed partial class ForeignAddresses(IKernel kernel, AddressKeeper kee
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "the VIP {Address} is on {Name}, and the agent did not add it. Remove it with ip address delete.")]
+    [LoggerMessage(LogLevel.Warning, "the VIP {Address} is on {Name}, and the agent did not add it. Remove the VIP or the address.")]
     private static partial void LogFound(ILogger log, IPAddress address, string name);
 
     [LoggerMessage(LogLevel.Debug, "cannot check for foreign addresses: {Reason}")]

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Networking;
 
 namespace ClusterPortal.Agent.Host.Vips;
 
-/// <summary>A VIP that this agent has added. All but <see cref="Service"/> belongs to the keeper's thread.</summary>
+/// <summary>A VIP that this agent holds. All but <see cref="Service"/> belongs to the keeper's thread.</summary>
 internal sealed class HeldAddress(InterfaceAddress address)
 {
     private volatile AddressService? _service;
@@ -17,6 +17,9 @@ internal sealed class HeldAddress(InterfaceAddress address)
 
     /// <summary>Set while its filter is open: only then is it announced and restored. Written by the loop's thread.</summary>
     public AddressService? Service { get => _service; set => _service = value; }
+
+    /// <summary>Someone else has put it on its interface. It is served as it is, and neither renewed nor removed.</summary>
+    public bool Foreign { get; set; }
 
     public Instant RenewAt { get; set; } = Instant.Past;
 

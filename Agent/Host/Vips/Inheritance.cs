@@ -65,26 +65,26 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
         if (Supported)
             Apply();
         if (removals.Select(r => r.Refusal).FirstOrDefault(r => r is not null) is { } refusal)
-            return result.State == GroupState.Started ? result : result with { State = GroupState.Blocked, Error = refusal.Message };
+            return result.State == GroupState.Started ? result : result with { State = GroupState.Blocked, Error = refusal.Said };
         _groups.Remove(result.Group);
         return input;
     }
 
     public void Adopt(IPAddress address, Instant leaseEnd) => filter.Adopt(address, leaseEnd);
 
-    public string? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
+    public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
     {
         (_vips, _directors) = (vips, directors);
         return Apply();
     }
 
-    public string? Remove()
+    public Sentence? Remove()
     {
         _vips = new Dictionary<IPAddress, string?>();
         return filter.Remove();
     }
 
-    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out string? refusal)
+    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         if (_unfiltered.Count == 0)
@@ -97,13 +97,13 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
         return (refusal = Apply()) is null && filter.Open(addresses, leaseEnd, out refusal);
     }
 
-    public bool Renew(Instant leaseEnd, out string? refusal) => filter.Renew(leaseEnd, out refusal);
+    public bool Renew(Instant leaseEnd, out Sentence? refusal) => filter.Renew(leaseEnd, out refusal);
 
     public void Close(IReadOnlyList<IPAddress> addresses) => filter.Close(addresses);
 
-    public string? Repair() => filter.Repair();
+    public Sentence? Repair() => filter.Repair();
 
-    private string? Apply()
+    private Sentence? Apply()
     {
         var filtered = _unfiltered.Count == 0 ? _vips
             : new Dictionary<IPAddress, string?>(_vips.Where(vip => !_unfiltered.Contains(vip.Key)));

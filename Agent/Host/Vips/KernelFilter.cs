@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
+using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Vips;
@@ -17,12 +18,12 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
 
     public void Adopt(IPAddress address, Instant leaseEnd) => gate.Adopt([address], leaseEnd.Ticks);
 
-    public string? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors) =>
+    public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors) =>
         Try(() => gate.Install(new GatePlan(vips, directors)));
 
-    public string? Remove() => Try(gate.Remove);
+    public Sentence? Remove() => Try(gate.Remove);
 
-    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out string? refusal)
+    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
         var opened = false;
         refusal = Try(() => opened = gate.Open(addresses, leaseEnd.Ticks));
@@ -30,7 +31,7 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
     }
 
     // On the path of every heartbeat: no closure.
-    public bool Renew(Instant leaseEnd, out string? refusal)
+    public bool Renew(Instant leaseEnd, out Sentence? refusal)
     {
         refusal = null;
         try
@@ -39,7 +40,8 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         }
         catch (KernelException e)
         {
-            LogRefused(refusal = e.Message);
+            LogRefused(e.Message);
+            refusal = e.Said;
             return false;
         }
     }
@@ -47,9 +49,9 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
     public void Close(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Close(addresses));
 
     /// <exception cref="KernelException">For <see cref="GateWatch"/>, which tries again.</exception>
-    public string? Repair() => gate.Repair();
+    public Sentence? Repair() => gate.Repair();
 
-    private string? Try(Action ask)
+    private Sentence? Try(Action ask)
     {
         try
         {
@@ -59,7 +61,7 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         catch (KernelException e)
         {
             LogRefused(e.Message);
-            return e.Message;
+            return e.Said;
         }
     }
 

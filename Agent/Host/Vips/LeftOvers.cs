@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 
@@ -12,23 +13,20 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// Addresses that an earlier life of this agent left (kill -9 takes no leave): removed and said before the first heartbeat, so that what this
 /// node then reports as stopped is stopped.
 /// </summary>
-public static partial class LeftOvers
+internal static partial class LeftOvers
 {
-    /// <summary>Anywhere but on the loopback: there a real server holds them by design.</summary>
-    public static void Clear(ClusterTopology topology, string node, IKernel kernel, EventLog events, ILogger log)
+    /// <summary>Only what an agent added, or inherited in a take-over.</summary>
+    public static void Clear(
+        ClusterTopology topology, string node, IKernel kernel, AddressOwnership ownership, EventLog events, ILogger log)
     {
-        ArgumentNullException.ThrowIfNull(topology);
-        ArgumentNullException.ThrowIfNull(kernel);
         var managed = VipFilterControl.VipsOf(topology, node)
             .Select(r => IPAddress.TryParse(r.Address, out var address) ? address : IPAddress.None).ToHashSet();
         if (managed.Count > 0)
-            ClearAddresses(managed, kernel, events, log);
+            Remove([.. ownership.Read().Agents.Where(a => managed.Contains(a.Address)).Reverse()], kernel, events, log);
     }
 
-    private static void ClearAddresses(HashSet<IPAddress> managed, IKernel kernel, EventLog events, ILogger log)
+    private static void Remove(List<InterfaceAddress> left, IKernel kernel, EventLog events, ILogger log)
     {
-        var loopbacks = kernel.Links.List().Where(l => l.Loopback).Select(l => l.Name).ToHashSet(StringComparer.Ordinal);
-        var left = kernel.Addresses.List().Where(a => managed.Contains(a.Address) && !loopbacks.Contains(a.Interface)).Reverse().ToList();
         var removals = left.Zip(kernel.Addresses.RemoveAll(left), (address, removal) => (Address: address, removal.Refusal)).ToList();
         foreach (var (address, refusal) in removals.Where(r => r.Refusal is not null).Take(AddressEvents.MostListed))
             LogStays(log, address.Address.ToString(), refusal!.Message);

@@ -40,8 +40,31 @@ public static class ServiceAddresses
         }
         catch (KernelException e)
         {
-            return parsed.ConvertAll(p => new ResolvedAddress(p.Resource, null, null, e.Message));
+            return parsed.ConvertAll(p => new ResolvedAddress(p.Resource, null, null, e.Said));
         }
+    }
+
+    /// <summary>
+    /// Where they will belong once started in this order: one that names no interface may be in the network of an earlier one.
+    /// </summary>
+    internal static List<ResolvedAddress> ResolveAhead(IReadOnlyList<IpResource> resources, IKernel kernel)
+    {
+        var (places, networks) = (ResolveAll(resources, kernel).ToList(), new Dictionary<IPNetwork, Link>());
+        for (var i = 0; i < places.Count; i++)
+        {
+            if (places[i] is { Address: { } placed, Link: { } link })
+            {
+                networks.TryAdd(placed.Network(), link);
+            }
+            else if (places[i].Resource is { Interface: null } vip && IPAddress.TryParse(vip.Address, out var address)
+                && networks.FirstOrDefault(network => network.Key.Contains(address)).Value is { } earlier)
+            {
+                var links = new Dictionary<string, Link>(StringComparer.Ordinal) { [earlier.Name] = earlier };
+                places[i] = Place(vip, address, new() { [address] = earlier.Name }, links);
+            }
+        }
+
+        return places;
     }
 
     /// <summary>
@@ -71,11 +94,11 @@ public static class ServiceAddresses
         IpResource resource, IPAddress? address, Dictionary<IPAddress, string?> routed, Dictionary<string, Link> links)
     {
         if (address is null)
-            return new ResolvedAddress(resource, null, null, Sentence.Text($"{resource.Address} is not a valid address"));
+            return new ResolvedAddress(resource, null, null, $"{resource.Address} is not a valid address");
         if ((resource.Interface ?? routed[address]) is not { } name)
         {
             return new ResolvedAddress(resource, null, null,
-                Sentence.Text($"no interface of this node has a network that holds {address}; name one in the resource {resource.Name}"));
+                $"no interface of this node has a network that holds {address}; name one in the resource {resource.Name}");
         }
 
         var prefix = resource.PrefixLength ?? (address.AddressFamily == System.Net.Sockets.AddressFamily.InterNetwork ? 32 : 128);
@@ -86,5 +109,5 @@ public static class ServiceAddresses
 }
 
 /// <param name="Link">The address's interface; null when it does not exist.</param>
-public sealed record ResolvedAddress(IpResource Resource, InterfaceAddress? Address, Link? Link, string? Trouble)
+public sealed record ResolvedAddress(IpResource Resource, InterfaceAddress? Address, Link? Link, Sentence? Trouble)
     : AddressPlace(Resource, Address, ServiceAddresses.StateOf(Link), Trouble);

@@ -66,17 +66,28 @@ internal sealed class NeighbourQuestion(Link link, IReadOnlyList<IPAddress> addr
     private void Collect(TimeSpan wait)
     {
         var deadline = BootClock.Ticks + wait.Ticks;
-        while (!_waiter.Wait(deadline).HasFlag(WaitEnd.Deadline))
+        bool over;
+        do
         {
+            // Also after the deadline: a thread that got no CPU during the wait finds the answers queued.
+            over = _waiter.Wait(deadline).HasFlag(WaitEnd.Deadline);
             foreach (var (family, (socket, number)) in _sockets)
             {
-                if (!_waiter.IsReady(number))
-                    continue;
-                var packet = _buffer.AsSpan(0, socket.Receive(_buffer, out var from, asked));
-                var claim = family == AddressFamily.InterNetworkV6 ? NeighbourPacket.ClaimOf(packet, from) : ArpPacket.ClaimOf(packet);
-                if (claim is not null && _wanted.Contains(claim.Address) && _claims.Count < MostClaims)
-                    _claims.Add(claim);
+                if (over || _waiter.IsReady(number))
+                    Receive(family, socket);
             }
+        }
+        while (!over);
+    }
+
+    private void Receive(AddressFamily family, PacketSocket socket)
+    {
+        for (var i = 0; i < MostClaims && socket.Receive(_buffer, out var from, asked) is > 0 and var length; i++)
+        {
+            var packet = _buffer.AsSpan(0, length);
+            var claim = family == AddressFamily.InterNetworkV6 ? NeighbourPacket.ClaimOf(packet, from) : ArpPacket.ClaimOf(packet);
+            if (claim is not null && _wanted.Contains(claim.Address) && _claims.Count < MostClaims)
+                _claims.Add(claim);
         }
     }
 }

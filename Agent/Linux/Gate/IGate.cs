@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Linux;
 
@@ -34,7 +35,7 @@ public interface IGate
     void WaitForChange(CancellationToken cancellationToken);
 
     /// <summary>Follows the host's interfaces and undoes what other programs did to the filter. Answers what that was, or null.</summary>
-    string? Repair();
+    Sentence? Repair();
 
     /// <summary>Takes the whole filter out of the kernel.</summary>
     void Remove();

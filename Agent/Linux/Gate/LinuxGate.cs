@@ -167,7 +167,7 @@ internal sealed class LinuxGate : IGate, IDisposable
             _notices.Wait(cancellationToken);
     }
 
-    public string? Repair()
+    public Sentence? Repair()
     {
         if (_notices is null)
             return null;
@@ -187,9 +187,9 @@ internal sealed class LinuxGate : IGate, IDisposable
             var bared = _hostStale ? FollowHost(null, rewrite: false) : null;
             return change switch
             {
-                TableChange.Deleted => Sentence.Text($"its nftables table was deleted"),
-                TableChange.Changed => Sentence.Text($"its nftables table was changed"),
-                _ => bared is null ? null : Sentence.Text($"its tc filter on {bared} was removed"),
+                TableChange.Deleted => (Sentence)$"its nftables table was deleted",
+                TableChange.Changed => (Sentence)$"its nftables table was changed",
+                _ => bared is null ? null : (Sentence)$"its tc filter on {bared} was removed",
             };
         }
     }

@@ -6,7 +6,11 @@ using ClusterPortal.Shared.Networking;
 namespace ClusterPortal.Agent.Linux.Route;
 
 /// <summary>An address as the kernel has it: by the interface's number.</summary>
-internal sealed record KernelAddress(int Index, IPAddress Address, int PrefixLength, IPAddress? Broadcast, string? Label);
+internal sealed record KernelAddress(int Index, IPAddress Address, int PrefixLength, IPAddress? Broadcast, string? Label)
+{
+    /// <value>What is left of it; null: the address is permanent.</value>
+    public TimeSpan? Lifetime { get; init; }
+}
 
 /// <summary>RTM_NEWADDR, RTM_DELADDR and RTM_GETADDR.</summary>
 internal static class AddressMessage
@@ -53,6 +57,7 @@ internal static class AddressMessage
         var header = message.Header<AddressHeader>();
         IPAddress? peer = null, local = null, broadcast = null;
         string? label = null;
+        var seconds = uint.MaxValue;
         foreach (var attribute in message.Attributes(sizeof(AddressHeader)))
         {
             switch (attribute.Type)
@@ -61,11 +66,17 @@ internal static class AddressMessage
                 case RouteConstants.AddressLocal: local = attribute.Address; break;
                 case RouteConstants.AddressBroadcast: broadcast = attribute.Address; break;
                 case RouteConstants.AddressLabel: label = attribute.Text; break;
+                case RouteConstants.AddressLifetime: seconds = attribute.Read<AddressLifetime>().Valid; break;
             }
         }
 
         // IFA_ADDRESS is the other end of a point-to-point link where IFA_LOCAL is there too (linux/if_addr.h).
-        return (local ?? peer) is { } address ? new KernelAddress((int)header.Index, address, header.PrefixLength, broadcast, label) : null;
+        if ((local ?? peer) is not { } address)
+            return null;
+        return new KernelAddress((int)header.Index, address, header.PrefixLength, broadcast, label)
+        {
+            Lifetime = seconds == uint.MaxValue ? null : TimeSpan.FromSeconds(seconds),
+        };
     }
 
     private static void WriteIdentity(NetlinkWriter writer, int index, InterfaceAddress address)

@@ -14,16 +14,18 @@ internal sealed class LinuxAddresses(NetlinkClient route, LinuxLinks links) : IA
 
     private delegate void Write(NetlinkWriter writer, uint sequence, int index, int place);
 
-    public IReadOnlyList<InterfaceAddress> List()
+    public IReadOnlyList<(InterfaceAddress Address, TimeSpan? Lifetime)> ListWithLifetimes()
     {
         var names = links.List().ToDictionary(link => link.Index, link => link.Name);
         var found = route.Collect(AddressMessage.WriteDump, AddressMessage.Read, "list addresses");
-        var addresses = new List<InterfaceAddress>(found.Count);
+        var addresses = new List<(InterfaceAddress, TimeSpan?)>(found.Count);
         foreach (var address in found)
         {
             // An interface that came between the two dumps is seen the next time.
-            if (names.TryGetValue(address.Index, out var name))
-                addresses.Add(new InterfaceAddress(name, address.Address, address.PrefixLength, address.Broadcast, address.Label == name ? null : address.Label));
+            if (!names.TryGetValue(address.Index, out var name))
+                continue;
+            var label = address.Label == name ? null : address.Label;
+            addresses.Add((new InterfaceAddress(name, address.Address, address.PrefixLength, address.Broadcast, label), address.Lifetime));
         }
 
         return addresses;

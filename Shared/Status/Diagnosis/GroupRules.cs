@@ -17,7 +17,7 @@ internal static class GroupRules
         foreach (var group in view.Groups)
         {
             List<Finding> faults = group.Enabled.Disabled ? []
-                : [.. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding)];
+                : [.. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group)];
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && outage is null or { Code: ProblemCode.AddressNowhere }
                 ? [Incomplete(group, faults), NoStandby(group, faults), Pinned(view, group)] : [];
@@ -60,25 +60,60 @@ internal static class GroupRules
     {
         var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
             .Where(r => r.Report is { State: GroupState.Failed } or { FailCount: > 0 } or { Error: not null }).ToList();
-        if (failed is not [var (node, first), ..])
+        failed.RemoveAll(r => r.Report is { RunsUpTo: not null, FailCount: 0 });
+        if (failed.Count == 0)
             yield break;
+        // A node that still has an error says more than one that has recovered.
+        var (node, first) = failed.MaxBy(r => (r.Report.Error is not null, FailedAt(view, r.Node, r.Report)));
         var nodes = failed.ConvertAll(r => r.Node);
-        var excludes = failed.Exists(r => r.Report.State == GroupState.Failed)
+        var excludes = failed.Exists(r => r.Report.State == GroupState.Failed || r.Report.Failures > r.Report.FailCount)
             || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
         var report = view.ReportOf(node)!;
         var last = report.ResourceFailures?.Where(f => f.Group == group.Name).MaxBy(f => f.Since);
         yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
             (first.Error ?? last?.Detail) is { Length: > 0 } error
-                ? (Sentence)$"Group {group.Name} has failed on {Names(nodes)}: {KeyedText.OrLegacy(error)}"
+                ? (Sentence)$"Group {group.Name} has failed on {Names(nodes)}: {Detail(first, error)}"
                 : $"Group {group.Name} has failed on {Names(nodes)}.",
             CleanUp(group.Name, Names(nodes)))
         {
             Nodes = nodes,
-            Since = view.OnPortalClock(report, last?.Since),
-            Data = [("resource", first.FailedResource ?? last?.Resource)],
+            Since = FailedAt(view, node, first) ?? view.OnPortalClock(report, last?.Since),
+            Data = [("resource", first.FailedResource ?? last?.Resource), ("failures", first.Failures is { } n ? Number(n) : null)],
             Action = new(OperationKind.Cleanup, Group: group.Name),
         };
     }
+
+    /// <summary>The group serves without its last resources. Where one has failed, the node retries it and nothing moves.</summary>
+    private static IEnumerable<Finding> Unfinished(ClusterView view, GroupView group) =>
+        from owner in @group.Reports.OrderBy(r => r.Report.Error is null)
+        where @group.IsWanted && owner.Report is { RunsUpTo: not null, State: not GroupState.Blocked }
+        let missing = @group.Enabled.Resources.SkipWhile(resource => resource.Name != owner.Report.RunsUpTo).Skip(1).FirstOrDefault()?.Name
+        where missing is not null
+        let error = owner.Report.FailedResource == missing ? owner.Report.Error : null
+        select new Finding(ProblemCode.GroupIncomplete, Warning, SubjectKind.Group, @group.Name,
+            error is null ? (Sentence)$"Group {@group.Name} runs on {owner.Node} without {missing}, which has not started yet."
+                : $"Group {@group.Name} runs on {owner.Node} without {missing}, which does not start: {Detail(owner.Report, error)}",
+            error is null ? (Sentence)$"See what the group waits for, or roll the change back."
+                : $"Fix the cause, correct the resource or roll the change back. Until then the group may fail to start after a failover.")
+        {
+            Nodes = [owner.Node],
+            Since = error is null ? null : FailedAt(view, owner.Node, owner.Report),
+            Data =
+            [
+                ("resource", missing), ("failures", error is null ? null : Number(owner.Report.Failures ?? 1)),
+                ("waiting", error is null ? @group.Plan?.WaitingFor ?? WaitReasons.Start : null),
+            ],
+        };
+
+    private static Sentence Detail(GroupReport report, string error) => report is { FailedResource: { } resource, Failures: { } count }
+        ? (Sentence)$"{KeyedText.OrLegacy(error)} (resource {resource}, failures: {count})"
+        : $"{KeyedText.OrLegacy(error)}";
+
+    private static DateTimeOffset? FailedAt(ClusterView view, string node, GroupReport state) =>
+        state.FailedAtUptimeMs is { } uptime && view.ReportOf(node) is { } report
+            && report.UptimeMs - uptime is >= 0 and var ago && ago <= (report.At - DateTimeOffset.UnixEpoch).TotalMilliseconds
+            ? view.OnPortalClock(report, report.At.AddMilliseconds(-ago))
+            : null;
 
     private static Finding? Twice(ClusterView view, GroupView group)
     {
@@ -122,9 +157,10 @@ internal static class GroupRules
     /// <summary>A pin overrides scores and weights, so it matters most while the plan has a better node.</summary>
     private static Finding? Pinned(ClusterView view, GroupView group)
     {
-        if (group.Plan?.Candidates.FirstOrDefault(c => c is { Verdict: "chosen", Reason: "move" }) is not { } pin)
+        if (group.Plan?.Candidates.FirstOrDefault(c => c.Node == group.PinnedTo) is not { } pin)
             return null;
-        var better = group.Plan.Candidates.Where(c => c.Verdict == "possible" && Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank);
+        var better = pin.Verdict != "chosen" ? null
+            : group.Plan.Candidates.Where(c => c.Verdict == "possible" && Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank);
         return new(ProblemCode.GroupPinned, better is null ? Info : Warning, SubjectKind.Group, group.Name,
             $"A move has pinned {group.Name} to {pin.Node}, so preferences and weights do not move it.",
             $"Release the group to let the cluster place it again.")

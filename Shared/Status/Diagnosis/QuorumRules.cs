@@ -8,6 +8,7 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 internal static class QuorumRules
 {
     public const string VotersRemoved = "voters-removed";
+    public const string PingUnreachable = "ping-unreachable";
 
     public static IEnumerable<Finding> Of(ClusterView view)
     {
@@ -39,6 +40,14 @@ internal static class QuorumRules
         var configured = status.Topology.Nodes.Sum(n => n.Votes);
         var removed = view.Reports.All(r => r.RevisionNumber == status.Cluster.Revision && r.Membership.VotesTotal > configured);
         List<string> missing = [.. status.Nodes.Select(n => n.Name).Except(view.Quorum.Partition, StringComparer.Ordinal)];
+        if (votes >= needed && status.Topology.Quorum is { Policy: Topology.QuorumPolicy.Ping, PingGroup: { } ping })
+        {
+            return new(ProblemCode.NoQuorum, Critical, SubjectKind.Cluster, "",
+                $"No reporting node has quorum, because none reaches the ping group {ping}.",
+                $"Restore the connection to the ping group {ping}, or correct its addresses in the topology.")
+            { Data = [("votes", Number(votes)), ("needed", Number(needed)), ("reason", PingUnreachable), ("pingGroup", ping)] };
+        }
+
         Sentence remedy = removed ? (Sentence)$"Roll back to the revision before the removal, then remove one voter at a time."
             : missing.Count > 0 ? (Sentence)$"Bring the missing nodes back: {Some(missing)}."
             : $"Check the warnings of the nodes, and their ping groups if quorum depends on them.";

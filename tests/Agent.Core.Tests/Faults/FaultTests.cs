@@ -7,7 +7,7 @@ using ClusterPortal.Agent.Core.Tests.Scenarios;
 namespace ClusterPortal.Agent.Core.Tests.Faults;
 
 /// <summary>
-/// A proof is worth what it notices. docs/faults.md names each fault and the story and the random history that catch it; <c>REWRITE_FAULTS=1000 dotnet test tests/Agent.Core.Tests
+/// A proof is worth what it notices. README.md names each fault and the story and the random history that catch it; <c>REWRITE_FAULTS=1000 dotnet test tests/Agent.Core.Tests
 /// --filter FaultTests</c> looks anew, among so many histories, for what is missing in the table or notices no more.
 /// </summary>
 public sealed partial class FaultTests
@@ -16,7 +16,7 @@ public sealed partial class FaultTests
     private const ulong Histories = 1_000;
 
     private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Source())!, "../../.."));
-    private static readonly string Table = Path.Combine(Root, "docs/faults.md");
+    private static readonly string Table = Path.Combine(Root, "tests/Agent.Core.Tests/Faults/README.md");
 
     [Fact]
     [Trait("Suite", "extended")]

@@ -18,6 +18,7 @@ internal sealed class FaultyCore : AssemblyLoadContext
         global using System;
         global using System.Collections.Generic;
         global using System.Linq;
+        global using System.Threading;
         [assembly: System.Reflection.AssemblyVersion("1.0.0.0")]
         public static class Planted
         {

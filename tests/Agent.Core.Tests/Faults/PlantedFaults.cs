@@ -1,6 +1,6 @@
 namespace ClusterPortal.Agent.Core.Tests.Faults;
 
-/// <summary>The rules of docs/protocol.md and docs/placement.md, each broken once. docs/faults.md says what notices.</summary>
+/// <summary>The rules of docs/dev/protocol.md and docs/placement.md, each broken once. README.md says what notices.</summary>
 internal static class PlantedFaults
 {
     public static readonly IReadOnlyList<PlantedFault> All =
@@ -201,7 +201,7 @@ internal static class PlantedFaults
         new("A watchdog counts as having struck when the lease is over", "Coordination/StopProof.cs",
             "? since.At + LeaseMath.OnAnotherClock(watchdog) + WatchdogMargin", "? since.At + (FAULT ? TimeSpan.Zero : LeaseMath.OnAnotherClock(watchdog) + WatchdogMargin)"),
         new("What could not be stopped counts as stopped", "Groups/LocalGroup.cs",
-            "= (GroupState.Blocked, null, error);", "= (FAULT ? GroupState.Stopped : GroupState.Blocked, null, error);"),
+            "= (GroupState.Blocked, BlockedAtEnd", "= (FAULT ? GroupState.Stopped : GroupState.Blocked, BlockedAtEnd"),
         new("A group is taken over after a timeout, whatever its policy", "Coordination/StopProof.cs",
             "        if (ByTimeout(group))", "        if (FAULT || ByTimeout(group))"),
         new("A group that was found in an unknown state counts as stopped", "ClusterNode.cs",

@@ -13,14 +13,15 @@ public sealed class TransitionTests
     private static readonly Dictionary<string, Action<LocalGroup>> Transitions = new(StringComparer.Ordinal)
     {
         [nameof(LocalGroup.BeginStart)] = group => group.BeginStart([], Now),
-        [nameof(LocalGroup.BeginRestart)] = group => group.BeginRestart(kept: null, Now),
+        [nameof(LocalGroup.BeginRestart)] = group => group.BeginRestart("app", Now),
+        [nameof(LocalGroup.BeginResize)] = group => group.BeginResize(0, Now),
         [nameof(LocalGroup.AwaitMigration)] = group => group.AwaitMigration([], Now),
         [nameof(LocalGroup.CancelMigration)] = group => group.CancelMigration(),
         [nameof(LocalGroup.CompleteStart)] = group => group.CompleteStart(),
         [nameof(LocalGroup.FailStart)] = group => group.FailStart(),
         [nameof(LocalGroup.BeginStop)] = group => group.BeginStop(StopReason.Ordered, Now),
         [nameof(LocalGroup.CompleteStop)] = group => group.CompleteStop(),
-        [nameof(LocalGroup.FailStop)] = group => group.FailStop("busy"),
+        [nameof(LocalGroup.FailStop)] = group => group.FailStop(Sentence.Verbatim("busy")),
         [nameof(LocalGroup.Block)] = group => group.Block(),
         [nameof(LocalGroup.Reset)] = group => group.Reset(),
     };
@@ -28,6 +29,7 @@ public sealed class TransitionTests
     [Theory]
     [InlineData(nameof(LocalGroup.BeginStart), Starting, Stopped, Failed, Starting, Started)]
     [InlineData(nameof(LocalGroup.BeginRestart), Starting, Started)]
+    [InlineData(nameof(LocalGroup.BeginResize), Starting, Starting, Started, Blocked)]
     [InlineData(nameof(LocalGroup.AwaitMigration), Starting, Stopped, Failed)]
     [InlineData(nameof(LocalGroup.CancelMigration), Stopped, Starting)]
     [InlineData(nameof(LocalGroup.CompleteStart), Started, Starting)]

@@ -40,7 +40,8 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             yield return $"healthy, but {group.Name} is not served";
         if (group.Resources.Any(IsTwice) && view.Verdict.Grade == "good")
             yield return RunsTwice;
-        if (!IsServed(group) && outage is null && !Has(ProblemCode.ClusterSilent, "") && view.Members.All(view.IsReporting))
+        if (!IsServed(group) && outage is null && !Has(ProblemCode.GroupIncomplete, group.Name) && !Has(ProblemCode.ClusterSilent, "")
+            && view.Members.All(view.IsReporting))
             yield return $"no problem says that {group.Name} is not served";
         if (outage is { Causes.Count: 0 } && !NamesItsCause(outage, group))
             yield return $"{outage.Key} names no cause: {outage.Message}";
@@ -89,9 +90,15 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 || _nodes.Any(m => m.Agent?.Report().Groups.Any(g => g.Group == problem.Subject && g.State == GroupState.Blocked) == true),
             ProblemCode.AddressTwice or ProblemCode.GroupTwice => Declared(problem.Subject).Resources.Any(IsTwice),
             ProblemCode.CloneIncomplete => problem.Nodes.Any(n => !Runs(cluster[n], Declared(problem.Subject), byAgent: true)),
+            ProblemCode.GroupIncomplete => !Runs(cluster[problem.Nodes[0]], Declared(problem.Subject), byAgent: true)
+                && Has(cluster[problem.Nodes[0]], Declared(problem.Subject).Resources[0]),
             ProblemCode.GroupFailed => problem.Nodes.All(n => HasFailed(cluster[n])),
             ProblemCode.ConditionFailed => problem.Nodes.All(n => HasFailingCondition(cluster[n], problem.Data["group"])),
             ProblemCode.NoStandby => problem.Causes.Count > 0,
+            NodeWarning.EditDeferred => machine!.Topology.Groups.Any(g => g.Unmanaged == true)
+                || machine.Topology.Nodes.Any(n => n.Name == machine.Name && n.Maintenance),
+            NodeWarning.LongLease or NodeWarning.FailoverDelayed =>
+                cluster.Revisions.Any(revision => revision.Timing.DeadtimeMs > machine!.Topology.Timing.DeadtimeMs),
             NodeWarning.StateUnwritable => machine!.DiskFails,
             NodeWarning.UnorderedCopy => machine!.Kernel.Services.Count > 0,
 

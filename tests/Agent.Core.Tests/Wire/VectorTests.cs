@@ -3,7 +3,7 @@ using ClusterPortal.Agent.Core.Wire;
 
 namespace ClusterPortal.Agent.Core.Tests.Wire;
 
-/// <summary>The published vectors of docs/wire.md: another implementation must agree with every line of vectors.txt.</summary>
+/// <summary>The published vectors of docs/dev/wire.md: another implementation must agree with every line of vectors.txt.</summary>
 public sealed class VectorTests
 {
     public static TheoryData<string, string, string> Vectors()

@@ -45,7 +45,8 @@ public sealed class ConditionProbeTests : IDisposable
         using var process = Process.Start(program, ["600", "1"]);
         try
         {
-            Wait.Until(() => Read(byName).Passes);
+            // The kernel sets the name of a new program before its command line.
+            Wait.Until(() => Read(byName).Passes && Read(byLine with { FullCommand = true }).Passes);
             ProcessCondition[] passing =
             [
                 byLine with { FullCommand = true }, byLine with { Arguments = ["600", "1"] },
@@ -137,10 +138,27 @@ public sealed class ConditionProbeTests : IDisposable
             },
             new() { Name = "director", Resources = [new DirectorResource { Name = "lvs" }] },
         ];
-        var reports = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, _kernel), () => "no ip_vs").Look(groups, default);
+        var reports = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, _kernel), () => Sentence.Verbatim("no ip_vs"))
+            .Look(groups, default);
         Assert.Equal([("plain", "there is no interface wg0"), ("director", "no ip_vs")],
             reports.Select(report => (report.Group, report.Detail)));
         Assert.All(reports, report => Assert.Equal((ConditionState.Failing, true), (report.State, report.RulesOut)));
+    }
+
+    [Theory]
+    [InlineData("192.0.2.7", 24, "192.0.2.8")]
+    [InlineData("2001:db8::7", 64, "2001:db8::8")]
+    public void An_address_in_the_network_of_an_earlier_one_needs_the_interface_that_it_names(string first, int prefix, string second)
+    {
+        _kernel.SetLink(new(9, "lan0", System.Net.NetworkInformation.PhysicalAddress.None, Up: true, Carrier: true, Loopback: false));
+        var earlier = new IpResource { Name = "first", Address = first, PrefixLength = prefix, Interface = "lan0" };
+        Group[] groups =
+        [
+            new() { Name = "unnamed", Resources = [earlier, new IpResource { Name = "second", Address = second }] },
+            new() { Name = "typo", Resources = [earlier, new IpResource { Name = "second", Address = second, Interface = "lna0" }] },
+        ];
+        var report = Assert.Single(new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, _kernel), () => null).Look(groups, default));
+        Assert.Equal(("typo", "second", "there is no interface lna0"), (report.Group, report.Name, report.Detail));
     }
 
     public void Dispose()

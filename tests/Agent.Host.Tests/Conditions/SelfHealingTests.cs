@@ -59,6 +59,7 @@ public sealed class SelfHealingTests
         File.WriteAllText(hosts.Own(2, "repaired"), "");
         hosts.WaitForOwner(2);
         hosts.WaitForStatus(2, "web started");
+        hosts.Until(() => hosts.Events(2, EventKind.GroupStarted).Count > 0, "the start is not logged");
         var (calls, failures) = (hosts.Lines(2, "calls"), hosts.Events(2, EventKind.GroupFailed).Count);
 
         hosts.Run(2, "ip route flush 10.78.0.0/24");
@@ -70,7 +71,7 @@ public sealed class SelfHealingTests
         hosts.Until(() =>
             hosts.Run(Client, "ping -c 1 -W 1 10.88.0.51 || true").Contains(" 1 received", StringComparison.Ordinal), "no second VIP");
         Assert.Equal(calls, hosts.Lines(2, "calls"));
-        Assert.Equal((2, 0, failures),
-            (hosts.Owner, hosts.Events(2, EventKind.AddressRemoved).Count, hosts.Events(2, EventKind.GroupFailed).Count));
+        hosts.WaitForOwner(2);
+        Assert.Equal((0, failures), (hosts.Events(2, EventKind.AddressRemoved).Count, hosts.Events(2, EventKind.GroupFailed).Count));
     }
 }

@@ -48,7 +48,8 @@ public sealed class TrackingTests
         hosts.Until(() => !File.Exists(hosts.Own(1, "once")), "the script does not run");
         var runs = hosts.Lines(1, "runs").Length;
         hosts.Until(() => hosts.Lines(1, "runs").Length > runs + 3, "the script does not run");
-        Assert.Equal((1, 0), (hosts.Owner, hosts.Events(1, EventKind.GroupStopping).Count));
+        hosts.WaitForOwner(1);
+        Assert.Empty(hosts.Events(1, EventKind.GroupStopping));
 
         File.WriteAllText(hosts.Own(1, "hang"), "");
         hosts.WaitForOwner(2);

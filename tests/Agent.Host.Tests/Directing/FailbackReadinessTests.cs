@@ -46,7 +46,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
         var topology = Follow(new HealthCheck { Type = CheckType.Negotiate, Service = "smtp", TimeoutMs = 600_000 }, sync: false);
         Assert.Equal(Checks, Advance());
 
-        var needs = new HostNeeds(_ => [], () => null) { DirectorWaitsFor = g => Sentence.TextOrNull(_readiness.WaitsFor(g)) };
+        var needs = new HostNeeds(_ => [], () => null) { DirectorWaitsFor = _readiness.WaitsFor };
         var report = new NodeReport
         {
             Node = "d1",

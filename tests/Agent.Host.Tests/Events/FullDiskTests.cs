@@ -31,7 +31,7 @@ public sealed class FullDiskTests : IDisposable
             Wait.Until(() => log.DiskRefuses, () => "the disk takes everything");
             File.Delete(filling);
             Wait.Until(() => log.Pending == 200, () => "the events are not written though there is room again");
-            Assert.Equal(Enumerable.Range(0, 200).Select(i => $"{i}"), log.Batch(1_000, 1_000_000).Select(e => e.Data["members"]));
+            Assert.Equal(Enumerable.Range(0, 200).Select(i => $"{i}"), log.Spooled().Select(e => e.Data["members"]));
             Assert.False(log.DiskRefuses);
         }
         finally

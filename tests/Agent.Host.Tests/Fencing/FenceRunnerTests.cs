@@ -95,7 +95,7 @@ public sealed class FenceRunnerTests : IDisposable
     private Task<string?> FenceAsync(params FenceDevice[] devices)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _runner.Fence(Topology(devices), "b", done.SetResult);
+        _runner.Fence(Topology(devices), "b", refusal => done.SetResult(Sentence.TextOrNull(refusal)));
         return done.Task.WaitAsync(TimeSpan.FromMinutes(3));
     }
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -25,7 +26,7 @@ internal static class Fencer
     private static Task<string?> AskAsync(FenceRunner runner, ClusterTopology topology)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        runner.Fence(topology, "b", done.SetResult);
+        runner.Fence(topology, "b", refusal => done.SetResult(Sentence.TextOrNull(refusal)));
         return done.Task.WaitAsync(TimeSpan.FromMinutes(3));
     }
 }

@@ -32,7 +32,8 @@ internal sealed class ReservedDisk
             {
                 ["devices"] = BlockNode(folder),
                 ["mpathpersist_path"] = tool,
-                ["store_path"] = folder["store"],
+                // The nodes share it, and fence_mpath fails after registering its key if another one creates it at the same time.
+                ["store_path"] = Directory.CreateDirectory(folder["store"]).FullName,
             },
         };
     }

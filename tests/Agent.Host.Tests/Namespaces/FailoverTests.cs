@@ -59,11 +59,11 @@ public sealed class FailoverTests(ITestOutputHelper output)
         {
             var before = cluster.Ask(1, "incarnation");
             Assert.Equal(before, cluster.Ask(1, "restart"));
-            Wait.Until(() => cluster.Ask(1, "incarnation") is { Length: > 0 } now && now != before, () => "there is no new process");
+            cluster.WaitForStarts(1, 3 + (2 * restart));
             cluster.WaitForAll(1);
         }
 
-        Assert.Equal(1, cluster.Owner);
+        cluster.WaitForOwner(1);
         Assert.Equal(process, cluster[1].Id);
         Assert.False(cluster[1].HasExited);
         Assert.DoesNotContain("address-removed", File.ReadAllText(cluster.LogOf(1)), StringComparison.Ordinal);

@@ -22,6 +22,7 @@ public sealed class FreezeTests
         client.WaitFor(1);
         Wait.Until(() => cluster.HasAgreedOnQuorum(1), cluster.Logs); // until then a new cluster stops without a majority
 
+        Wait.Until(() => cluster.Events(1, EventKind.GroupStarted).Count > 0, cluster.Logs);
         var lostBefore = cluster.Events(1, EventKind.LeaseLost).Count;
         cluster[2].Kill();
         cluster[3].Kill();

@@ -62,7 +62,8 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
 
             // A planned restart hands all of them to the next process as they are.
             cluster.Order(2, new ControlRequest("restart"));
-            Wait.Until(() => cluster.Events(2, EventKind.AgentStarted).Count == 3, () => "the agent has not restarted");
+            cluster.WaitForStarts(2, 3);
+            Assert.Equal(3, cluster.Events(2, EventKind.AgentStarted).Count);
             WaitForEveryAddress(cluster, addresses, 2);
             Wait.Until(() => cluster.Report(2).Addresses.Count(a => a is { Set: true, GateOpen: true, Interface: "eth0" }) == Count,
                 () => "the report does not show every address as served");

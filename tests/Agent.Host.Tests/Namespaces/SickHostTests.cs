@@ -110,6 +110,7 @@ public sealed class SickHostTests(ITestOutputHelper output)
         var original = AgentProgram.Released is not null ? "1024" : limit[4];
         Assert.Equal($"{original} {Math.Max(0, ProcessLimits.Current().OomScore)}\n", File.ReadAllText(seen));
         Assert.Contains(limit[3], (string[])["65536", limit[4]]);
+        Wait.Until(() => cluster.Events(1, EventKind.AgentStarted).Count > 0, cluster.Logs); // logged after the limits are raised
         if (!cluster.Logs().Contains("not protected from the OOM killer", StringComparison.Ordinal))
             Assert.InRange(int.Parse(File.ReadAllText($"/proc/{cluster[1].Id}/oom_score_adj"), null), -1000, -900);
     }
@@ -155,7 +156,9 @@ public sealed class SickHostTests(ITestOutputHelper output)
 
     private void Run(Action<LabCluster> story)
     {
-        using var cluster = new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 200, DeadtimeMs: 1_500) { SmallDisks = true });
+        // Without failback, one stall longer than the deadtime would leave the VIP on host 2 for good.
+        using var cluster =
+            new LabCluster(new LabPlan(Hosts: 3, KeepaliveMs: 200, DeadtimeMs: 1_500) { SmallDisks = true, FailsBack = true });
         try
         {
             cluster.WaitForOwner(1);

@@ -46,6 +46,7 @@ public sealed class StorageFencingTests
         Wait.Until(() => Log().Length >= before + 4, cluster.Logs);
         Assert.Equal(["2 start b2", "1 stop b2", "1 start a1 b2"],
             Log()[before..].Where(line => !line.Contains("2 stop", StringComparison.Ordinal)));
+        Wait.Until(() => cluster.Events(1, EventKind.NodeUnfenced).Count >= 2, cluster.Logs);
         Assert.Equal(2, cluster.Events(1, EventKind.NodeUnfenced).Count);
     }
 }

@@ -62,6 +62,7 @@ public sealed class VipFilterTests(ITestOutputHelper output)
         Wait.Until(() => FlushAll(cluster) && cluster.Owner is not null, () => "nobody answers while firewalls are reloaded");
         cluster.WaitForAll(1);
         cluster.WaitForOwner(1);
+        cluster.Until(() => cluster.Events(1, "group-started").Count > 0, "the start is not logged");
         var closed = cluster.Told("gate-closed");
         for (var i = 0; i < 20; i++)
             FlushAll(cluster);

@@ -104,8 +104,9 @@ public sealed class PortalLinkTests : IDisposable
         var agentKey = portal.AgentKey;
         await portal.DisposeAsync();
         File.Delete(_folder["p"]);
-        await using var other = Portal("p");
+        await using var other = Portal("next"); // out of the agent's reach until it knows the key
         other.AgentKey = agentKey;
+        File.Move(_folder["next"], _folder["p"], overwrite: true);
         Assert.True(other.Reports.TryTake(out _, Patience));
         await end.CancelAsync();
         await link.WaitAsync(Patience);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Tests.Programs;
 
@@ -24,7 +25,7 @@ public sealed class ProgramRunTests : IDisposable
         Assert.Contains("took longer than 2000 ms", end.Trouble?.ToString(), StringComparison.Ordinal);
         // Where a busy machine did not get as far as the child, there is none to end.
         if (File.Exists(child) && int.TryParse(File.ReadAllText(child), CultureInfo.InvariantCulture, out var process))
-            Wait.Until(() => !Directory.Exists($"/proc/{process}") || File.ReadAllText($"/proc/{process}/stat").Contains(") Z ", StringComparison.Ordinal));
+            Wait.Until(() => MountTable.Text($"/proc/{process}/stat")?.Contains(") Z ", StringComparison.Ordinal) != false);
     }
 
     [Fact]

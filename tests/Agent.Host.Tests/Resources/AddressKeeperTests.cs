@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -22,7 +23,7 @@ public sealed class AddressKeeperTests
         using var events = new EventLog(() => throw new IOException("nothing is written"), new HybridClock(time), time, NullLogger.Instance);
         using (var keeper = new AddressKeeper(kernel, new LeaseClock { End = LeaseClock.Now + left }, events, NullLogger<AddressKeeper>.Instance))
         {
-            var added = new TaskCompletionSource<IReadOnlyDictionary<InterfaceAddress, string>>(
+            var added = new TaskCompletionSource<IReadOnlyDictionary<InterfaceAddress, Sentence>>(
                 TaskCreationOptions.RunContinuationsAsynchronously);
             keeper.Add([new InterfaceAddress("eth0", IPAddress.Parse("192.0.2.1"), 24)], added.SetResult);
             Assert.Empty(await added.Task.WaitAsync(TimeSpan.FromMinutes(1)));
@@ -41,7 +42,7 @@ public sealed class AddressKeeperTests
         using var kernel = new MemoryKernel(time, new Link(1, "eth0", PhysicalAddress.None, Up: true, Carrier: true, Loopback: false));
         using var events = new EventLog(() => throw new IOException("not written"), new HybridClock(time), time, NullLogger.Instance);
         using var keeper = new AddressKeeper(GateSpy.WithoutFilter(kernel), new LeaseClock(), events, NullLogger<AddressKeeper>.Instance);
-        var added = new TaskCompletionSource<IReadOnlyDictionary<InterfaceAddress, string>>(
+        var added = new TaskCompletionSource<IReadOnlyDictionary<InterfaceAddress, Sentence>>(
             TaskCreationOptions.RunContinuationsAsynchronously);
         keeper.Add([new InterfaceAddress("eth0", IPAddress.Parse("192.0.2.1"), 24)], added.SetResult);
         Assert.Single(await added.Task.WaitAsync(TimeSpan.FromMinutes(1)));

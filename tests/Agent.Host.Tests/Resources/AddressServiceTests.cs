@@ -103,5 +103,5 @@ public sealed class AddressServiceTests : IDisposable
     }
 
     private int Events(string kind, InterfaceAddress address) =>
-        _events.Batch(1_000, 1_000_000).Count(e => e.Kind == kind && e.Data["address"] == address.Address.ToString());
+        _events.Spooled().Count(e => e.Kind == kind && e.Data["address"] == address.Address.ToString());
 }

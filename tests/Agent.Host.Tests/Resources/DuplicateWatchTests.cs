@@ -34,7 +34,7 @@ public sealed class DuplicateWatchTests : IDisposable
         kernel.Neighbours = (_, address) =>
             questions.AddOrUpdate(address, 1, (_, n) => n + 1) == 1 || address.Equals(Doubled) ? [new PhysicalAddress([2, 0, 0, 0, 0, 7])] : [];
         InterfaceAddress[] addresses = [new("eth0", HandedOver, 32), new("eth0", Doubled, 32)];
-        keeper.Add(addresses, _ => keeper.Serve([.. addresses.Select(a => new AddressService(a, Burst: 1, Assert.Fail))]));
+        keeper.Add(addresses, _ => keeper.Serve([.. addresses.Select(a => new AddressService(a, Burst: 1, e => Assert.Fail($"{e}")))]));
         Wait.Until(() => addresses.All(keeper.Serves), () => "the addresses are not set");
 
         using var watch = new DuplicateWatch(kernel, keeper, lease, events, NullLogger<DuplicateWatch>.Instance);
@@ -48,8 +48,8 @@ public sealed class DuplicateWatchTests : IDisposable
         Assert.Equal(1, Announced(events, HandedOver));
     }
 
-    private static IEnumerable<NodeEvent> Told(EventLog events) => events.Batch(100, 100_000).Where(e => e.Kind == EventKind.DuplicateAddress);
+    private static IEnumerable<NodeEvent> Told(EventLog events) => events.Spooled().Where(e => e.Kind == EventKind.DuplicateAddress);
 
     private static int Announced(EventLog events, IPAddress address) =>
-        events.Batch(100, 100_000).Count(e => e.Kind == EventKind.ArpSent && e.Data["address"] == address.ToString());
+        events.Spooled().Count(e => e.Kind == EventKind.ArpSent && e.Data["address"] == address.ToString());
 }

@@ -15,6 +15,11 @@ namespace ClusterPortal.Agent.Host.Tests.Resources;
 /// <summary>Groups of three commands that write down what is asked of them.</summary>
 public sealed class GroupRunnerTests : IDisposable
 {
+    private const int PatientMs = 60_000;
+
+    /// <summary>Only for a stop that must fail: it is repeated until its timeout.</summary>
+    private const int HastyMs = 100;
+
     private readonly TemporaryFolder _folder = new();
     private readonly MemoryKernel _kernel = new(TimeProvider.System);
     private readonly LeaseClock _lease = new() { End = Instant.Never };
@@ -35,7 +40,14 @@ public sealed class GroupRunnerTests : IDisposable
         var gate = new VipFilterControl(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
         _groups = new GroupRunner(_lease, gate, _keeper, _programs, new RunnerPorts(_loop.Add, _answers.Add, (_, _) => { }));
         var script = _folder.Script("service", "echo $1 $2 >> $0.log; test ! -e $0.$1-$2");
-        _resources = [.. "abc".Select(n => new CommandResource { Name = n.ToString(), Start = [script, "start", n.ToString()], Stop = [script, "stop", n.ToString()], StopTimeoutMs = 100, StartTimeoutMs = 60_000 })];
+        _resources = [.. "abc".Select(n => new CommandResource
+        {
+            Name = n.ToString(),
+            Start = [script, "start", n.ToString()],
+            Stop = [script, "stop", n.ToString()],
+            StopTimeoutMs = PatientMs,
+            StartTimeoutMs = PatientMs,
+        })];
     }
 
     [Fact]
@@ -69,10 +81,12 @@ public sealed class GroupRunnerTests : IDisposable
     {
         Start();
         File.WriteAllText(_folder["service.stop-b"], "");
+        _resources[1].StopTimeoutMs = HastyMs;
         var blocked = Ask(n => _groups.Stop(new StopGroup("g", n, "ordered")));
         Assert.Equal((GroupState.Blocked, "b"), (blocked.State, blocked.Resource));
         Assert.Equal(GroupState.Blocked, Assert.Single(_programs.Reports, r => r.Resource == "b").State);
         File.Delete(_folder["service.stop-b"]);
+        _resources[1].StopTimeoutMs = PatientMs;
         Assert.Equal(GroupState.Stopped, Ask(n => _groups.Stop(new StopGroup("g", n, "cleanup"))).State);
         Assert.Empty(_programs.Reports);
     }
@@ -116,13 +130,28 @@ public sealed class GroupRunnerTests : IDisposable
     }
 
     [Fact]
-    public void An_appended_resource_that_fails_is_a_failed_start()
+    public void An_appended_resource_that_fails_is_stopped_and_retried_alone()
     {
-        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources[..2])));
+        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources[..1])));
         File.WriteAllText(_folder["service.start-c"], "");
-        var result = Append(keeps: 2);
-        Assert.Equal((GroupState.Failed, "c"), (result.State, result.Resource));
-        Assert.Equal("start a, start b, start c, stop c, stop b, stop a", Log());
+        var result = Append(keeps: 1);
+        Assert.Equal((GroupState.Started, "c", 2), (result.State, result.Resource, result.Running));
+        File.Delete(_folder["service.start-c"]);
+        Assert.Equal(new GroupResult("g", _attempt + 1, GroupState.Started) { Running = 3 }, Resize(3));
+        Assert.Equal("start a, start b, start c, stop c, start c", Log());
+    }
+
+    [Fact]
+    public void A_removed_resource_whose_stop_failed_is_taken_back_as_it_runs()
+    {
+        Start();
+        File.WriteAllText(_folder["service.stop-c"], "");
+        _resources[2].StopTimeoutMs = HastyMs;
+        Assert.Equal(GroupState.Blocked, Resize(1).State);
+        var log = Log();
+        Assert.Equal(new GroupResult("g", _attempt + 1, GroupState.Started) { Running = 3 }, Resize(3));
+        Assert.Equal(log, Log());
+        Assert.Equal([GroupState.Started, GroupState.Started, GroupState.Started], _programs.Reports.Select(r => r.State));
     }
 
     [Fact]
@@ -147,6 +176,8 @@ public sealed class GroupRunnerTests : IDisposable
 
     private GroupResult Append(int keeps) =>
         Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, [.. _resources.Select(r => r with { })]) { Keeps = keeps }));
+
+    private GroupResult Resize(int count) => Ask(n => _groups.Restart(new RestartGroup("g", n, "") { TrimsTo = count }));
 
     private GroupResult Ask(Action<uint> order)
     {

@@ -53,6 +53,8 @@ public sealed class MisbehavingResourceTests : IDisposable
             Assert.Equal(failure, report.Groups.Single(g => g.Group == name).Error);
         }
 
+        Assert.Equal(Blocking.Order(StringComparer.Ordinal), report.ResourceTimes!.Select(t => t.Resource).Order(StringComparer.Ordinal));
+        Assert.All(report.ResourceTimes!, time => Assert.True(time is { StartMs: > 0, StopMs: null }, $"only a success counts: {time}"));
         Assert.Equal(Moving.Select(name => "start " + name).Order(StringComparer.Ordinal),
             hosts.Lines(2, "log").Order(StringComparer.Ordinal));
         Assert.False(File.Exists(_folder["twice"]));

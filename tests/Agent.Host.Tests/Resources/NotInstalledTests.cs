@@ -10,6 +10,7 @@ public sealed class NotInstalledTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly MemoryKernel _kernel = new(TimeProvider.System);
+    private readonly ResourceHistory _history = new();
     private string _script = "";
 
     public static TheoryData<string, int?> Faults => new() { { "ocf", 5 }, { "ocf", 2 }, { "ocf", null }, { "lsb", 5 }, { "lsb", null } };
@@ -25,8 +26,7 @@ public sealed class NotInstalledTests : IDisposable
         Assert.NotNull(control.Clear(out _, default));
         Assert.NotNull(control.Start());
         Assert.NotNull(control.Stop(default));
-        Control(kind);
-        Assert.Null(control.Stop(default));
+        Assert.Null(Control(kind, stopTimeoutMs: 60_000).Stop(default));
         Assert.False(File.Exists(_script + ".on"));
     }
 
@@ -34,7 +34,7 @@ public sealed class NotInstalledTests : IDisposable
     [MemberData(nameof(Faults))]
     public void A_node_that_cannot_run_it_takes_part_and_a_start_there_does_not_block(string kind, int? code)
     {
-        var control = Control(kind);
+        var control = Control(kind, stopTimeoutMs: 60_000);
         Break(code);
         Assert.Null(control.Clear(out _, default));
         Assert.NotNull(control.Start());
@@ -75,15 +75,16 @@ public sealed class NotInstalledTests : IDisposable
             _folder.Script("resource.d/test/Thing", $"exit {code}");
     }
 
-    private ResourceControl Control(string kind)
+    /// <param name="stopTimeoutMs">Short by default: a stop that fails is repeated until its timeout.</param>
+    private ResourceControl Control(string kind, int stopTimeoutMs = 500)
     {
         _script = _folder.Script("resource.d/test/Thing",
             "case $1 in start) touch $0.on;; stop) rm -f $0.on;; monitor) test -e $0.on || exit 7;; status) test -e $0.on || exit "
                 + "3;; esac");
         Resource resource = kind == "ocf"
-            ? new OcfResource { Name = "thing", Provider = "test", Type = "Thing", StopTimeoutMs = 500 }
-            : new LsbResource { Name = "thing", Script = _script, StopTimeoutMs = 500 };
+            ? new OcfResource { Name = "thing", Provider = "test", Type = "Thing", StopTimeoutMs = stopTimeoutMs }
+            : new LsbResource { Name = "thing", Script = _script, StopTimeoutMs = stopTimeoutMs };
         return new ResourceControl(resource,
-            ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3) { OcfRoot = _folder.Path })!);
+            ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3) { OcfRoot = _folder.Path })!, _history);
     }
 }

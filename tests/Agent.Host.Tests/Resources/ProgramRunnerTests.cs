@@ -65,7 +65,7 @@ public sealed class ProgramRunnerTests : IDisposable
         var service = Service("case $1 in monitor) touch $0.asked; test -e $0.off || sleep 300; exit 3;; stop) touch $0.off;; esac") with { MonitorTimeoutMs = 3_600_000 };
         _runner.Monitor("g", service, _ => { });
         Wait.Until(() => File.Exists(service.Start[0] + ".asked"));
-        var stopped = new TaskCompletionSource<string?>();
+        var stopped = new TaskCompletionSource<Sentence?>();
         _runner.Stop("g", service, stopped.SetResult);
         Assert.Null(await stopped.Task.WaitAsync(TimeSpan.FromMinutes(2)));
         Assert.Empty(_runner.Reports);

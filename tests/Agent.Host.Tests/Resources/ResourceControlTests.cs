@@ -26,7 +26,7 @@ public sealed class ResourceControlTests : IDisposable
     [Fact]
     public void An_honest_script_runs_and_stops()
     {
-        var script = Lsb(Honest);
+        var script = Lsb(Honest, stopTimeout: 60_000);
         Assert.Null(script.Start());
         Assert.Equal(ResourceCondition.Running, script.Ask(default)!.Condition);
         Assert.Null(script.Stop(default));
@@ -51,7 +51,8 @@ public sealed class ResourceControlTests : IDisposable
         Assert.Equal("its stop succeeded, but then its status was: 0 (running)", Lsb("exit 0").Stop(default)?.ToString());
 
     [Fact]
-    public void A_stop_that_failed_and_left_nothing_running_is_a_stop() => Assert.Null(Lsb("test $1 != status || exit 3; exit 1").Stop(default));
+    public void A_stop_that_failed_and_left_nothing_running_is_a_stop() =>
+        Assert.Null(Lsb("test $1 != status || exit 3; exit 1", stopTimeout: 60_000).Stop(default));
 
     [Fact]
     public void A_stop_that_fails_once_is_tried_again() =>

@@ -25,7 +25,7 @@ public sealed class UnorderedCopyTests : IDisposable
 
         File.Delete(_hosts.Own(1, "on"));
         _hosts.Until(() => State(2) == GroupState.Started, "the copy is not adopted");
-        Assert.Equal([NodeWarning.CopyAdopted], Faults(2));
+        _hosts.Until(() => Faults(2) is [NodeWarning.CopyAdopted], "the adoption is not the only fault");
         Assert.Equal(["start", "stop"], _hosts.Lines(1, "log"));
         Assert.Empty(_hosts.Lines(2, "log"));
     }

@@ -43,11 +43,11 @@ public abstract class AddressContract : IDisposable
                     lost.Set();
             },
             cancel.Token)));
-        Assert.True(listening.Wait(TimeSpan.FromSeconds(10)));
+        Assert.True(listening.Wait(Wait.Patience));
         _bench.Plug(false);
-        Assert.True(lost.Wait(TimeSpan.FromSeconds(10)));
+        Assert.True(lost.Wait(Wait.Patience));
         await cancel.CancelAsync();
-        await watch.WaitAsync(TimeSpan.FromSeconds(10));
+        await watch.WaitAsync(Wait.Patience);
     }
 
     [NeedsBench]
@@ -147,9 +147,8 @@ public abstract class AddressContract : IDisposable
             kernel.Addresses.Set(renewed, TimeSpan.FromSeconds(30));
         });
         _bench.Pass(TimeSpan.FromSeconds(2.2)); // the kernel may be a second late
-        var list = _bench.With(kernel => kernel.Addresses.List());
-        Assert.Contains(list, a => a.Address.Equals(Vip));
-        Assert.DoesNotContain(list, a => a.Address.Equals(left.Address));
+        Wait.Until(() => !_bench.With(kernel => kernel.Addresses.List()).Any(a => a.Address.Equals(left.Address)));
+        Assert.Contains(_bench.With(kernel => kernel.Addresses.List()), a => a.Address.Equals(Vip));
     }
 
     [NeedsBench]

@@ -22,7 +22,7 @@ public sealed class LinuxGateHostTests : IDisposable
     public async Task Renewing_and_installing_again_lose_no_packet()
     {
         const int packets = 1000;
-        const int mostPackets = 1_000_000; // a busy machine may start the renewals late
+        const int mostPackets = 20_000_000; // a busy machine may start the renewals late
         var gate = Installed();
         gate.Open([Vip], Long);
         using var server = Bind(_bench.Hosts.Node, Vip);
@@ -41,7 +41,7 @@ public sealed class LinuxGateHostTests : IDisposable
             }
         });
         var packet = new byte[4];
-        for (var i = 0; i < packets || (Volatile.Read(ref renewals) <= 200 && i < mostPackets); i++)
+        for (var i = 0; i < packets || (Volatile.Read(ref renewals) <= 200 && !renewing.IsCompleted && i < mostPackets); i++)
         {
             BinaryPrimitives.WriteInt32BigEndian(packet, i);
             client.SendTo(packet, server.LocalEndPoint!);
@@ -143,7 +143,7 @@ public sealed class LinuxGateHostTests : IDisposable
         var gate = Installed();
         Assert.Null(gate.Limitation);
         _bench.InNode("tc qdisc del dev eth1 clsact");
-        Assert.Contains("eth1", gate.Repair(), StringComparison.Ordinal);
+        Assert.Contains("eth1", gate.Repair()?.ToString(), StringComparison.Ordinal);
         Assert.Contains("clusterportal", _bench.InNode("tc filter show dev eth1 egress"), StringComparison.Ordinal);
 
         gate.Remove();

@@ -92,7 +92,7 @@ public sealed class LinuxGateSharedHostTests : IDisposable
         AssertArrives(false, _bench.Hosts.Client, ClientOf(Vip6), _bench.Hosts.Node, Vip6);
     }
 
-    /// <summary>The limit and the remedy that docs/protocol.md gives.</summary>
+    /// <summary>The limit and the remedy that docs/dev/protocol.md gives.</summary>
     [NeedsBench]
     public void A_macvlan_container_replies_from_the_vip_once_the_host_has_it_on_its_loopback()
     {
@@ -108,7 +108,7 @@ public sealed class LinuxGateSharedHostTests : IDisposable
         AssertArrives(true, _bench.Far, Vip, _bench.Hosts.Client, ClientOf(Vip));
     }
 
-    /// <summary>The remedy that docs/protocol.md gives.</summary>
+    /// <summary>The remedy that docs/dev/protocol.md gives.</summary>
     [NeedsBench]
     public void A_real_server_bridges_packets_for_the_vip_without_bridge_netfilter()
     {

@@ -14,6 +14,7 @@ internal sealed class ClusterDraw
     public ClusterDraw(Prng random, Plan plan)
     {
         _random = random;
+        HasBadEdits = plan.Seed % 3 == 0;
         if (plan.Drbd)
         {
             var policy = random.Pick([QuorumPolicy.Majority, QuorumPolicy.Witness]);
@@ -57,6 +58,9 @@ internal sealed class ClusterDraw
 
     /// <value>Safety fast without gates: exclusive only while no agent hangs or dies without its machine.</value>
     public bool Fast { get; }
+
+    /// <value>Its operator makes mistakes and rolls them back.</value>
+    public bool HasBadEdits { get; }
 
     public bool HasServices { get; }
 

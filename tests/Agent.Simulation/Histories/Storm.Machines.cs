@@ -12,7 +12,7 @@ internal sealed partial class Storm
         _tale.Later(UpTo(80), $"power on {node}");
     }
 
-    /// <summary>Somebody has to remember who may still run by an older revision (docs/protocol.md).</summary>
+    /// <summary>Somebody has to remember who may still run by an older revision (docs/dev/protocol.md).</summary>
     private void LoseDisk()
     {
         var (node, boots) = (Anyone, _cluster.Fast || _cluster.HasServices || _random.OneIn(2));

@@ -34,6 +34,8 @@ internal sealed partial class Storm
             AddSome(fencing);
         if (cluster.Exclusive || cluster.BearsSplits)
             AddSome([.. cutting, ReloadAndFreeze]);
+        if (cluster.HasBadEdits)
+            AddSome([AppendBroken, AppendBroken, RemoveLast, EditUnmanaged]);
         if (cluster.Fast)
             _kinds.RemoveAll(new Action[] { Kill, StopAgent, Replace, Freeze, FreezeInCall, ReloadAndFreeze }.Contains);
         if (cluster.Copies > 0)

@@ -44,7 +44,7 @@ public sealed class Kernel
     /// <value>The agent has not yet had its turn to react to the last flush.</value>
     public bool FlushUnseen { get; set; }
 
-    /// <value>The filter is lifted and the agent cannot know yet: docs/protocol.md guarantees nothing for that time.</value>
+    /// <value>The filter is lifted and the agent cannot know yet: docs/dev/protocol.md guarantees nothing for that time.</value>
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
 
     public bool Answers(IPAddress address, Instant now) => Addresses.Contains(address) && now < _addressesExpire

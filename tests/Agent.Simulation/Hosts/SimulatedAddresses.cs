@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 
@@ -37,7 +38,9 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     } = Instant.Past;
 
     public IReadOnlyList<AddressPlace> Places(IReadOnlyList<IpResource> resources) =>
-        [.. resources.Select(resource => new AddressPlace(resource, AddressOf(resource), _machine.Link, null))];
+        [.. resources.Select(resource => resource.Interface is { } name && name == _cluster.Troubles.MissingInterface
+            ? new AddressPlace(resource, Address: null, LinkState.Missing, AddressPlace.TroubleOf(name, LinkState.Missing))
+            : new AddressPlace(resource, AddressOf(resource), _machine.Link, null))];
 
     public IReadOnlyDictionary<IpResource, InterfaceAddress> Locate(IReadOnlyList<IpResource> resources) =>
         resources.ToDictionary(resource => resource, AddressOf);
@@ -45,11 +48,11 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     public void Resolve(IReadOnlyList<IpResource> resources, Action<IReadOnlyList<AddressPlace>> done) =>
         Post(Takes(_cluster.Speed.StartMax), () => done(Places(resources)));
 
-    public void Add(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done)
+    public void Add(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done)
     {
         Post(Instantly, () =>
         {
-            var refusals = new Dictionary<InterfaceAddress, string>();
+            var refusals = new Dictionary<InterfaceAddress, Sentence>();
             foreach (var address in addresses)
             {
                 if (Refusal(address) is { } refusal)
@@ -101,12 +104,12 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         }
     }
 
-    public void Remove(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, string>> done) =>
+    public void Remove(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) =>
         Post(Takes(_cluster.Speed.StopMax), () =>
         {
             _kernel.Addresses.ExceptWith(addresses.Select(address => address.Address));
             Set.ExceptWith(addresses.Select(address => address.Address));
-            done(new Dictionary<InterfaceAddress, string>());
+            done(new Dictionary<InterfaceAddress, Sentence>());
         });
 
     /// <summary>Addresses may have gone: served ones are restored, or reported as lost if that stays impossible.</summary>
@@ -120,14 +123,14 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         if (Now < End && _machine.Link != LinkState.Missing)
             missing.ForEach(served => Write(served.Key));
         else if (Now < End && Now - since >= LongestMissing)
-            missing.ForEach(served => served.Value.Lost("no such device"));
+            missing.ForEach(served => served.Value.Lost(Sentence.Verbatim("no such device")));
         _cluster.Scheduler.After(InspectionInterval, () => process.Guarded(() => Inspect(since)));
     }
 
-    private string? Refusal(InterfaceAddress address) =>
-        !_kernel.HasFilter && Now >= End ? "the lease has ended"
-        : _machine.Link == LinkState.Missing ? "no such device"
-        : _cluster.Troubles.Start(_machine.Name, address.Label!) ?? _cluster.RandomStartFailure();
+    private Sentence? Refusal(InterfaceAddress address) =>
+        !_kernel.HasFilter && Now >= End ? Sentence.Verbatim("the lease has ended")
+        : _machine.Link == LinkState.Missing ? Sentence.Verbatim("no such device")
+        : SimulatedPrograms.Refusal(_cluster.Troubles.Start(_machine.Name, address.Label!) ?? _cluster.RandomStartFailure());
 
     private void RenewLifetimes()
     {

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 
@@ -72,7 +73,7 @@ internal sealed class SimulatedDrbd
     }
 
     /// <param name="done">With null if it may become primary now.</param>
-    public void Promote(AgentProcess process, Action<string?> done)
+    public void Promote(AgentProcess process, Action<Sentence?> done)
     {
         var until = _cluster.Scheduler.Now + LongestPromotion.Ticks;
         Try();
@@ -81,7 +82,7 @@ internal sealed class SimulatedDrbd
         {
             if (Of(process.Machine) is not { Up: true, Disk: not DiskState.Unusable } copy || _cluster.Scheduler.Now > until)
             {
-                done("DRBD refuses the promotion");
+                done(Sentence.Verbatim("DRBD refuses the promotion"));
             }
             else if (!HasFencedPeers(copy) || (copy.Disk != DiskState.UpToDate && copy.Peers.TrueForAll(peer => peer.IsConnected)))
             {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 
@@ -25,7 +26,7 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         _kernel.Until = leaseEnd;
     }
 
-    public string? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
+    public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
     {
         _kernel.Filtered.Clear();
         _kernel.Filtered.UnionWith(vips.Keys);
@@ -34,9 +35,9 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         return null;
     }
 
-    public string? Remove() => Install(new Dictionary<IPAddress, string?>(), []);
+    public Sentence? Remove() => Install(new Dictionary<IPAddress, string?>(), []);
 
-    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out string? refusal)
+    public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
         refusal = null;
         if (leaseEnd < machine.Now + ShortestLease || (_kernel.Open.Count > 0 && machine.Now >= _kernel.Until))
@@ -46,9 +47,9 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         return true;
     }
 
-    public bool Renew(Instant leaseEnd, out string? refusal)
+    public bool Renew(Instant leaseEnd, out Sentence? refusal)
     {
-        refusal = RefusesNextRenewal ? "the kernel is out of memory" : null;
+        refusal = RefusesNextRenewal ? Sentence.Verbatim("the kernel is out of memory") : null;
         RefusesNextRenewal = false;
         if (refusal is not null || machine.Now >= _kernel.Until)
             return false;
@@ -62,9 +63,9 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
             _kernel.Flushed &= !_kernel.Open.Remove(address);
     }
 
-    public string? Repair()
+    public Sentence? Repair()
     {
-        var reason = _flushed && _kernel.Filtered.Count > 0 ? "its nftables table was deleted" : null;
+        var reason = _flushed && _kernel.Filtered.Count > 0 ? Sentence.Verbatim("its nftables table was deleted") : null;
         _flushed = _kernel.Flushed = false;
         return reason;
     }

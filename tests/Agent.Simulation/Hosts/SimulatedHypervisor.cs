@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
@@ -9,7 +10,7 @@ internal sealed class SimulatedHypervisor(AgentProcess process, Action<Resource>
 {
     private readonly Machine _machine = process.Machine;
     private readonly Cluster _cluster = process.Cluster;
-    private readonly Dictionary<string, (MigrateGroup Order, Action<string?> Done)> _sending = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (MigrateGroup Order, Action<Sentence?> Done)> _sending = new(StringComparer.Ordinal);
 
     /// <summary>An agent of the first version ignores the setting.</summary>
     public static ClusterTopology WithoutMigration(ClusterTopology topology) =>
@@ -20,7 +21,7 @@ internal sealed class SimulatedHypervisor(AgentProcess process, Action<Resource>
                 : group)],
         };
 
-    public void Migrate(MigrateGroup order, Action<string?> done)
+    public void Migrate(MigrateGroup order, Action<Sentence?> done)
     {
         var guest = order.Machine.Identity;
         switch (order.Step)
@@ -38,7 +39,7 @@ internal sealed class SimulatedHypervisor(AgentProcess process, Action<Resource>
                 _cluster.LiveMigrations++;
                 break;
             case MigrationStep.Resume:
-                done("there is no copy");
+                done(Sentence.Verbatim("there is no copy"));
                 return;
             default:
                 _machine.Kernel.Copies.Remove(guest);
@@ -64,7 +65,7 @@ internal sealed class SimulatedHypervisor(AgentProcess process, Action<Resource>
         Age(resource.Identity);
     }
 
-    private void Send(MigrateGroup order, Action<string?> done)
+    private void Send(MigrateGroup order, Action<Sentence?> done)
     {
         _sending.Add(order.Group, (order, done));
         var takes = _cluster.Troubles.Migration + _cluster.HostRandom.Between(TimeSpan.Zero, _cluster.Speed.StartMax * 10);
@@ -86,7 +87,7 @@ internal sealed class SimulatedHypervisor(AgentProcess process, Action<Resource>
             _machine.Kernel.Services.Remove(guest);
         else
             Age(guest);
-        sending.Done(error);
+        sending.Done(SimulatedPrograms.Refusal(error));
     }
 
     private void Age(string guest) => _cluster.GuestAges[guest] = _cluster.GuestAges.GetValueOrDefault(guest) + 1;

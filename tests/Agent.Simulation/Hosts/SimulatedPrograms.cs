@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
@@ -11,51 +12,57 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     private readonly Machine _machine = process.Machine;
     private readonly Cluster _cluster = process.Cluster;
-    private readonly Dictionary<string, Action<string>> _routes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Action<Sentence>> _routes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Action> _blocked = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _doomed = new(StringComparer.Ordinal);
     private SimulatedHypervisor? _hypervisor;
+
+    public ResourceTimeLog Times { get; } = new();
 
     private SimulatedHypervisor Hypervisor => _hypervisor ??= new SimulatedHypervisor(process, Run);
 
-    public void Migrate(MigrateGroup order, Action<string?> done) => Hypervisor.Migrate(order, done);
+    public void Migrate(MigrateGroup order, Action<Sentence?> done) => Hypervisor.Migrate(order, done);
 
-    public void Start(string group, Resource resource, Action<string?> done) => After(_cluster.Speed.StartMax, () =>
+    public void Start(string group, Resource resource, Action<Sentence?> done) => After(_cluster.Speed.StartMax, began =>
     {
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
             : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
-            : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? _cluster.RandomStartFailure();
+            : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? BehaviourOf(resource)?.StartError ?? _cluster.RandomStartFailure();
         if (error is null && resource is PrimaryResource && _cluster.Drbd is { } drbd
             && !_machine.Kernel.Services.Contains(resource.Identity))
             drbd.Promote(process, Finish);
         else
-            Finish(error);
+            Finish(Refusal(error));
 
-        void Finish(string? refusal)
+        void Finish(Sentence? refusal)
         {
+            if (refusal is null && !_machine.Kernel.Services.Contains(resource.Identity))
+                Times.Started(group, resource.Name, _machine.Now - began);
             if (refusal is null)
                 Run(resource);
             Scored(resource);
             done(refusal);
         }
-    });
+    }, BehaviourOf(resource)?.Start ?? _cluster.Troubles.SlowStarts.GetValueOrDefault(resource.Name));
 
-    public void Stop(string group, Resource resource, Action<string?> done)
+    public void Stop(string group, Resource resource, Action<Sentence?> done)
     {
         _routes.Remove(resource.Identity);
+        _doomed.Remove(resource.Identity);
         _blocked.Remove(resource.Identity);
         Hypervisor.Interrupt(group);
-        After(_cluster.Speed.StopMax, () =>
+        After(_cluster.Speed.StopMax, began =>
         {
             var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
             var error = resource is OcfResource && _machine.Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
                 : stays ? _cluster.Troubles.Stop(_machine.Name, resource.Name) : null;
             if (error is null && resource is OcfResource { Promotable: true })
                 _cluster.Drbd?.Stop(_machine);
-            if (error is null)
-                _machine.Kernel.Services.Remove(resource.Identity);
+            if (error is null && _machine.Kernel.Services.Remove(resource.Identity))
+                Times.Stopped(group, resource.Name, _machine.Now - began);
             Scored(resource);
-            done(error);
-        });
+            done(Refusal(error));
+        }, BehaviourOf(resource)?.Stop ?? default);
     }
 
     public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) =>
@@ -68,6 +75,12 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     public void AwaitEnd(string group, Resource resource, Action ended) => _blocked[resource.Identity] = ended;
 
+    public void Retain(string group, Resource resource, Action<bool> done) => process.Guarded(() =>
+    {
+        _blocked.Remove(resource.Identity);
+        done(_machine.Kernel.Services.Contains(resource.Identity));
+    });
+
     /// <summary>The next probe of a blocked resource finds it stopped.</summary>
     public void Ended(Resource resource) => _cluster.Scheduler.After(RouteInterval, () => process.Guarded(() =>
     {
@@ -75,10 +88,12 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
             ended();
     }));
 
-    /// <summary>Only routes are watched: a scenario reports the failure of a service to the core itself.</summary>
+    /// <summary>Routes are watched, and programs that die by their declaration. A scenario reports other failures itself.</summary>
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {
         var name = resource.Identity;
+        if (BehaviourOf(resource)?.DiesAfter is { } life && _doomed.TryAdd(name, _cluster.Scheduler.Now))
+            Doom(resource, life, () => failed(new GroupFailure(group, resource.Name, Sentence.Verbatim("not running"))));
         if (resource is RouteResource && _routes.TryAdd(name, error => failed(new GroupFailure(group, resource.Name, error)))
             && !_machine.Kernel.Services.Contains(name))
             InspectRoutes();
@@ -95,10 +110,28 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 continue;
             }
 
-            failed("no such device");
+            failed(Sentence.Verbatim("no such device"));
             InspectRoutes();
         }
     }));
+
+    internal static Sentence? Refusal(string? error) => error is null ? null : Sentence.Verbatim(error);
+
+    private ProgramBehaviour? BehaviourOf(Resource resource) => _cluster.Troubles.Behaviour?.Invoke(resource);
+
+    private void Doom(Resource program, TimeSpan life, Action found)
+    {
+        var (started, interval) = (_cluster.Scheduler.Now, TimeSpan.FromMilliseconds(program.MonitorIntervalMs));
+        Unless(life, () => _machine.Kernel.Services.Remove(program.Identity));
+        Unless(interval * Math.Ceiling(life / interval), found);
+
+        // Unless it has been stopped since.
+        void Unless(TimeSpan after, Action action) => _cluster.Scheduler.After(after, () => process.Guarded(() =>
+        {
+            if (_doomed.GetValueOrDefault(program.Identity) == started)
+                action();
+        }));
+    }
 
     private void Run(Resource service)
     {
@@ -125,6 +158,10 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
             _machine.TellConditions(always: true);
     }
 
-    private void After(TimeSpan most, Action work) => _cluster.Scheduler.After(
-        _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(100), most) + _cluster.Troubles.Takes, () => process.Work(work));
+    /// <param name="work">Gets the time at which the action began.</param>
+    private void After(TimeSpan most, Action<Instant> work, TimeSpan hangs = default)
+    {
+        var (began, takes) = (_machine.Now, _cluster.HostRandom.Between(TimeSpan.FromMicroseconds(100), most) + _cluster.Troubles.Takes);
+        _cluster.Scheduler.After(takes + hangs, () => process.Work(() => work(began)));
+    }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
 
@@ -92,9 +93,11 @@ internal static class Actions
         known.Add("the interface of {group} is back on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));
-        known.Add("{resource} fails on {node}", (s, a) => s.Tell(a[1], new GroupFailure(GroupOf(s, a[0]), a[0], "it died")));
+        known.Add("{resource} fails on {node}", (s, a) =>
+            s.Tell(a[1], new GroupFailure(GroupOf(s, a[0]), a[0], Sentence.Verbatim("it died"))));
         known.Add("the server of {resource} does not answer {node}", (s, a) =>
-            s.Tell(a[1], new GroupFailure(GroupOf(s, a[0]), a[0], "its server does not answer") { NeedsAnotherNode = true }));
+            s.Tell(a[1],
+                new GroupFailure(GroupOf(s, a[0]), a[0], Sentence.Verbatim("its server does not answer")) { NeedsAnotherNode = true }));
         known.Add("{resource} fails where it runs", (s, a) => s.FailWhereItRuns(GroupOf(s, a[0]), a[0]));
         known.Add("{resource} cannot start on {node}", (s, a) => s.Cluster.Troubles.FailStart(a[1], a[0], fails: true));
         known.Add("{resource} can start on {node}", (s, a) => s.Cluster.Troubles.FailStart(a[1], a[0], fails: false));
@@ -129,6 +132,7 @@ internal static class Actions
         known.Add("the kernel of {node} refuses the next renewal", (s, a) => s.AgentOn(a[0])?.RefuseNextRenewal());
         known.Add("{resource} ends on {node}", (s, a) => s.Cluster[a[1]].End(a[0]));
         known.Add("{resource} is started by hand on {nodes...}", (s, a) => Each(a[1], node => s.Cluster[node].StartByHand(a[0])));
+        known.Add("a start of {resource} takes {time...}", (s, a) => s.Cluster.Troubles.SlowStarts[a[0]] = Words.Time(a[1]));
         known.Add("probes on {node} take {time...}", (s, a) => s.Cluster.Troubles.Probes[a[0]] = Words.Time(a[1]));
         known.Add("{clone} scores {number} on {node}", (s, a) => s.Cluster[a[2]].SetScore(a[0], Words.Number(a[1])));
         known.Add("{clone} has no score on {node}", (s, a) => s.Cluster[a[1]].SetScore(a[0], null));

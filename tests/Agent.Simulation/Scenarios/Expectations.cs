@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
@@ -41,12 +42,35 @@ internal static class Expectations
         known.Add("the service {name} runs nowhere", (s, a) => Same("", Running(s, a[0])));
         known.Add("{node} warns of {codes...}", (s, a) => Same(a[1], Warnings(s, a[0])));
         known.Add("{node} has no warning", (s, a) => Same("", Warnings(s, a[0])));
+        AddChanges(known);
         known.Add("{node} is off", (s, a) => Same("off", s.Cluster[a[0]].Powered ? "on" : "off"));
         known.Add("{number} live migrations", (s, a) => Same(a[0], s.Cluster.LiveMigrations.ToString(CultureInfo.InvariantCulture)));
         known.Add("{group} nowhere", (s, a) => Same("", Nodes(s.Runners(a[0]))));
         known.Add("{group} on {nodes...}", (s, a) => Same(a[1], Nodes(s.Runners(a[0]))));
         return known;
     }
+
+    private static void AddChanges(Vocabulary<Stage> known)
+    {
+        known.Add("{address} has answered without a gap on {node}", (s, a) => Same("answers, opened once", Gaps(s, a[0], a[1])));
+        known.Add("{address} answers on {nodes...}", (s, a) => Same(a[1], Answering(s, a[0])));
+        known.Add("{address} answers nowhere", (s, a) => Same("", Answering(s, a[0])));
+        known.Add("{resource} was never stopped on {node}", (s, a) =>
+            Same(null, s.AgentOn(a[1])!.Report().ResourceTimes!.Single(time => time.Resource == a[0]).StopMs is null ? null : "stopped"));
+        known.Add("{node} reports {group} as {state...}", (s, a) => Same(a[2], Text(s.Report(a[0]).Groups.First(g => g.Group == a[1]))));
+        known.Add("{node} says: {warning...}", (s, a) => Same(a[1], string.Join(" ", s.Report(a[0]).Warnings)));
+        known.Add("the wait of {group} ends in {time...}", (s, a) => Same(a[1], $"{s.Placement(a[0]).WaitRemainingMs / 1_000} s"));
+    }
+
+    private static string Answering(Stage stage, string address) =>
+        Nodes([.. stage.Cluster.Machines.Where(m => m.Kernel.Answers(IPAddress.Parse(address), m.Now)).Select(m => m.Name)]);
+
+    private static string Gaps(Stage stage, string address, string node) => Answering(stage, address) != node ? "does not answer there"
+        : stage.Cluster.Gates.OpeningsOf(IPAddress.Parse(address)) == 1 ? "answers, opened once" : "answers, but was closed";
+
+    private static string Text(GroupReport group) => group.State.ToString().ToLowerInvariant()
+        + (group.RunsUpTo is { } last ? $" up to {last}" : "")
+        + (group.Failures is { } count ? $"; {group.FailedResource} failed {count} times: {group.Error}" : "");
 
     private static void Same(string? expected, string? actual)
     {

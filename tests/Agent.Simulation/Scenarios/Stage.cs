@@ -116,7 +116,7 @@ internal sealed class Stage
         foreach (var machine in Cluster.Machines)
         {
             if (machine.Agent is { } agent && agent.StateOf(group) == GroupState.Started)
-                agent.Enqueue(new GroupFailure(group, resource, "it died"));
+                agent.Enqueue(new GroupFailure(group, resource, Sentence.Verbatim("it died")));
         }
     }
 

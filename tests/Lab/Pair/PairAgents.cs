@@ -60,6 +60,9 @@ internal sealed class PairAgents : IDisposable
             && HearsAll(master) && HearsAll(Status(PairNetwork.Backup)) && _network.Answering() == "lvs-backup lvs-master web1 web2",
         "the whole cluster serves");
 
+    /// <summary>One agent's lines. Unlike those of <see cref="Log"/>, they keep their positions when more arrive.</summary>
+    public IReadOnlyList<string> LogOf(string node) => File.ReadAllLines(_cluster.LogOf(HostOf(node)));
+
     public string Status(string node) => _cluster.Ask(HostOf(node), "status");
 
     public void Until(Func<bool> condition, string what) => Until(condition, () => what);

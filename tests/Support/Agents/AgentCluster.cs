@@ -24,7 +24,6 @@ public class AgentCluster : IDisposable
     private readonly List<Process> _processes = [];
     private readonly List<string> _disks = [];
     private readonly Lazy<VipObserver> _observer;
-    private readonly Lock _logging = new();
     private ClusterTopology? _signed;
 
     public AgentCluster(int hosts)
@@ -97,19 +96,11 @@ public class AgentCluster : IDisposable
     /// <param name="stateDirectory">By default the host's own.</param>
     public void Start(int host, string? stateDirectory = null)
     {
-        Append(host, text: "");
+        File.AppendAllText(LogOf(host), "");
         string[] command = [.. Wrapper(host), .. AgentProgram.Command, "run", "--state-dir", stateDirectory ?? StateOf(host)];
-        var process = Process.Start(new ProcessStartInfo("ip", ["netns", "exec", Network.Host(host), .. command])
-        {
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        process.OutputDataReceived += (_, line) => Append(host, line.Data + "\n");
-        process.ErrorDataReceived += (_, line) => Append(host, line.Data + "\n");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        _processes.Add(_agents[host] = process);
+        // The agent writes the file itself. Through a pipe, its lines would wait for this process's thread pool.
+        string[] arguments = ["-c", "exec \"$@\" >>\"$0\" 2>&1", LogOf(host), "ip", "netns", "exec", Network.Host(host), .. command];
+        _processes.Add(_agents[host] = Process.Start("sh", arguments));
     }
 
     /// <summary>SIGKILL to the agent alone: its VIPs and the VIP filter stay in the kernel.</summary>
@@ -177,6 +168,13 @@ public class AgentCluster : IDisposable
     /// <param name="host">0: nobody.</param>
     public void WaitForOwner(int host) => Until(() => (Owner ?? 0) == host, $"host {host} does not answer for {Observed}");
 
+    /// <summary>Until the newest process answers. A planned restart is two starts: the stand-in's, then the agent's own.</summary>
+    /// <param name="starts">On this host, since the cluster began.</param>
+    public void WaitForStarts(int host, int starts) => Until(
+        () => Events(host, EventKind.AgentStarted) is var started && started.Count >= starts
+            && Ask(host, "incarnation") is { Length: > 0 } now && started[^1].Contains(now, StringComparison.Ordinal),
+        $"the agent on host {host} has not started {starts} times");
+
     public void WaitForStatus(int host, string part) =>
         Until(() => Ask(host, "status").Contains(part, StringComparison.Ordinal), $"the status of host {host} lacks \"{part}\"");
 
@@ -201,8 +199,7 @@ public class AgentCluster : IDisposable
 
         Network.Dispose();
         _disks.ForEach(disk => Tool.Run("umount", "--lazy", disk));
-        lock (_logging)
-            _folder.Dispose();
+        _folder.Dispose();
         _samples.Dispose();
         if (duplicates is not null)
             throw new InvalidOperationException($"Two hosts answered for {Observed} at once: {duplicates}");
@@ -214,14 +211,5 @@ public class AgentCluster : IDisposable
         if (!ReferenceEquals(topology, _signed))
             Revision = _samples.Revision((Revision?.Number ?? 0) + 1, Revision?.Hash ?? "", _signed = topology);
         return Revision!;
-    }
-
-    private void Append(int host, string text)
-    {
-        lock (_logging)
-        {
-            if (Directory.Exists(_folder.Path)) // the last lines can arrive after the cluster's end
-                File.AppendAllText(LogOf(host), text);
-        }
     }
 }

@@ -69,6 +69,7 @@ public sealed class LabCluster : AgentCluster
             DeadtimeMs = _plan.DeadtimeMs,
             InitdeadMs = Math.Max(10_000, _plan.DeadtimeMs), // host 1 is the first owner even if a busy machine starts it late
         },
+        Failback = new Failback { Mode = _plan.FailsBack ? FailbackMode.On : FailbackMode.Off },
         Quorum = _plan.Serial ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : new Quorum(),
         Nodes = [.. Enumerable.Range(1, _plan.Hosts).Select(NodeOf).Select(node => _plan.Serial ? node with { Addresses = [] } : node)],
         Paths = _plan.Serial

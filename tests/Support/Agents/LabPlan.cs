@@ -13,6 +13,9 @@ public sealed record LabPlan(int Hosts, int KeepaliveMs, int DeadtimeMs)
     /// <value>Each agent's state lies on a disk of its own, which can be filled.</value>
     public bool SmallDisks { get; init; }
 
+    /// <value>The VIP returns to the first host whenever that is a member.</value>
+    public bool FailsBack { get; init; }
+
     /// <value>Put before the agent's command on each host, e.g. env(1) with variables.</value>
     public Func<int, IReadOnlyList<string>> Wrapper { get; init; } = _ => [];
 }

@@ -14,12 +14,14 @@ internal sealed class MemoryAddresses(MemoryClock clock, MemoryLinks links) : IA
 
     private sealed record Entry(InterfaceAddress Address, TimeSpan End);
 
-    public IReadOnlyList<InterfaceAddress> List()
+    public IReadOnlyList<InterfaceAddress> List() => [.. ListWithLifetimes().Select(listed => listed.Address)];
+
+    public IReadOnlyList<(InterfaceAddress Address, TimeSpan? Lifetime)> ListWithLifetimes()
     {
         lock (_lock)
         {
             Expire();
-            return _entries.ConvertAll(entry => entry.Address);
+            return _entries.ConvertAll(entry => (entry.Address, entry.End == TimeSpan.MaxValue ? (TimeSpan?)null : entry.End - clock.Now));
         }
     }
 

@@ -75,14 +75,14 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
         }
     }
 
-    public string? Repair()
+    public Sentence? Repair()
     {
         lock (_open)
         {
             if (!_tampered || _released)
                 return null;
             _tampered = false;
-            return Sentence.Text($"its nftables table was deleted");
+            return $"its nftables table was deleted";
         }
     }
 

@@ -27,9 +27,10 @@ internal static class SystemdUnit
     public static string FullName(string unit) =>
         Types.Contains(Path.GetExtension(unit), StringComparer.Ordinal) ? unit : unit + ".service";
 
-    public static bool IsMissing(string unit) =>
+    /// <param name="orUnknown">Also true if systemctl fails, as it does on a host that systemd has not booted.</param>
+    public static bool IsMissing(string unit, bool orUnknown = false) =>
         ProgramRun.Run(new ProgramCall("systemctl", "show", "--property=LoadState", "--value", "--", unit), LongestQuery) is var end
-        && (end.Missing || end.Output.Trim() is "not-found" or "masked");
+        && (end.Missing || (orUnknown && end.ExitCode > 0) || end.Output.Trim() is "not-found" or "masked");
 
     public static bool IsEnabled(string unit) =>
         ProgramRun.Run(new ProgramCall("systemctl", "show", "--property=UnitFileState", "--value", "--", unit), LongestQuery)

@@ -1,0 +1,46 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Groups;
+
+/// <summary>This node's groups as operators see them.</summary>
+internal static class GroupStatus
+{
+    /// <param name="started">When this agent started.</param>
+    public static GroupReport Of(LocalGroup group, Instant started, Instant now)
+    {
+        var failures = group.Failures;
+        var report = new GroupReport
+        {
+            Group = group.Name,
+            State = group.State,
+            FailCount = failures.Count,
+            FailedResource = failures.Count > 0 ? failures.Resource : null,
+            CopyAdopted = group.Probe.Adopted?.Until > now ? true : null,
+            Error = Sentence.TextOrNull(failures.Error),
+            RunsUpTo = RunsInPart(group) ? group.Resources[group.Established - 1].Name : null,
+            DeferredEdit = group.DeferredEdit,
+        };
+        if (failures.Error is null && group.FailedAppend is { } append)
+            return With(append.Resource, append.Error, append.Count, append.At);
+        if (failures.Error is null && group.State == GroupState.Starting && failures.Retried is var (error, count))
+            return With(failures.Resource, error, count, failures.At);
+        return failures is { Count: > 0, StopsEverywhere: false }
+            ? With(failures.Resource, failures.Error, failures.Count, failures.At)
+            : report;
+
+        GroupReport With(string? resource, Sentence? reason, int times, Instant at) => report with
+        {
+            FailedResource = resource,
+            Error = Sentence.TextOrNull(reason),
+            Failures = times,
+            FailedAtUptimeMs = (long)(at - started).TotalMilliseconds,
+        };
+    }
+
+    public static IEnumerable<string> Warnings(LocalGroups groups) => groups.All.Where(g => g.DeferredEdit is not null).Select(group =>
+        NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} keeps its previous resources until the cluster manages it again."));
+
+    private static bool RunsInPart(LocalGroup group) => group is { Serves: true, DeferredEdit: null }
+        && (group.State != GroupState.Started || group.Established < group.Declared?.Resources.Count);
+}

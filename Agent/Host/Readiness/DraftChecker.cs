@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Readiness;
+
+/// <summary>Answers the portal's check of a draft. It changes nothing, and runs none of the draft's programs.</summary>
+internal sealed class DraftChecker(IKernel kernel, AddressOwnership ownership, TimeProvider time)
+{
+    private const int MostFindings = 1_024;
+
+    /// <summary>A look at a file on a dead NFS server never returns, so such threads must not pile up.</summary>
+    private const int MostThreads = 16;
+
+    /// <summary>Shorter than the portal's wait, so that it gets what was found until then.</summary>
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(4);
+
+    private int _threads;
+
+    /// <value>False: new VIPs are not probed.</value>
+    public bool Probes { get; init; } = true;
+
+    /// <param name="observing">The VIPs are a predecessor's, and a take-over adopts them wherever they are.</param>
+    public async Task<CommandResult> CheckAsync(DraftCheck? draft, bool observing)
+    {
+        if (draft is null)
+            return CommandResult.Refused($"The command has no draft to check.");
+        var (network, found) = (new DraftNetwork(kernel, draft), new ConcurrentQueue<DraftFinding>());
+        var probed = true;
+        using var deadline = new CancellationTokenSource(Longest, time);
+        var end = deadline.Token;
+        var complete = await Task.WhenAll(
+            RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()), found, end),
+            RunAsync(() => observing ? [] : network.TakenAddresses(ownership, Probes, out probed), found, end),
+            RunAsync(() => new DraftFiles(draft, end).Missing(), found, end));
+        return new CommandResult(Ok: true)
+        {
+            Draft = new DraftAnswer([.. found.Take(MostFindings)], complete.All(part => part) && probed && found.Count <= MostFindings),
+        };
+    }
+
+    /// <returns>False: it did not get to the end.</returns>
+    private async Task<bool> RunAsync(Func<IEnumerable<DraftFinding>> look, ConcurrentQueue<DraftFinding> found, CancellationToken end)
+    {
+        if (Interlocked.Increment(ref _threads) > MostThreads)
+        {
+            Interlocked.Decrement(ref _threads);
+            return false;
+        }
+
+        try
+        {
+            await Task.Factory.StartNew(Collect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .WaitAsync(end);
+            return true;
+        }
+        catch (Exception e) when (e is OperationCanceledException or KernelException or IOException or UnauthorizedAccessException
+            or ArgumentException)
+        {
+            return false;
+        }
+
+        void Collect()
+        {
+            try
+            {
+                foreach (var finding in look())
+                    found.Enqueue(finding);
+            }
+            finally
+            {
+                Interlocked.Decrement(ref _threads);
+            }
+        }
+    }
+}

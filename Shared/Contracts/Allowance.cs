@@ -1,0 +1,24 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>The worst that a caller lets a change or an action do to what is served now.</summary>
+public static class Allowance
+{
+    /// <summary>Nothing may stop, restart or move.</summary>
+    public const string None = "none";
+
+    /// <summary>Restarts and moves, but nothing may stay stopped.</summary>
+    public const string Interruption = "interruption";
+
+    /// <summary>Anything. It is the default.</summary>
+    public const string Stop = "stop";
+
+    /// <summary>The least allowance that covers these impacts.</summary>
+    public static string NeededFor(IReadOnlyList<Impact> impacts)
+    {
+        ArgumentNullException.ThrowIfNull(impacts);
+        return impacts.Any(impact => impact.Effect == ImpactEffect.Stop) ? Stop : impacts.Count > 0 ? Interruption : None;
+    }
+
+    public static IReadOnlyList<Impact> Exceeding(string allowed, IReadOnlyList<Impact> impacts) =>
+        [.. impacts.Where(impact => allowed == None || (allowed == Interruption && impact.Effect == ImpactEffect.Stop))];
+}

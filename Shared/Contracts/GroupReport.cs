@@ -1,0 +1,90 @@
+using System.Text.Json.Serialization;
+
+namespace ClusterPortal.Shared.Contracts;
+
+public sealed record GroupReport
+{
+    public required string Group { get; init; }
+
+    public GroupState State { get; init; }
+
+    public int FailCount { get; init; }
+
+    /// <value>The resource that failed last; null without failures, or if an earlier agent process counted them.</value>
+    public string? FailedResource { get; init; }
+
+    /// <value>
+    /// The count that goes with <see cref="FailedResource"/>. Unlike <see cref="FailCount"/> it stays during a retry, and counts the
+    /// failed starts of an appended resource. Null: none, or an agent before 0.3.0.
+    /// </value>
+    public int? Failures { get; init; }
+
+    /// <value>The node's <see cref="NodeReport.UptimeMs"/> at the last of <see cref="Failures"/>.</value>
+    public long? FailedAtUptimeMs { get; init; }
+
+    /// <value>
+    /// The last resource that is in service, while those after it wait, start, have failed to start or are being removed.
+    /// Null: the group runs whole, or does not serve.
+    /// </value>
+    public string? RunsUpTo { get; init; }
+
+    /// <value>What the group still runs while an edit waits until the cluster manages it again. Null: no edit waits.</value>
+    public DeferredEdit? DeferredEdit { get; init; }
+
+    /// <value>True while the node warns that it has adopted a copy of the group; otherwise null.</value>
+    public bool? CopyAdopted { get; init; }
+
+    /// <value>Why it is not as ordered, in the kernel's or program's words.</value>
+    public string? Error { get; init; }
+
+    public KeyedMessage? KeyedError { get => KeyedText.Of(Error); init => Error = KeyedText.Link(Error, value); }
+}
+
+/// <summary>A resource of a group on this node, by the word of its own kind. Addresses and tables are told apart.</summary>
+public sealed record ResourceReport
+{
+    public required string Resource { get; init; }
+
+    public required string Group { get; init; }
+
+    public GroupState State { get; init; }
+
+    /// <value>What systemd, the script, the agent or the kernel says, e.g. <c>active (running)</c>.</value>
+    public string Detail { get; init; } = "";
+
+    public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
+
+    /// <value>Since when it has been in that state.</value>
+    public DateTimeOffset Since { get; init; }
+
+    /// <value>When that was found out.</value>
+    public DateTimeOffset At { get; init; }
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<GroupState>))]
+public enum GroupState
+{
+    [JsonStringEnumMemberName("stopped")] Stopped,
+    [JsonStringEnumMemberName("starting")] Starting,
+    [JsonStringEnumMemberName("started")] Started,
+    [JsonStringEnumMemberName("stopping")] Stopping,
+    [JsonStringEnumMemberName("failed")] Failed,
+
+    /// <summary>A stop failed: nobody else may start it until someone says the node is fenced or clean.</summary>
+    [JsonStringEnumMemberName("blocked")] Blocked,
+}
+
+public sealed record AddressReport
+{
+    public required string Address { get; init; }
+
+    public string? Interface { get; init; }
+
+    /// <value>The kernel has it.</value>
+    public bool Set { get; init; }
+
+    /// <value>The kernel answers for it.</value>
+    public bool GateOpen { get; init; }
+
+    public double? GateRemainingMs { get; init; }
+}

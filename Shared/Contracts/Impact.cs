@@ -1,0 +1,41 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>An interruption that a change or an action would cause to something that is served now.</summary>
+/// <param name="Kind">One of <see cref="ImpactKind"/>.</param>
+/// <param name="Subject">The VIP, or the name of the virtual service or resource.</param>
+/// <param name="Effect">One of <see cref="ImpactEffect"/>.</param>
+/// <param name="Message">The same in English, with the downtime.</param>
+public sealed record Impact(string Kind, string Subject, string Effect, string Message)
+{
+    public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
+
+    /// <value>The group that holds it now.</value>
+    public string? Group { get; init; }
+
+    public string? From { get; init; }
+
+    /// <value>Null: it would be served nowhere.</value>
+    public string? To { get; init; }
+
+    /// <value>From measured start and stop times. Null: unknown, or it stops for good.</value>
+    public double? DowntimeMs { get; init; }
+}
+
+public static class ImpactKind
+{
+    public const string Vip = "vip";
+    public const string Service = "service";
+    public const string Resource = "resource";
+}
+
+public static class ImpactEffect
+{
+    /// <summary>It is not served afterwards.</summary>
+    public const string Stop = "stop";
+
+    /// <summary>It is stopped and started again on the same node.</summary>
+    public const string Restart = "restart";
+
+    /// <summary>It is served by another node afterwards.</summary>
+    public const string Move = "move";
+}

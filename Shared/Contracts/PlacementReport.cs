@@ -1,0 +1,55 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>Why a group is where it is.</summary>
+public sealed record PlacementReport
+{
+    public required string Group { get; init; }
+
+    /// <value>Null: nowhere.</value>
+    public string? Target { get; init; }
+
+    /// <value>The target of a move that is in force, even while that node is ruled out. Agents before 0.3.0 give none.</value>
+    public string? PinnedTo { get; init; }
+
+    /// <value>What is waited for; null when nothing is. Words: docs/placement.md.</value>
+    public string? WaitingFor { get; init; }
+
+    /// <value>The node or group that is waited for, where it is one.</value>
+    public string? WaitingOn { get; init; }
+
+    /// <value>For a wait until a lease expires: the time left, rounded up to seconds. Agents before 0.3.0 give none.</value>
+    public long? WaitRemainingMs { get; init; }
+
+    /// <value>While the group moves or waits: why, as an <see cref="OrderCause"/>. Agents before 0.3.0 give none.</value>
+    public string? Cause { get; init; }
+
+    /// <value>What would let the group run, the least first: any one of them is enough. Empty where nothing is needed, or only time.</value>
+    public IReadOnlyList<RemedyReport> Remedies { get; init; } = [];
+
+    public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];
+
+    /// <value>Null: the group fails over by itself, or the coordinator is too old to tell.</value>
+    public FailoverRisk? Risk { get; init; }
+}
+
+/// <summary>One thing that a person can do so that a group runs, e.g. "online lvs-backup", "cleanup web on n2", "2 more votes".</summary>
+/// <param name="Action">
+/// online, cleanup, confirm-fenced, end-maintenance, restore-gateway, power-on (node); votes (count); enable; start-group (group);
+/// allow-node; fix-condition, fix-host (node, group).
+/// </param>
+/// <param name="Node">Where.</param>
+/// <param name="Group">For cleanup: this group; for start-group: the other one; for restore-gateway: the ping group.</param>
+/// <param name="Count">For votes: how many are missing.</param>
+public sealed record RemedyReport(string Action, string? Node = null, string? Group = null, int? Count = null);
+
+/// <param name="Verdict">chosen, possible, ruled-out.</param>
+/// <param name="Reason">Word: preferred, sticky, lower-score, not-member, standby, maintenance, no-role, failed, constraint, ping-lost,
+/// disabled, not-preferred, condition, host, not-ready, retry.</param>
+public sealed record CandidateReport(string Node, string Verdict, int? Score, string Reason)
+{
+    /// <value>For the reason condition: the condition's name. For host: the resource that lacks something.</value>
+    public string? Condition { get; init; }
+
+    /// <value>What the node's conditions add to its score; null: nothing.</value>
+    public int? Weight { get; init; }
+}
