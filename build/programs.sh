@@ -7,6 +7,8 @@ server_program=$programs/server/ClusterPortal.Server.dll
 agent_program=${CLUSTERPORTAL_AGENT:-$programs/demo-agent/clusterportal-agent}
 
 # Analyzers take more time than the compiler. "./portal test" runs them in its own build.
+# Some build images turn the compiler server off, which makes a build with analyzers four times as slow.
+export UseSharedCompilation=true
 quick_build=(-c Release -nologo -p:RunAnalyzers=false)
 
 publish() { # project, folder, more arguments

@@ -13,10 +13,11 @@ soak() {
     starts) soak_starts "$@" ;;
     tests) soak_tests "$@" ;;
     fuzz) soak_fuzz "$@" ;;
+    changes) soak_changes "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak tests | simulate | mutants | rollouts | pacemaker | machines | guests | clients | starts | fuzz;" \
-      "\"./portal help\" has their arguments." ;;
+    *) fail "usage: ./portal soak tests | simulate | mutants | changes | rollouts | pacemaker | machines | guests | clients |" \
+      "starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 
@@ -25,6 +26,18 @@ soak_tests() { # project
   local suite=soak
   if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent de3be97 CLUSTERPORTAL_PREVIOUS_AGENT; fi
   run_suite "$@"
+}
+
+# Random changes with real agents and the real CLI, under client traffic.
+soak_changes() { # steps, seed
+  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of steps."
+  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
+  check_sdk
+  prepare_machine
+  cd "$root"
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || build_tests Server.Tests
+  CHANGE_STEPS=${1:-200} CHANGE_SEED=${2:-1} dotnet test tests/Server.Tests -c Release --no-build --nologo --filter RealChangeSoak \
+    --logger 'console;verbosity=detailed' </dev/null
 }
 
 # TCP, persistent and UDP clients through real IPVS while servers leave and directors change.

@@ -30,6 +30,13 @@ public sealed partial class ConfirmDialog
     [Parameter]
     public string? Typed { get; set; }
 
+    /// <summary>The content needs something first, such as a plan or a consent.</summary>
+    [Parameter]
+    public bool Blocked { get; set; }
+
+    [Parameter]
+    public bool Wide { get; set; }
+
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 

@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model;
 
-/// <summary>What a timing means for clients when the node they talk to loses its power (docs/protocol.md, "Timing").</summary>
+/// <summary>What a timing means for clients when the node they talk to loses its power (docs/dev/protocol.md, "Timing").</summary>
 /// <param name="BestMs">The node died just before its next heartbeat was due.</param>
 /// <param name="WorstMs">It died right after one.</param>
 /// <param name="SafetyMs">How much of it is the price of never answering twice: promises outlast the lease they carry.</param>

@@ -44,7 +44,20 @@ public interface IPortal
     /// <summary>Commits a new revision. The error <c>precondition-failed</c> carries what is there now.</summary>
     Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default);
 
-    Task<Answer<RevisionInfo>> Rollback(string cluster, long number, CancellationToken cancellationToken = default);
+    /// <summary>What a rollback to that revision would do. Changes nothing.</summary>
+    Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default);
+
+    /// <summary>Restores a revision on all nodes at once.</summary>
+    /// <param name="etag">Of the newest revision when the plan was made.</param>
+    Task<Answer<RevisionInfo>> Rollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default);
+
+    /// <summary>Restores a revision in a staged rollout, as <see cref="Apply"/> does.</summary>
+    Task<Answer<ClusterOperation>> StageRollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default);
+
+    /// <summary>What an action would stop, restart or move. Changes nothing.</summary>
+    Task<Answer<TopologyPlan>> PlanAction(string cluster, OperationRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Commits a new revision on trial: the standby director takes it first, then the others, the owners last; when an agent loses its

@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model;
 
-/// <summary>What votes and policy mean when nodes are lost (docs/protocol.md).</summary>
+/// <summary>What votes and policy mean when nodes are lost (docs/dev/protocol.md).</summary>
 /// <param name="Needed">Votes that make quorum.</param>
 /// <param name="Bearable">So many nodes may be lost at once, whichever they are.</param>
 /// <param name="Exclusive">Two halves of a split network never both run.</param>

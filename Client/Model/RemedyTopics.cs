@@ -23,6 +23,7 @@ public static class RemedyTopics
         "split" or ProblemCode.NodePartitioned => "node-lost",
         ProblemCode.GroupTwice or ProblemCode.QuorumTwice => "address-twice",
         ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",
+        ProblemCode.GroupIncomplete => ProblemCode.GroupFailed,
         ProblemCode.ConditionFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,

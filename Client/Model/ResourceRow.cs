@@ -42,6 +42,12 @@ public sealed record ResourceRow(Resource Declared, string? Node, GroupState Sta
             return new ResourceRow(resource, node.Name, own.State, own.State is GroupState.Started ? own.Detail : "");
         if (!resource.EndsWithLease && node.Report.RevisionNumber < revision)
             return null; // during a rollout the node may not have the resource yet
+        if (node.Report.Groups.FirstOrDefault(g => g.Group == group.Name)?.RunsUpTo is { } last)
+        {
+            var runs = resource.Name == last || group.Resources.TakeWhile(r => r.Name != last).Contains(resource);
+            return runs ? new ResourceRow(resource, node.Name, GroupState.Started, "") : null;
+        }
+
         return node.Report.Groups.FirstOrDefault(g => g.Group == group.Name)?.State is { } state
             && (state is GroupState.Started || (resource.EndsWithLease && state is GroupState.Starting or GroupState.Stopping))
             && !group.Resources.TakeWhile(r => r != resource).Append(resource).Any(r => r.Disabled is true)

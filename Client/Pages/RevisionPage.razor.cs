@@ -1,6 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Client.Components;
-using ClusterPortal.Client.Layout;
+using ClusterPortal.Client.Components.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
@@ -12,10 +11,9 @@ public sealed partial class RevisionPage
 {
     private static readonly IReadOnlyList<string> Formats = ["json", "yaml", "heartbeat", "ldirectord", "keepalived", "ipvsadm"];
 
-    private ConfirmDialog? _dialog;
+    private RollbackDialog? _dialog;
     private IReadOnlyList<RevisionInfo> _revisions = [];
     private IReadOnlyList<TopologyChange> _changes = [];
-    private IReadOnlyList<TopologyChange> _back = [];
     private IReadOnlyList<ExportedFile> _files = [];
     private PortalError? _error;
     private string? _document;
@@ -25,9 +23,6 @@ public sealed partial class RevisionPage
 
     [Parameter]
     public long Number { get; set; }
-
-    [Inject]
-    private NavigationManager Navigation { get; set; } = null!;
 
     protected override async Task OnParametersSetAsync()
     {
@@ -42,7 +37,6 @@ public sealed partial class RevisionPage
         (_format, _files) = ("json", [new ExportedFile("topology.json", _document)]);
         _from = _revisions.Select(r => r.Number).Where(n => n < Number).DefaultIfEmpty(Number).Max();
         _changes = await Portal.Diff(Cluster, _from, Number);
-        _back = Number == Status.Cluster.Revision ? [] : await Portal.Diff(Cluster, Status.Cluster.Revision, Number);
     }
 
     /// <summary>Secrets and heartbeat keys are placeholders in every form.</summary>
@@ -58,13 +52,5 @@ public sealed partial class RevisionPage
     {
         _from = long.Parse((string)change.Value!, CultureInfo.InvariantCulture);
         _changes = await Portal.Diff(Cluster, _from, Number);
-    }
-
-    private async Task<PortalError?> RollbackAsync()
-    {
-        var answer = await Portal.Rollback(Cluster, Number);
-        if (answer.Value is { } made)
-            Navigation.NavigateTo(Place.To(Cluster, "revisions/" + made.Number.ToString(CultureInfo.InvariantCulture)));
-        return answer.Error;
     }
 }

@@ -1,6 +1,7 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Planning;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -17,7 +18,7 @@ public static class ActionsApi
         (OperationKind.Online, "End a node's standby", """{ "node": "lb1" }"""),
         (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved", """{ "node": "lb1" }"""),
         (OperationKind.EndMaintenance, "End a node's maintenance", """{ "node": "lb1" }"""),
-        (OperationKind.Move, "Move a group to a node", """{ "group": "vip", "target": "lb2" }"""),
+        (OperationKind.Move, "Move a group to a node; without a target, release it", """{ "group": "vip", "target": "lb2" }"""),
         (OperationKind.Restart, "Restart a group on its current node", """{ "group": "vip" }"""),
         (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "vip", "node": "lb1" }"""),
         (OperationKind.Drain, "Drain a real server and wait until its last connection has closed", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
@@ -37,11 +38,20 @@ public static class ActionsApi
         var actions = api.MapGroup("/clusters/{cluster}/actions").WithTags("Actions");
         foreach (var (kind, summary, example) in Kinds)
         {
-            actions.MapPost("/" + kind, (string cluster, ActionRequest body, HttpContext http, ActionService service) => Start(cluster, kind, body, http, service))
+            actions.MapPost("/" + kind, (string cluster, ActionRequest body, HttpContext http, ActionService service, PlanService plans,
+                ImpactGuard guard, bool dryRun = false, string? allow = null) => dryRun
+                    ? Plan(cluster, body.For(kind), plans, http.RequestAborted)
+                    : Start(cluster, body.For(kind), allow, http, service, guard))
+                .Produces<ClusterOperation>(StatusCodes.Status202Accepted).Produces<TopologyPlan>()
                 .WithName(kind).WithSummary(summary)
                 .RequireAuthorization(kind == OperationKind.RotateKeys || CutOverService.Handles(kind) ? Roles.Admin : Roles.Operator)
                 .WithDescription("Returns an operation. Poll the URL in Location until it has finished.").WithMetadata(new BodyExample(example));
         }
+
+        actions.MapPost("/plan", Plan).WithSummary("Predict what an action would stop, restart or move")
+            .WithDescription("The same as dryRun=true on the action, which portals before 0.3.0 ignore. Here they answer 404.")
+            .RequireAuthorization(Roles.Operator).Produces<TopologyPlan>()
+            .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lb1" }"""));
 
         actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
             .WithDescription("Available only if the portal was started with the demo cluster.").WithMetadata(new BodyExample(Examples.Demonstration));
@@ -62,11 +72,20 @@ public static class ActionsApi
         return TypedResults.Accepted($"/api/v1/clusters/{cluster}/operations/{operation.Id}", operation);
     }
 
-    private static async Task<Results<Accepted<ClusterOperation>, ProblemHttpResult>> Start(string cluster, string kind, ActionRequest body, HttpContext http, ActionService actions)
+    private static async Task<IResult> Start(
+        string cluster, OperationRequest request, string? allow, HttpContext http, ActionService actions, ImpactGuard guard)
     {
-        var started = await actions.StartAsync(http.Actor(), cluster, new(kind, body.Node, body.Group, body.Target, body.Service, body.RealServer, body.Why), http.RequestAborted);
-        return started.Error is { } error ? Problems.Of(error) : Accepted(cluster, started.Value!);
+        var (impacts, refusal) = await guard.ActionAsync(http, allow, cluster, request, actions.ObstacleTo(cluster, request));
+        if (refusal is not null)
+            return refusal;
+        var started = await actions.StartAsync(http.Actor(), cluster, request, http.RequestAborted);
+        return started.Error is { } error ? Problems.Of(error) : Accepted(cluster, started.Value! with { Impacts = impacts });
     }
+
+    private static async Task<IResult> Plan(string cluster, OperationRequest body, PlanService plans, CancellationToken cancel) =>
+        Array.Exists(Kinds, known => known.Kind == body.Kind)
+            ? TopologyApi.Planned(await plans.PlanActionAsync(cluster, body, cancel))
+            : Problems.Invalid($"kind must be one of: {string.Join(", ", Kinds.Select(known => known.Kind))}.", "/kind", "unknown-kind");
 
     private static async Task<Results<Ok<ActionResult>, ProblemHttpResult>> Demonstrate(string cluster, DemonstrationRequest body, HttpContext http, DemonstrationService demonstration)
     {
@@ -98,7 +117,12 @@ public static class ActionsApi
     /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>
     /// <param name="RealServer">address:port.</param>
     /// <param name="Why">The reason, for the history and the audit log.</param>
-    public sealed record ActionRequest(string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null, string Why = "");
+    public sealed record ActionRequest(
+        string? Node = null, string? Group = null, string? Target = null, string? Service = null, string? RealServer = null,
+        string Why = "")
+    {
+        internal OperationRequest For(string kind) => new(kind, Node, Group, Target, Service, RealServer, Why);
+    }
 
     public sealed record DemonstrationRequest(string Verb, string Node);
 

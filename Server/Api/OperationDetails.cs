@@ -51,8 +51,10 @@ public sealed class OperationDetails : IOperationFilter
         ["id"] = "The token's id.",
         ["agent"] = "The id that the agent received at enrolment.",
         ["at"] = "Return the state at this past time (RFC 3339).",
-        ["dryRun"] = "Report what would happen, and change nothing.",
+        ["dryRun"] = "Change nothing, and return what would happen instead: for a change or an action, a TopologyPlan.",
         ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",
+        ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop (the default). "
+            + "A worse one gets 409 with impacts, and nothing is changed.",
         ["force"] = "Proceed even if VIPs are up.",
     };
 

@@ -1,11 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Server.Agents;
-using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.AspNetCore.Mvc;
 
 namespace ClusterPortal.Server.Api;
 
@@ -43,20 +44,20 @@ public static class PartsApi
         parts.MapGet("/{name}", (string cluster, string name, LiveClusters live, HttpContext http) => One(cluster, at(name, http.Request.RouteValues), live, http))
             .WithSummary($"Get a {what}").RequireAuthorization(Roles.Viewer).Produces<T>();
         parts.MapPut("/{name}",
-            (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, body) =>
+            (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
+                ChangeAsync(cluster, http, how, (document, body) =>
                     Put(document, at(name, http.Request.RouteValues), body!)))
             .WithSummary($"Add or replace a {what}").RequireAuthorization(Roles.Admin).Accepts<T>("application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
         parts.MapPatch("/{name}",
-            (string cluster, string name, HttpContext http, LiveClusters live, ClusterLoader loader, TopologyService topologies) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, body) =>
+            (string cluster, string name, HttpContext http, [AsParameters] PartChange how) =>
+                ChangeAsync(cluster, http, how, (document, body) =>
                     document.Merge(at(name, http.Request.RouteValues), body!) ? null : NotThere(at(name, http.Request.RouteValues))))
             .WithSummary($"Change fields of a {what}").WithDescription("JSON merge patch (RFC 7396).")
             .RequireAuthorization(Roles.Admin).Accepts<T>("application/merge-patch+json", "application/json").Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
-        parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, LiveClusters live,
-            ClusterLoader loader, TopologyService topologies, bool force = false) =>
-                ChangeAsync(cluster, http, live, loader, topologies, (document, _) =>
-                    Remove(document, at(name, http.Request.RouteValues), force ? null : live.Find(cluster)?.Snapshots.Now)))
+        parts.MapDelete("/{name}", (string cluster, string name, HttpContext http, [AsParameters] PartChange how, bool force = false) =>
+                ChangeAsync(cluster, http, how, (document, _) =>
+                    Remove(document, at(name, http.Request.RouteValues),
+                        force || how.DryRun ? null : how.Live.Find(cluster)?.Snapshots.Now)))
             .WithSummary($"Remove a {what}").WithDescription("Refused while it holds VIPs, unless force=true. The error says what would happen to them.").RequireAuthorization(Roles.Admin).Produces<RevisionInfo>().WithMetadata(new WantsIfMatch(), new TakesReason());
     }
 
@@ -80,15 +81,15 @@ public static class PartsApi
             : Problems.Of(NotThere(address));
     }
 
-    private static async Task<IResult> ChangeAsync(string cluster, HttpContext http, LiveClusters live,
-        ClusterLoader loader, TopologyService topologies, Func<DocumentParts, JsonObject?, PortalError?> change)
+    private static async Task<IResult> ChangeAsync(
+        string cluster, HttpContext http, PartChange how, Func<DocumentParts, JsonObject?, PortalError?> change)
     {
-        if (live.Find(cluster) is null)
+        if (how.Live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);
-        var etag = http.IfMatch();
+        var etag = how.DryRun ? Answers.Ok(there.Head.ETag) : http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        if ((await loader.FindAsync(cluster, etag.Value!, http.RequestAborted))?.Head is not { } head)
+        if ((await how.Loader.FindAsync(cluster, etag.Value!, http.RequestAborted))?.Head is not { } head)
             return Problems.NoCluster(cluster);
         var body = await BodyAsync(http);
         if (body.Error is { } unreadable)
@@ -99,11 +100,16 @@ public static class PartsApi
         var parsed = TopologyText.Parse(document.Text);
         if (parsed.Error is { } malformed)
             return Problems.Of(malformed);
-        var saved = await topologies.SaveAsync(new(http.Actor(), cluster, parsed.Value!, etag.Value!, http.Why()), http.RequestAborted);
-        if (saved.Error is { } error)
-            return TopologyApi.Stale(error, cluster, live, http);
-        http.Response.Headers.ETag = TopologyETag.Of(saved.Value!.Number, saved.Value.Hash);
-        return TypedResults.Ok(saved.Value);
+        if (how.DryRun)
+            return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, parsed.Value!, askNodes: true, http.RequestAborted));
+        var (impacts, refusal) = await how.Guard.ChangeAsync(http, how.Allow, cluster, etag.Value!, parsed.Value!);
+        if (refusal is not null)
+            return refusal;
+        var saved = await how.Topologies.SaveAsync(
+            new(http.Actor(), cluster, parsed.Value!, etag.Value!, http.Why()), http.RequestAborted);
+        return saved.Error is { } error
+            ? TopologyApi.Stale(error, cluster, how.Live, http)
+            : TopologyApi.Saved(saved.Value!, impacts, http);
     }
 
     private static async Task<Answer<JsonObject?>> BodyAsync(HttpContext http)
@@ -143,4 +149,9 @@ public static class PartsApi
         !document.Remove(address) ? NotThere(address) : status is null ? null : Removal.Refusal(status, address);
 
     private static PortalError NotThere(PartAddress address) => PortalError.Of(Codes.NotFound, $"There is no \"{address.Name}\" in {(address.Parent is null ? "" : address.Parent + "/")}{address.List}.");
+
+    /// <summary>The services and query parameters of every route that changes a part.</summary>
+    private sealed record PartChange(
+        LiveClusters Live, ClusterLoader Loader, TopologyService Topologies, PlanService Plans, ImpactGuard Guard,
+        [FromQuery(Name = "dryRun")] bool DryRun = false, [FromQuery(Name = "allow")] string? Allow = null);
 }

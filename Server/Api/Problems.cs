@@ -154,6 +154,7 @@ public static class Problems
         Codes.DatabaseAway => "The database is unreachable",
         Codes.DatabaseFull => "The database's disk is full",
         Codes.CommitUnknown => "The change may or may not be stored",
+        "impact-not-allowed" => "It would interrupt more than you allow",
         "idempotency-mismatch" => "The key was used for another request",
         "idempotency-under-way" => "The first request with that key is still in progress",
         _ => "Internal error in the portal",

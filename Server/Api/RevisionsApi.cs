@@ -1,6 +1,7 @@
-using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -18,7 +19,12 @@ public static class RevisionsApi
         revisions.MapGet("/", List).WithSummary("List revisions, newest first").WithDescription("For the next page, set before to the lowest number on this page.").RequireAuthorization(Roles.Viewer);
         revisions.MapGet("/{number:long}", Get).WithSummary("Get a revision and its topology").RequireAuthorization(Roles.Viewer);
         revisions.MapGet("/{number:long}/diff", Diff).WithSummary("Compare two revisions").WithDescription("Lists the changes between the revision in from and this one.").RequireAuthorization(Roles.Viewer);
-        revisions.MapPost("/{number:long}/rollback", Rollback).WithSummary("Roll back: save an older topology as a new revision").RequireAuthorization(Roles.Admin).WithMetadata(new WantsIfMatch());
+        revisions.MapPost("/{number:long}/rollback", Rollback).WithSummary("Roll back: save an older topology as a new revision")
+            .RequireAuthorization(Roles.Admin)
+            .WithDescription("dryRun=true changes nothing, needs no If-Match, and returns a TopologyPlan instead of the revision. "
+                + "trial=true starts a staged rollout; the response is then the operation.")
+            .Produces<RevisionInfo>().Produces<ClusterOperation>(StatusCodes.Status202Accepted)
+            .WithMetadata(new WantsIfMatch(), new TakesReason());
     }
 
     private static async Task<Results<Ok<IReadOnlyList<RevisionInfo>>, ProblemHttpResult>> List(string cluster, TopologyService topologies, CancellationToken cancellationToken, long? before = null, int limit = 200) =>
@@ -35,16 +41,27 @@ public static class RevisionsApi
         return diff.Error is { } error ? Problems.Of(error) : TypedResults.Ok(diff.Value);
     }
 
-    private static async Task<Results<Ok<RevisionInfo>, ProblemHttpResult>> Rollback(string cluster, long number, HttpContext http, TopologyService topologies, LiveClusters live)
+    private static async Task<IResult> Rollback(
+        string cluster, long number, HttpContext http, TopologyService topologies, PlanService plans, TrialService trials,
+        LiveClusters live, ImpactGuard guard, bool dryRun = false, bool trial = false, string? allow = null)
     {
+        if (dryRun)
+            return TopologyApi.Planned(await plans.PlanRollbackAsync(cluster, number, askNodes: true, http.RequestAborted));
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var saved = await topologies.RollbackAsync(http.Actor(), cluster, number, etag.Value, http.RequestAborted);
-        if (saved.Error is { } error)
-            return TopologyApi.Stale(error, cluster, live, http);
-        http.Response.Headers.ETag = TopologyETag.Of(saved.Value!.Number, saved.Value.Hash);
-        return TypedResults.Ok(saved.Value);
+        var (impacts, refusal) = await guard.RollbackAsync(http, allow, cluster, etag.Value!, number);
+        if (refusal is not null)
+            return refusal;
+        if (trial)
+        {
+            var started = await trials.RollbackAsync(http.Actor(), cluster, number, etag.Value, http.Why(), http.RequestAborted);
+            return started.Error is { } refused ? TopologyApi.Stale(refused, cluster, live, http)
+                : ActionsApi.Accepted(cluster, started.Value! with { Impacts = impacts });
+        }
+
+        var saved = await topologies.RollbackAsync(http.Actor(), cluster, number, etag.Value, http.Why(), http.RequestAborted);
+        return saved.Error is { } error ? TopologyApi.Stale(error, cluster, live, http) : TopologyApi.Saved(saved.Value!, impacts, http);
     }
 }
 

@@ -36,7 +36,8 @@ public static class TopologyApi
     }
 
     private static async Task<Results<Ok<RevisionInfo>, Ok<TopologyPlan>, Accepted<ClusterOperation>, ProblemHttpResult>> Put(
-        string cluster, HttpContext http, TopologyService topologies, PlanService plans, TrialService trials, LiveClusters live, bool dryRun = false, bool trial = false)
+        string cluster, HttpContext http, TopologyService topologies, PlanService plans, TrialService trials, LiveClusters live,
+        ImpactGuard guard, bool dryRun = false, bool trial = false, string? allow = null)
     {
         var topology = await http.TopologyAsync();
         if (topology.Error is { } malformed)
@@ -52,23 +53,29 @@ public static class TopologyApi
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
+        var (impacts, refusal) = await guard.ChangeAsync(http, allow, cluster, etag.Value!, topology.Value!);
+        if (refusal is not null)
+            return refusal;
         if (trial)
         {
             var started = await trials.ApplyAsync(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why(), http.RequestAborted);
-            return started.Error is { } refused ? Stale(refused, cluster, live, http) : ActionsApi.Accepted(cluster, started.Value!);
+            return started.Error is { } refused ? Stale(refused, cluster, live, http)
+                : ActionsApi.Accepted(cluster, started.Value! with { Impacts = impacts });
         }
 
-        return Saved(await topologies.SaveAsync(new(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why()), http.RequestAborted), cluster, live, http);
+        var saved = await topologies.SaveAsync(new(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why()), http.RequestAborted);
+        return saved.Error is { } error ? Stale(error, cluster, live, http) : Saved(saved.Value!, impacts, http);
     }
 
-    /// <summary>The answer to a change: the revision, and the ETag to change it further.</summary>
-    private static Results<Ok<RevisionInfo>, Ok<TopologyPlan>, Accepted<ClusterOperation>, ProblemHttpResult> Saved(Answer<RevisionInfo> saved, string cluster, LiveClusters live, HttpContext http)
+    /// <summary>The answer to a change: the revision, what it interrupts, and the ETag to change it further.</summary>
+    internal static Ok<RevisionInfo> Saved(RevisionInfo saved, IReadOnlyList<Impact>? impacts, HttpContext http)
     {
-        if (saved.Error is { } error)
-            return Stale(error, cluster, live, http);
-        http.Response.Headers.ETag = TopologyETag.Of(saved.Value!.Number, saved.Value.Hash);
-        return TypedResults.Ok(saved.Value);
+        http.Response.Headers.ETag = TopologyETag.Of(saved.Number, saved.Hash);
+        return TypedResults.Ok(saved with { Impacts = impacts });
     }
+
+    internal static IResult Planned(Answer<TopologyPlan> plan) =>
+        plan.Error is { } error ? Problems.Of(error) : TypedResults.Ok(plan.Value);
 
     /// <summary>Who comes second is told what is there now.</summary>
     public static ProblemHttpResult Stale(PortalError error, string cluster, LiveClusters live, HttpContext http)

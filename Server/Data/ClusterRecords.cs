@@ -13,6 +13,10 @@ public sealed class ClusterRecords(ClusterKeys keys)
         db.Clusters.FromSql($"SELECT * FROM clusters WHERE id = {clusterId} AND deleted_at IS NULL FOR UPDATE")
             .SingleOrDefaultAsync(cancellationToken);
 
+    /// <summary>Until the transaction ends. It also serialises those who create the cluster, which have no row to lock yet.</summary>
+    internal static Task LockNameAsync(PortalDb db, string name, CancellationToken cancellationToken) =>
+        db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({name}), 1)", cancellationToken);
+
     internal static Task<RevisionRow> HeadRowAsync(PortalDb db, ClusterRow row, CancellationToken cancellationToken) =>
         db.Revisions.AsNoTracking().SingleAsync(r => r.ClusterId == row.Id && r.Number == row.Head, cancellationToken);
 

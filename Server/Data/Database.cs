@@ -38,6 +38,21 @@ public sealed class Database
         Changed?.Invoke(this, EventArgs.Empty);
     }
 
+    /// <summary>Asks it now. <see cref="Away"/> changes only when the notification listener has noticed.</summary>
+    internal static async Task<bool> AnswersAsync(NpgsqlDataSource source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var command = source.CreateCommand("SELECT 1");
+            await command.ExecuteScalarAsync(cancellationToken);
+            return true;
+        }
+        catch (Exception e) when (IsAway(e))
+        {
+            return false;
+        }
+    }
+
     public static bool IsFull(Exception? e) =>
         e is PostgresException { SqlState: PostgresErrorCodes.DiskFull } || (e?.InnerException is { } inner && IsFull(inner));
 

@@ -156,6 +156,15 @@ public sealed partial class RevisionStore(
             : null;
     }
 
+    /// <summary>The topology of the revision that this one follows; null if that is not stored.</summary>
+    public async Task<ClusterTopology?> PredecessorAsync(Guid clusterId, long number, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var pair = await db.Revisions.AsNoTracking().Where(r => r.ClusterId == clusterId && (r.Number == number || r.Number == number - 1))
+            .OrderBy(r => r.Number).ToListAsync(cancellationToken);
+        return pair is [var previous, var next] && next.PreviousHash == previous.Hash ? records.Documents.Of(previous).Topology : null;
+    }
+
     /// <summary>The nearest stored revision after or before this number: a recovery leaves gaps. Null if there is none.</summary>
     public async Task<long?> NeighbourAsync(Guid clusterId, long number, bool later, CancellationToken cancellationToken)
     {

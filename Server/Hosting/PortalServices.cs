@@ -111,6 +111,7 @@ public static class PortalServices
         services.AddHostedService<ReadinessWatch>();
         services.AddSingleton<DrillService>();
         services.AddSingleton<PlanService>();
+        services.AddSingleton<ImpactGuard>();
         services.AddSingleton<AgentReview>();
     }
 

@@ -18,19 +18,9 @@ public static class MonitoringApi
     /// </summary>
     private static async Task<IResult> Ready(Database database, NpgsqlDataSource source, CancellationToken cancellationToken)
     {
-        if (database.Trouble is { } trouble)
-            return Not(trouble);
-        try
-        {
-            await using var command = source.CreateCommand("SELECT 1");
-            await command.ExecuteScalarAsync(cancellationToken);
-            return TypedResults.Text("ready\n");
-        }
-        catch (Exception e) when (Database.IsAway(e))
-        {
-            return Not(Database.AwayCode);
-        }
-
-        static IResult Not(string why) => TypedResults.Text($"{why}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
+        var trouble = database.Trouble ?? (await Database.AnswersAsync(source, cancellationToken) ? null : Database.AwayCode);
+        return trouble is null
+            ? TypedResults.Text("ready\n")
+            : TypedResults.Text($"{trouble}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }

@@ -27,5 +27,36 @@ internal sealed record ActionPlan(string Subject)
     /// <value>How long that may take.</value>
     public TimeSpan ThroughWithin { get; init; } = UsuallyThroughWithin;
 
+    /// <value>Why waiting any longer is useless; null: it is not.</value>
+    public Func<ClusterStatus, Sentence?> Failure { get; init; } = static _ => null;
+
+    /// <value>Asked once the action has succeeded.</value>
+    public Func<ClusterStatus, IEnumerable<Sentence>> Findings { get; init; } = static _ => [];
+
+    /// <value>What follows a success (false) or a <see cref="Failure"/> (true); null: nothing.</value>
+    public Func<ClusterStatus, bool, ActionPlan?> Afterwards { get; init; } = static (_, _) => null;
+
+    /// <value>Why the action is accepted but has no effect until something else changes.</value>
+    public Sentence? Obstacle { get; init; }
+
+    /// <value>A lasting effect that the operator may not expect.</value>
+    public Sentence? Note { get; init; }
+
     public static TimeSpan UsuallyThroughWithin => TimeSpan.FromMinutes(2);
+
+    /// <summary>The prediction with this action's obstacle and note.</summary>
+    public TopologyPlan AddTo(TopologyPlan plan) => plan with
+    {
+        Problems = Obstacle is null ? plan.Problems
+            : [ValidationProblem.Of("/target", OperationRequest.Obstructed, Obstacle, "warning"), .. plan.Problems],
+        Notes = Note is null ? plan.Notes : [Sentence.Text(Note), .. plan.Notes],
+    };
+
+    public ActionPlan Following(Relocation relocation) => this with
+    {
+        WaitsFor = relocation.WaitsFor,
+        Failure = relocation.Failure,
+        Findings = relocation.Findings,
+        ThroughWithin = relocation.Within,
+    };
 }

@@ -12,12 +12,17 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private static readonly TimeSpan ChecksTake = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ConnectionsEnd = TimeSpan.FromHours(24);
 
+    private readonly ClusterView _view = ClusterView.Of(status);
+
+    public static string? CoordinatorOf(ClusterView view) =>
+        view.Reports.FirstOrDefault(r => r.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == r.Node)?.Node;
+
     public Answer<ActionPlan> Plan() => request.Kind switch
     {
-        OperationKind.Standby => ForNode(Standby(isStandby: true)),
+        OperationKind.Standby => ForNode(Standby),
         OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
             $"{holder} still observes and runs groups that this node would start again. Use take-over, or bring {holder} online first."),
-        OperationKind.Online => ForNode(Standby(isStandby: false)),
+        OperationKind.Online => ForNode(Online),
         OperationKind.Maintenance => ForNode(Maintenance(isOn: true)),
         OperationKind.EndMaintenance => ForNode(Maintenance(isOn: false)),
         OperationKind.Move => ForGroup(Move),
@@ -51,16 +56,34 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server) ? Invalid("/realServer", "unknown-server", $"{name} has no real server \"{server}\".")
         : plan(service);
 
-    private Func<string, ActionPlan> Standby(bool isStandby) => node => new(node)
+    private ActionPlan Standby(string node)
     {
-        Nodes = [node],
-        Command = new(default, request.Kind),
-        WaitsFor = now => Report(now, node) is not { } report ? (Sentence)$"{node} is not reporting"
-            : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
-            : isStandby && report.Groups.FirstOrDefault(g => !g.State.IsIdle()) is { } group ? (Sentence)$"{group.Group} still runs on {node}"
-            : null,
-        ThroughWithin = MovesWithin(status.Topology.Groups.Where(group => Runs(status, group.Name, node))),
-    };
+        var relocation = new Relocation(_view, BusyOn(_view, node)) { Leaving = node };
+        return new ActionPlan(node) { Nodes = [node], Command = new(default, request.Kind) }.Following(relocation) with
+        {
+            WaitsFor = now => Unconfirmed(now, node, isStandby: true)
+                ?? BusyOn(ClusterView.Of(now), node).Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault()
+                ?? relocation.WaitsFor(now),
+            Failure = now => relocation.Failure(now) ?? (relocation.WaitsFor(now) is null ? LeftBehind(ClusterView.Of(now), node) : null),
+        };
+    }
+
+    /// <summary>Nothing will move an unmanaged group, and whoever waits for the standby may be about to reboot its node.</summary>
+    private static Sentence? LeftBehind(ClusterView view, string node) =>
+        BusyOn(view, node).FirstOrDefault(group => view.Group(group)?.Declared.Unmanaged == true) is { } unmanaged
+            ? (Sentence)$"{unmanaged} is unmanaged, so it still runs on {node}."
+            : null;
+
+    private ActionPlan Online(string node) =>
+        new(node) { Nodes = [node], Command = new(default, request.Kind), WaitsFor = now => Unconfirmed(now, node, isStandby: false) };
+
+    private static Sentence? Unconfirmed(ClusterStatus now, string node, bool isStandby) =>
+        ClusterView.Of(now).ReportOf(node) is not { } report ? (Sentence)$"{node} is not reporting"
+        : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
+        : null;
+
+    private static IEnumerable<string> BusyOn(ClusterView view, string node) =>
+        view.ReportOf(node)?.Groups.Where(g => !g.State.IsIdle()).Select(g => g.Group) ?? [];
 
     private static Func<string, ActionPlan> Maintenance(bool isOn) => node => new(node)
     {
@@ -73,30 +96,24 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         if (request.Target is { } target && NoNode("/target", target) is { } unknown)
             return unknown;
-        return Coordinator() is not { } coordinator ? NoCoordinator() : Answers.Ok(new ActionPlan(request.Target is null ? group : $"{group} → {request.Target}")
-        {
-            Nodes = [coordinator],
-            Command = new(default, request.Kind, group, request.Target),
-            WaitsFor = now => request.Target is null || Runs(now, group, request.Target) ? null : (Sentence)$"{group} does not run on {request.Target} yet",
-            ThroughWithin = MovesWithin(status.Topology.Groups.Where(g => g.Name == group)),
-        });
+        if (Coordinator() is not { } coordinator)
+            return NoCoordinator();
+        return Answers.Ok(request.Target is null
+            ? MovePlanner.Release(_view, _view.Group(group)!, coordinator)
+            : MovePlanner.Move(_view, _view.Group(group)!, request.Target, coordinator));
     }
-
-    /// <summary>A virtual machine may use up the time of its migration, and then those of a shutdown and a boot.</summary>
-    private static TimeSpan MovesWithin(IEnumerable<Group> groups) => ActionPlan.UsuallyThroughWithin + TimeSpan.FromMilliseconds(groups
-        .Select(group => LiveMigration.MachineOf(group.Resources)).OfType<VmResource>()
-        .Select(vm => (long)(vm.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs) + vm.StopTimeoutMs + vm.StartTimeoutMs)
-        .DefaultIfEmpty().Max());
 
     private Answer<ActionPlan> Restart(string group)
     {
-        var runners = status.Nodes.Where(n => Runs(status, group, n.Name)).Select(n => n.Name).ToList();
-        var before = NewestEvent();
+        var runners = _view.Group(group)!.Owners;
+        var (before, relocation) = (NewestEvent(), new Relocation(_view, [group]));
         return runners.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"{group} runs nowhere.") : Answers.Ok(new ActionPlan(group)
         {
             Nodes = runners,
             Command = new(default, request.Kind, group),
             WaitsFor = now => now.RecentEvents.Any(e => e.Id > before && e.Kind == EventKind.GroupStarted && e.Data.GetValueOrDefault("group") == group) ? null : (Sentence)$"{group} has not started again yet",
+            Failure = relocation.Failure,
+            ThroughWithin = relocation.Within,
         });
     }
 
@@ -170,7 +187,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         : From(service, status.Nodes.Where(n => n.Report?.Checks.Count > 0), $"No director of {service.Name} is connected.");
 
     private Answer<ActionPlan> SelfTest(VirtualService service) =>
-        From(service, status.Nodes.Where(n => service.Group is { } group && Runs(status, group, n.Name)), $"No director of {service.Name} is connected.");
+        From(service, status.Nodes.Where(n => service.Group is { } group && _view.ReportOf(n.Name)?.Runs(group) == true),
+            $"No director of {service.Name} is connected.");
 
     private Answer<ActionPlan> From(VirtualService service, IEnumerable<NodeStatus> nodes, Sentence otherwise)
     {
@@ -190,12 +208,9 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
 
     private long NewestEvent() => status.RecentEvents.Select(e => e.Id).DefaultIfEmpty().Max();
 
-    private string? Coordinator() =>
-        status.Nodes.FirstOrDefault(n => n.Connected && n.Report?.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == n.Name)?.Name;
+    private string? Coordinator() => CoordinatorOf(_view);
 
     private static NodeReport? Report(ClusterStatus now, string node) => now.Nodes.FirstOrDefault(n => n.Name == node)?.Report;
-
-    private static bool Runs(ClusterStatus now, string group, string node) => Report(now, node)?.Groups.Any(g => g.Group == group && g.State == GroupState.Started) == true;
 
     private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
         Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
@@ -214,8 +229,14 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
             is { } behind ? (Sentence)$"waits for {behind.Name}" : null,
     };
 
-    private static long Connections(ClusterStatus now, string service, string server) =>
-        now.Nodes.SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service).SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
+    /// <summary>A dead director has no connections. One that has only lost the portal may still have those of its last report.</summary>
+    private static long Connections(ClusterStatus now, string service, string server)
+    {
+        var view = ClusterView.Of(now);
+        return now.Nodes.Where(n => view.IsReporting(n.Name) || !view.HasQuorum || view.Members.Contains(n.Name))
+            .SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service)
+            .SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
+    }
 
     private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
         : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");

@@ -35,8 +35,13 @@ public sealed class ActionService(
         events.Say(there.Head.Id, EventKind.OperatorAction, EventSeverity.Info,
             ("verb", request.Kind), ("target", request.Target ?? request.Node ?? plan.Subject), ("group", request.Group ?? ""), ("by", actor.Name));
         var start = new OperationStart(there.Head.Id, request.Kind, plan.Subject, actor.Name, request.Why) { Nodes = plan.Nodes };
-        return await runner.StartAsync(start, run => DoAsync(run, there, actor, plan), cancellationToken);
+        var started = await runner.StartAsync(start, run => DoAsync(run, there, actor, plan), cancellationToken);
+        return plan.Obstacle is { } obstacle ? started.As(first => first with { Findings = [Sentence.Text(obstacle)] }) : started;
     }
+
+    /// <inheritdoc cref="ActionPlan.Obstacle"/>
+    internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
+        live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
 
     private async Task DoAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
     {
@@ -44,20 +49,39 @@ public sealed class ActionService(
             await AskAsync(run, plan, command);
         if (plan.Change is not null)
             await ChangeAsync(run, cluster, actor, plan);
-        var until = time.GetUtcNow() + plan.ThroughWithin;
-        // The snapshot of a watched cluster can lag behind the revision that was just saved.
-        while (plan.WaitsFor(cluster.Snapshots.Now with { Cluster = cluster.Head.Info }) is { } waiting)
+        var (now, failure) = await WaitAsync(run, cluster, plan);
+        if (failure is not null)
         {
+            run.Step(InCluster, OperationState.Failed, failure);
+            if (plan.Afterwards(now, true) is { Command: { } undo } remedy)
+                await agents.AskAsync(run.ClusterId, remedy.Nodes[0], undo, remedy.AnswerWithin, run.Ending);
+            throw new OperationFailedException(failure);
+        }
+
+        run.Find(plan.Findings(now));
+        if (plan.Afterwards(now, false) is { } next)
+            await DoAsync(run, cluster, actor, next);
+        else if (run.Now.Steps.Any(s => s.Name == InCluster))
+            run.Step(InCluster, OperationState.Done);
+    }
+
+    /// <returns>The snapshot that shows the result, or the failure.</returns>
+    private async Task<(ClusterStatus Now, Sentence? Failure)> WaitAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
+    {
+        for (var until = time.GetUtcNow() + plan.ThroughWithin; ; await run.PauseAsync(LookEvery))
+        {
+            // The snapshot of a watched cluster can lag behind the revision that was just saved.
+            var now = cluster.Snapshots.Now with { Cluster = cluster.Head.Info };
+            if (plan.Failure(now) is { } failure)
+                return (now, failure);
+            if (plan.WaitsFor(now) is not { } waiting)
+                return (now, null);
             run.Step(InCluster, OperationState.Running, waiting);
             if (time.GetUtcNow() > until)
                 throw new OperationFailedException(plan.ThroughWithin < TimeSpan.FromHours(1)
                     ? (Sentence)$"The action was requested but has not finished after {plan.ThroughWithin.TotalMinutes:0} minutes: {waiting}."
                     : $"The action was requested but has not finished after {plan.ThroughWithin.TotalHours:0} hours: {waiting}.");
-            await run.PauseAsync(LookEvery);
         }
-
-        if (run.Now.Steps.Any(s => s.Name == InCluster))
-            run.Step(InCluster, OperationState.Done);
     }
 
     /// <summary>Every agent is asked, whatever the others say; one that fails makes the whole fail.</summary>

@@ -15,6 +15,14 @@ public sealed partial class Portal
             ? Task.FromResult(new Answer<ClusterOperation>(null, error))
             : trials.ApplyAsync(actor, cluster, CanonicalJson.Read(document), etag, why, cancellationToken));
 
+    public Task<Answer<ClusterOperation>> StageRollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => trials.RollbackAsync(actor, cluster, number, etag, why, cancellationToken));
+
+    public Task<Answer<TopologyPlan>> PlanAction(
+        string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, _ => plans.PlanActionAsync(cluster, request, cancellationToken));
+
     public Task<Answer<IReadOnlyList<ExportedFile>>> Export(string cluster, string format, long? revision = null, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Viewer, _ => exports.ExportAsync(cluster, format, revision, cancellationToken));
 

@@ -69,8 +69,12 @@ public sealed partial class Portal(
             ? Task.FromResult(new Answer<RevisionInfo>(null, error))
             : topologies.SaveAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), cancellationToken));
 
-    public Task<Answer<RevisionInfo>> Rollback(string cluster, long number, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => topologies.RollbackAsync(actor, cluster, number, etag: null, cancellationToken));
+    public Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, _ => plans.PlanRollbackAsync(cluster, number, askNodes: true, cancellationToken));
+
+    public Task<Answer<RevisionInfo>> Rollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => topologies.RollbackAsync(actor, cluster, number, etag, why, cancellationToken));
 
     public Task<Answer<ClusterInfo>> Create(string document, string why, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => TopologyText.Parse(document) is { Error: { } error }

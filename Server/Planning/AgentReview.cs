@@ -7,39 +7,74 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Planning;
 
-/// <summary>Checks the OCF resources and fence devices that a change adds or alters against the agents that the nodes have.</summary>
-public sealed class AgentReview(AgentCatalog catalog)
+/// <summary>
+/// Has the nodes check what a draft adds or alters: against their hosts, and against the metadata of their OCF and fence agents.
+/// </summary>
+public sealed class AgentReview(AgentCatalog catalog, AgentCommands commands)
 {
     private const int MostAgents = 32;
     private const int MostProblems = 100;
 
-    /// <summary>Warnings, and a note if some agents could not be checked.</summary>
-    public async Task<(IReadOnlyList<ValidationProblem> Problems, IReadOnlyList<string> Notes)> ReviewAsync(
-        LiveCluster cluster, ClusterTopology topology, CancellationToken cancellationToken)
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
+
+    public async Task<DraftReview> ReviewAsync(LiveCluster cluster, ClusterTopology topology, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(topology);
+        var needs = new DraftNeeds(cluster.Head.Topology, topology);
+        var checking = Task.WhenAll(topology.Nodes.Select(node => (node.Name, Check: needs.Of(node.Name))).Where(n => n.Check is not null)
+            .Select(node => AskAsync(cluster, node.Name, node.Check!, cancellationToken)));
         // The editor's document has its secrets hidden, so both sides are compared without them.
         var known = Uses(Secrets.Hide(cluster.Head.Topology)).Select(u => u.Text).ToHashSet(StringComparer.Ordinal);
-        var agents = Uses(Secrets.Hide(topology)).Where(u => !known.Contains(u.Text))
-            .GroupBy(u => u.Agent, StringComparer.Ordinal).ToList();
+        var all = Uses(Secrets.Hide(topology)).ToList();
+        var agents = all.Where(u => !known.Contains(u.Text)).GroupBy(u => u.Agent, StringComparer.Ordinal).ToList();
         var answers = await Task.WhenAll(agents.Take(MostAgents).Select(uses =>
             catalog.AskAsync(cluster, uses.Key, node => uses.Any(u => u.RunsOn(node)), cancellationToken)));
-        var problems = agents.Zip(answers).SelectMany(pair => pair.First.SelectMany(use => Problems(use, pair.Second)));
+        var described = agents.Zip(answers).SelectMany(pair => pair.First.Select(use => (Use: use, Answers: pair.Second))).ToList();
+        var hosts = new DraftFindings(topology, await checking);
+        var withoutAgent = hosts.WithoutAgent();
+        // An agent of 0.2.0 checks no draft, but says whether it has an OCF agent.
+        List<(Use Use, string Node)> absent = [.. described
+            .SelectMany(one => one.Answers.Where(a => !a.Description.Installed && one.Use.RunsOn(a.Node)).Select(a => (one.Use, a.Node)))
+            .Union(all.SelectMany(use => withoutAgent[use.Pointer].Select(node => (use, node))))];
+        List<ValidationProblem> problems =
+        [
+            .. absent.GroupBy(one => one.Use, one => one.Node).Select(nodes => ValidationProblem.Of(nodes.Key.Pointer,
+                DraftFinding.AgentMissing, $"{nodes.Key.Agent} is not installed on {string.Join(", ", nodes)}.", "warning")),
+            .. hosts.Warnings(),
+            .. described.SelectMany(one =>
+                one.Answers.Select(a => a.Description.Metadata).OfType<AgentMetadata>().Take(1).SelectMany(one.Use.Check)),
+        ];
+        List<string> notes = [.. hosts.Notes()];
         var skipped = string.Join(", ", agents.Where((_, i) => i >= answers.Length || answers[i].All(a => a.Description.Metadata is null))
             .Select(uses => uses.Key).Take(MostAgents));
-        return ([.. problems.Take(MostProblems)], skipped.Length == 0
-            ? []
-            : [Sentence.Text($"Parameters were not checked, because no connected node supplied the metadata of {skipped}.")]);
+        if (skipped.Length > 0)
+            notes.Add(Sentence.Text($"Parameters were not checked, because no connected node supplied the metadata of {skipped}."));
+        if (problems.Count > MostProblems)
+            notes.Add(Sentence.Text($"The nodes found {problems.Count - MostProblems} more problems than are listed."));
+        return new()
+        {
+            Problems = [.. problems.Take(MostProblems)],
+            Notes = notes,
+            Lacking = [.. hosts.Lacking()
+                .Union(absent.Where(one => one.Use.Resource is not null).Select(one => (one.Node, one.Use.Resource!)))],
+            Isolated = [.. hosts.Isolated()],
+        };
     }
 
-    private static IEnumerable<ValidationProblem> Problems(Use use, IReadOnlyList<(string Node, AgentDescription Description)> answers)
+    private async Task<NodeReply> AskAsync(LiveCluster cluster, string node, DraftCheck check, CancellationToken cancellationToken)
     {
-        var lacking = string.Join(", ", answers.Where(a => !a.Description.Installed && use.RunsOn(a.Node)).Select(a => a.Node));
-        if (lacking.Length > 0)
-            yield return ValidationProblem.Of(use.Pointer, "agent-missing", $"{use.Agent} is not installed on {lacking}.", "warning");
-        foreach (var problem in answers.Select(a => a.Description.Metadata).OfType<AgentMetadata>().Take(1).SelectMany(use.Check))
-            yield return problem;
+        var command = new AgentCommand(Guid.Empty, DraftCheck.Verb) { Draft = check };
+        var result = (await commands.AskAsync(cluster.Head.Id, node, command, Patience, cancellationToken)).Value;
+        var connected = cluster.Snapshots.Now.Nodes.Any(n => n.Name == node && n.Connected);
+        return new NodeReply(node, check, result?.Draft?.Findings ?? [], result switch
+        {
+            { Draft.Complete: true } => null,
+            { Draft: not null } => NodeTrouble.Incomplete,
+            _ when !connected => NodeTrouble.Away,
+            null => NodeTrouble.TimedOut,
+            _ => NodeTrouble.OlderAgent,
+        });
     }
 
     private static IEnumerable<Use> Uses(ClusterTopology topology)
@@ -53,7 +88,7 @@ public sealed class AgentReview(AgentCatalog catalog)
                     yield return new(MetadataRules.AgentName(ocf.Provider, ocf.Type), at + "/type",
                         JsonSerializer.Serialize(resource, ContractJson.Default.Resource),
                         node => topology.Nodes.Any(n => n.Name == node) && Planner.IsCandidate(topology, group, node),
-                        metadata => MetadataRules.Check(ocf, metadata, at));
+                        metadata => MetadataRules.Check(ocf, metadata, at), resource.Name);
             }
         }
 
@@ -66,5 +101,6 @@ public sealed class AgentReview(AgentCatalog catalog)
     }
 
     private sealed record Use(
-        string Agent, string Pointer, string Text, Func<string, bool> RunsOn, Func<AgentMetadata, IEnumerable<ValidationProblem>> Check);
+        string Agent, string Pointer, string Text, Func<string, bool> RunsOn, Func<AgentMetadata, IEnumerable<ValidationProblem>> Check,
+        string? Resource = null);
 }

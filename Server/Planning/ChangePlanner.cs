@@ -15,9 +15,10 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     private readonly IReadOnlyList<IpvsOperation> _table = Table(status, before, after);
 
     /// <summary>In the order in which nodes take the change; those that are away last.</summary>
-    public IReadOnlyList<NodePlan> Nodes()
+    public IReadOnlyList<NodePlan> Nodes(Staging staging)
     {
-        var waves = TrialWaves.All(status with { Topology = after }).SelectMany((w, i) => w.Select(n => (Name: n, Wave: i + 1))).ToDictionary(w => w.Name, w => w.Wave, StringComparer.Ordinal);
+        var waves = TrialWaves.All(ClusterView.Of(status with { Topology = after }), staging)
+            .SelectMany((w, i) => w.Select(n => (Name: n, Wave: i + 1))).ToDictionary(w => w.Name, w => w.Wave, StringComparer.Ordinal);
         var names = after.Nodes.Concat(before.Nodes).Select(n => n.Name).Distinct(StringComparer.Ordinal);
         return [.. names.Select(n => new NodePlan(n, waves.GetValueOrDefault(n), RoleOf(n), Bounded(Steps(n)))).OrderBy(n => n.Wave == 0).ThenBy(n => n.Wave)];
     }
@@ -162,7 +163,7 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
             return "leaving";
         if (before.Nodes.All(n => n.Name != node))
             return "joining";
-        return status.Nodes.FirstOrDefault(n => n.Name == node) is not { Connected: true } now ? "away" : TrialWaves.RunsGroups(now, before) ? "owner" : "idle";
+        return ClusterView.Of(status).ReportOf(node) is not { } now ? "away" : TrialWaves.RunsGroups(now, before) ? "owner" : "idle";
     }
 
     private string? RunnerOf(string group) => ClusterView.Of(status).OwnerOf(group);

@@ -23,8 +23,7 @@ public sealed class AdoptionStore(
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
 
-        // Nodes that come at once have no row to wait on yet.
-        await db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({topology.Name}), 1)", cancellationToken);
+        await ClusterRecords.LockNameAsync(db, topology.Name, cancellationToken);
         var row = await ClusterRecords.LockAsync(db, agent.ClusterId, cancellationToken);
         if (await ObstacleAsync(db, row, agent, topology.Name, cancellationToken) is { } obstacle)
             return Answers.Not<ClusterHead>(Codes.Conflict, obstacle);

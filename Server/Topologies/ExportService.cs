@@ -28,10 +28,16 @@ public sealed class ExportService(LiveClusters live, RevisionStore revisions)
             return Answers.NoCluster<IReadOnlyList<ExportedFile>>(cluster);
         if (!Writers.TryGetValue(format, out var write))
             return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"\"{format}\" must be one of: {string.Join(", ", Formats)}.");
-        var topology = revision is null or 0 ? head.Topology : (await revisions.FindAsync(head.Id, revision.Value, cancellationToken))?.Topology;
-        return topology is null
-            ? Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.")
-            : Answers.Ok(write(head.Hide(topology, revision is null or 0 ? head.Revision.Number : revision.Value)));
+        var (topology, stamp) = (head.Topology, ExportStamp.Of(head.Revision.Number, head.Revision.Hash));
+        if (revision is not (null or 0))
+        {
+            if (await revisions.FindAsync(head.Id, revision.Value, cancellationToken) is not { } found)
+                return Answers.Not<IReadOnlyList<ExportedFile>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {revision}.");
+            (topology, stamp) = (found.Topology, ExportStamp.Of(found.Info.Number, found.Info.Hash));
+        }
+
+        var files = write(head.Hide(topology, stamp.Revision));
+        return Answers.Ok(format == "yaml" ? [.. files.Select(file => file with { Text = $"{stamp.Comment}\n{file.Text}" })] : files);
     }
 
     /// <summary>These files reach a shell, where asterisks would be a pattern.</summary>

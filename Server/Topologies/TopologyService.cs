@@ -26,6 +26,8 @@ public sealed record TopologyEdit(Actor By, string Cluster, ClusterTopology Topo
     public long? Restores { get; init; }
 }
 
+internal sealed record PreparedEdit(LiveCluster Cluster, ClusterTopology Topology);
+
 /// <summary>Reads and changes what is declared. A change is validated as a whole and is a new revision, or it is nothing.</summary>
 public sealed class TopologyService(RevisionStore store, LiveClusters live, ClusterLoader loader, TimeProvider time)
 {
@@ -62,36 +64,52 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         return Answers.Ok(new TopologyPlan(problems, TopologyDiff.Compute(head.Topology, meant)));
     }
 
+    /// <summary>The cluster and the topology that the edit would commit, with its secrets; or why it is stale or invalid.</summary>
+    internal async Task<Answer<PreparedEdit>> PrepareAsync(TopologyEdit edit, CancellationToken cancellationToken)
+    {
+        if (await loader.FindAsync(edit.Cluster, edit.ETag, cancellationToken) is not { } there)
+            return Answers.NoCluster<PreparedEdit>(edit.Cluster);
+        if (there.Head.ETag != edit.ETag) // before its rules: it was made from another document
+            return new(null, (await StaleAsync(there.Head, edit.ETag, cancellationToken)).Error);
+        var (meant, missing) = edit.Restores is { } number
+            ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
+            : TopologySecrets.Restore(edit.Topology, there.Head.Topology);
+        List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. TopologyRules.Check(meant)];
+        return HasErrors(problems) ? Answers.Invalid<PreparedEdit>(problems) : Answers.Ok(new PreparedEdit(there, meant));
+    }
+
+    /// <summary>Why a valid topology could not be saved now; null: it could.</summary>
+    internal async Task<PortalError?> RefusalAsync(LiveCluster cluster, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        var head = cluster.Head;
+        if (head.Unknown.Count > 0)
+            return UnknownRevisions.Refusal(head.Unknown.Values);
+        return head.Trial is not null && cluster.Snapshots.Now.Operations.Any(o => o is { Kind: OperationKind.Apply, EndedAt: null })
+            ? OnTrial(head.Revision.Number)
+            : (await GuardAsync(cluster, topology, cancellationToken))(head);
+    }
+
     /// <summary>Commits a new revision when the edit was made from the newest one.</summary>
     public async Task<Answer<RevisionInfo>> SaveAsync(TopologyEdit edit, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(edit);
-        var cluster = edit.Cluster;
-        if (await loader.FindAsync(cluster, edit.ETag, cancellationToken) is not { } there)
-            return Answers.NoCluster<RevisionInfo>(cluster);
-        if (there.Head.ETag != edit.ETag)
-            return await StaleAsync(there.Head, edit.ETag, cancellationToken); // before its rules: it was made from another document
-        var (meant, missing) = edit.Restores is { } number
-            ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
-            : TopologySecrets.Restore(edit.Topology, there.Head.Topology);
-        List<ValidationProblem> problems = [.. NameProblems(cluster, meant), .. missing, .. TopologyRules.Check(meant)];
-        if (HasErrors(problems))
-            return Answers.Invalid<RevisionInfo>(problems);
+        var (cluster, prepared) = (edit.Cluster, await PrepareAsync(edit, cancellationToken));
+        if (prepared.Error is { } error)
+            return new(null, error);
+        var (there, meant) = prepared.Value!;
         var commit = new Commit(cluster, meant, edit.ETag, edit.By.Name, Bounded(edit.Why), edit.What)
         {
             Trial = edit.Trial,
             EndsTrial = edit.EndsTrial,
             // What a trial takes back was in force a moment ago: the voters are the same two generations.
-            Refusal = edit.EndsTrial is not null ? static _ => null : head =>
-                Voters.Refusal(head, meant, there.Snapshots.Now) ?? OlderAgents.Refusal(head.Topology, meant, there.Snapshots.Now)
-                    ?? ObservingOwners.Refusal(head.Topology, meant, there.Snapshots.Now),
+            Refusal = edit.EndsTrial is not null ? static _ => null : await GuardAsync(there, meant, cancellationToken),
         };
         switch (await store.CommitAsync(commit, cancellationToken))
         {
             case CommitResult.Refused r:
                 return new(null, r.Error);
             case CommitResult.OnTrial t:
-                return Answers.Not<RevisionInfo>(Codes.Conflict, $"Revision {t.Number} is being rolled out. Wait until the rollout has finished, or cancel it.");
+                return new(null, OnTrial(t.Number));
             case CommitResult.Committed c:
                 await TakeAsync(c.Head);
                 return Answers.Ok(c.Info);
@@ -105,14 +123,32 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     }
 
     /// <summary>Makes an older revision's topology the newest revision.</summary>
-    public async Task<Answer<RevisionInfo>> RollbackAsync(Actor actor, string cluster, long number, string? etag, CancellationToken cancellationToken)
+    public async Task<Answer<RevisionInfo>> RollbackAsync(
+        Actor actor, string cluster, long number, string? etag, string? why, CancellationToken cancellationToken)
     {
-        if (live.Find(cluster)?.Head is not { } head)
-            return Answers.NoCluster<RevisionInfo>(cluster);
+        var edit = await RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
+        return edit.Error is { } error ? new(null, error) : await SaveAsync(edit.Value!, cancellationToken);
+    }
+
+    internal async Task<Answer<TopologyEdit>> RollbackEditAsync(
+        Actor actor, string cluster, long number, string? etag, string? why, CancellationToken cancellationToken)
+    {
+        var found = await RollbackTargetAsync(cluster, number, cancellationToken);
+        return found.As(target => new TopologyEdit(actor, cluster, target.Topology, etag ?? target.Cluster.Head.ETag,
+            string.IsNullOrWhiteSpace(why) ? Sentence.Text($"back to revision {number}") : why)
+        { What = AuditAction.Rollback, Restores = number });
+    }
+
+    /// <summary>The topology that a rollback to this revision would commit.</summary>
+    internal async Task<Answer<PreparedEdit>> RollbackTargetAsync(string cluster, long number, CancellationToken cancellationToken)
+    {
+        if (live.Find(cluster) is not { Head: var head } there)
+            return Answers.NoCluster<PreparedEdit>(cluster);
         if (await store.FindAsync(head.Id, number, cancellationToken) is not { } old)
-            return Answers.Not<RevisionInfo>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {number}.");
-        var edit = new TopologyEdit(actor, cluster, old.Topology, etag ?? head.ETag, Sentence.Text($"back to revision {number}"));
-        return await SaveAsync(edit with { What = AuditAction.Rollback, Restores = number }, cancellationToken);
+            return Answers.Not<PreparedEdit>(Codes.NotFound, $"Cluster \"{cluster}\" has no revision {number}.");
+        var previous = await store.FindAsync(head.Id, head.Revision.Number - 1, cancellationToken) ?? old;
+        var target = SecretMark.AddTo(old.Topology, head.MarksSince(number));
+        return Answers.Ok(new PreparedEdit(there, RollbackTarget.Of(target, head.Topology, previous.Topology)));
     }
 
     public async Task<Answer<bool>> DeleteAsync(Actor actor, string cluster, string etag, bool force, CancellationToken cancellationToken)
@@ -150,6 +186,21 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             return Answers.Not<IReadOnlyList<TopologyChange>>(Codes.NotFound, $"Cluster \"{cluster}\" has no revisions {from} and {to}.");
         return Answers.Ok(TopologyDiff.Compute(before.Topology, after.Topology, head.MarksSince(Math.Min(from.Value, to))));
     }
+
+    /// <summary>The checks that depend on what the nodes run. The commit repeats them while it holds the cluster's lock.</summary>
+    private async Task<Func<ClusterHead, PortalError?>> GuardAsync(
+        LiveCluster cluster, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        var previous = VoterSet.Differs(cluster.Head.Topology, topology)
+            ? await store.PredecessorAsync(cluster.Head.Id, cluster.Head.VotersSince, cancellationToken)
+            : null;
+        return head => Voters.Refusal(head, topology, cluster.Snapshots.Now, previous)
+            ?? OlderAgents.Refusal(head.Topology, topology, cluster.Snapshots.Now)
+            ?? ObservingOwners.Refusal(head.Topology, topology, cluster.Snapshots.Now);
+    }
+
+    private static PortalError OnTrial(long number) =>
+        PortalError.Of(Codes.Conflict, $"Revision {number} is being rolled out. Wait until the rollout has finished, or cancel it.");
 
     private async Task<Answer<RevisionInfo>> StaleAsync(ClusterHead head, string etag, CancellationToken cancellationToken) =>
         new(null, PortalError.Of(Codes.PreconditionFailed, $"Someone else has changed the topology: the newest revision is {head.Revision.Number}, with ETag {head.ETag}. Reload it and repeat your change.", theirs: await SinceAsync(head, etag, cancellationToken)));

@@ -22,10 +22,12 @@ public static class Voters
     }
 
     /// <summary>Why a change of voters has to wait; null: it need not.</summary>
-    public static PortalError? Refusal(ClusterHead head, ClusterTopology after, ClusterStatus status)
+    /// <param name="previous">The topology before the last change of voters. A return to its voters adds no third generation.</param>
+    public static PortalError? Refusal(ClusterHead head, ClusterTopology after, ClusterStatus status, ClusterTopology? previous = null)
     {
         ArgumentNullException.ThrowIfNull(head);
-        return VoterSet.Differs(head.Topology, after) && Behind(head, status) is { Count: > 0 } behind
+        return VoterSet.Differs(head.Topology, after) && (previous is null || VoterSet.Differs(previous, after))
+            && Behind(head, status) is { Count: > 0 } behind
             ? PortalError.Of(Codes.Conflict, $"Revision {head.VotersSince} changed the voters, and {string.Join(", ", behind)} may not have it yet. A second change of voters could cause split-brain. "
                 + $"Wait until every agent has reported that revision; revoke the agent of a node that is gone for good.")
             : LosesQuorum(head.Topology, after, status);
@@ -35,7 +37,7 @@ public static class Voters
     /// A removed node leaves at once, and those that stay need a quorum of the previous voters to agree on the change. A cluster without
     /// quorum has nothing to lose, and its recovery removes most voters.
     /// </summary>
-    private static PortalError? LosesQuorum(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    internal static PortalError? LosesQuorum(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
         ArgumentNullException.ThrowIfNull(status);
         var total = before.Nodes.Sum(n => n.Votes);

@@ -1,87 +1,207 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Trials;
 
-/// <summary>Says what a revision on trial has done harm to, by one picture of the cluster. Whether it lasts is for the caller to see.</summary>
-public static class TrialJudge
+internal enum FindingKind
 {
-    /// <summary>The worst thing that was well before and is not now, in words; null: none.</summary>
-    /// <param name="at">The time now: the picture may be older, when nobody says anything.</param>
-    public static Sentence? Harm(TrialBaseline before, ClusterStatus now, IReadOnlySet<string> released, DateTimeOffset at)
+    /// <summary>Not served yet, but a start, stop or check is under way, which ends within its own timeout.</summary>
+    Pending,
+
+    /// <summary>
+    /// An altered group is down although its owner did not have the revision. It may be unable to start until all nodes have the same one.
+    /// </summary>
+    Stalled,
+
+    /// <summary>Harm if it lasts.</summary>
+    Suspect,
+
+    /// <summary>Harm that waiting does not end.</summary>
+    Certain,
+}
+
+internal sealed record TrialFinding(FindingKind Kind, Sentence Text);
+
+/// <summary>Says what harm a staged revision has done, by one view of the cluster. <see cref="Rollout"/> sees whether it lasts.</summary>
+internal sealed class TrialJudge
+{
+    private readonly TrialBaseline _before;
+    private readonly ClusterView _view;
+    private readonly TimeSpan _age;
+    private readonly HashSet<string> _known;
+    private readonly HashSet<string> _running;
+    private readonly HashSet<string> _altered;
+
+    /// <summary>The current reports of the nodes that run the revision.</summary>
+    private readonly List<NodeReport> _updated;
+
+    private TrialJudge(TrialBaseline before, ClusterView view, IReadOnlySet<string> released, TimeSpan age)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(now);
-        var there = now.Nodes.Where(n => released.Contains(n.Name) && before.Peers.ContainsKey(n.Name)).ToList();
-        return there.Select(n => Refusal(before, now, n.Name)).FirstOrDefault(r => r is not null)
-            ?? there.Where(n => !Freshness.IsFresh(n, at))
-            .Select(n => (Sentence)$"{n.Name} disconnected from the portal").FirstOrDefault()
-            ?? there.Select(n => OfNode(before, n)).FirstOrDefault(h => h is not null)
-            ?? OfCluster(before, ClusterView.Of(now, at), there);
+        (_before, _view, _age) = (before, view, age);
+        _known = new(before.Known ?? [], StringComparer.Ordinal);
+        _running = new(before.Running, StringComparer.Ordinal);
+        _altered = new(before.Staging.Groups, StringComparer.Ordinal);
+        _updated = [.. view.Reports.Where(r => released.Contains(r.Node) && r.RevisionNumber >= before.Revision)];
     }
 
-    /// <summary>Every released node has reported since then.</summary>
-    public static bool AllHeardSince(TrialBaseline before, ClusterStatus now, IReadOnlySet<string> released, DateTimeOffset since)
+    /// <summary>The gravest finding; null: none.</summary>
+    /// <param name="isLast">All nodes have been given the revision. Until then the groups run as the previous one declares.</param>
+    /// <param name="age">Of the stage. An older failure is one of the previous revision, or has been judged.</param>
+    public static TrialFinding? Of(TrialBaseline before, ClusterView view, IReadOnlySet<string> released, bool isLast, TimeSpan age)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(now);
-        return now.Nodes.Where(n => released.Contains(n.Name) && before.Peers.ContainsKey(n.Name)).All(n => n.ReportedAt >= since);
+        var judge = new TrialJudge(before, view, released, age);
+        var isCutOff = before.Staging.Order == RolloutOrder.PathsFirst && !isLast;
+        var nodes = released.Where(before.Peers.ContainsKey).Order(StringComparer.Ordinal).ToList();
+        TrialFinding?[] findings =
+        [
+            .. nodes.Select(judge.Refusal),
+            .. nodes.Select(node => judge.OfMembership(node, isCutOff)),
+            .. !isLast ? judge.OfOldGroups() : Without(before, view, released).Count == 0 ? judge.OfProblems() : [],
+            .. judge._updated.SelectMany(judge.OfNode),
+        ];
+        var found = findings.OfType<TrialFinding>().ToList();
+        var gravest = found.MaxBy(finding => finding.Kind);
+        return gravest?.Kind == FindingKind.Suspect && found.Exists(f => f.Kind == FindingKind.Stalled) ? Certain(gravest.Text) : gravest;
     }
 
-    /// <summary>Those of the released nodes that have not reported the revision yet. One that came late and went again is none of them.</summary>
-    public static IReadOnlyList<string> Without(TrialBaseline before, ClusterStatus now, IEnumerable<string> released)
-    {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(now);
-        return [.. released.Where(r => now.Nodes.Any(n => n.Name == r && (n.Connected || before.Peers.ContainsKey(r)) && (n.Report?.RevisionNumber ?? 0) < before.Revision))];
-    }
+    /// <summary>The released nodes that have not reported the revision yet. One that came late and went again is none of them.</summary>
+    public static IReadOnlyList<string> Without(TrialBaseline before, ClusterView view, IReadOnlySet<string> released) =>
+    [
+        .. view.Status.Nodes.Where(n => released.Contains(n.Name) && (n.Connected || before.Peers.ContainsKey(n.Name))
+            && (n.Report?.RevisionNumber ?? 0) < before.Revision).Select(n => n.Name),
+    ];
 
-    private static Sentence? Refusal(TrialBaseline before, ClusterStatus now, string node) =>
-        now.RecentEvents.FirstOrDefault(e => e.Node == node && e.Kind == EventKind.RevisionRefused
-            && e.Data.GetValueOrDefault("revision") == before.Revision.ToString(CultureInfo.InvariantCulture)) is { } refused
-            ? (Sentence)$"{node} rejected the revision: {KeyedText.OrLegacy(refused.Data.GetValueOrDefault("reason"))}"
+    private static TrialFinding Certain(Sentence text) => new(FindingKind.Certain, text);
+
+    private static TrialFinding Suspect(Sentence text) => new(FindingKind.Suspect, text);
+
+    private TrialFinding? Refusal(string node) =>
+        _view.Status.RecentEvents.FirstOrDefault(e => e.Node == node && e.Kind == EventKind.RevisionRefused
+            && e.Data.GetValueOrDefault("revision") == _before.Revision.ToString(CultureInfo.InvariantCulture)) is { } refused
+            ? Certain($"{node} rejected the revision: {KeyedText.OrLegacy(refused.Data.GetValueOrDefault("reason"))}")
             : null;
 
-    private static Sentence? OfNode(TrialBaseline before, NodeStatus node)
+    /// <param name="isCutOff">The node has other heartbeat paths than its peers, so it is expected to lose them.</param>
+    private TrialFinding? OfMembership(string node, bool isCutOff)
     {
-        var report = node.Report!;
-        if (before.Quorate.Contains(node.Name, StringComparer.Ordinal) && !report.Membership.Quorate)
-            return $"{node.Name} has lost quorum";
-        var lost = before.Peers[node.Name].Where(p => !report.Peers.Any(now => now.Node == p && now.Up)).ToList();
-        if (lost.Count > 0)
-            return $"heartbeats from {string.Join(", ", lost)} no longer reach {node.Name}";
-        return report.Groups.FirstOrDefault(g => g.State == GroupState.Blocked) is { } blocked
-            ? (Sentence)$"{blocked.Group} cannot be stopped on {node.Name}: {KeyedText.OrLegacy(blocked.Error)}"
-            : null;
+        if (_view.ReportOf(node) is not { } report)
+            return Suspect($"{node} disconnected from the portal");
+        if (isCutOff)
+            return null;
+        if (_before.Quorate.Contains(node, StringComparer.Ordinal) && !report.Membership.Quorate)
+            return Suspect($"{node} has lost quorum");
+        var lost = _before.Peers[node].Where(peer => !report.Peers.Any(p => p.Node == peer && p.Up)).ToList();
+        return lost.Count > 0 ? Suspect($"heartbeats from {string.Join(", ", lost)} no longer reach {node}") : null;
     }
 
-    private static Sentence? OfCluster(TrialBaseline before, ClusterView view, List<NodeStatus> there)
+    private IEnumerable<TrialFinding> OfOldGroups() =>
+        from name in _before.Ran ?? _before.Running
+        let states = _view.Reports.SelectMany(r => r.Groups).Where(g => g.Group == name).Select(g => g.State).ToList()
+        where !states.Contains(GroupState.Started) && _view.OwnerOf(name) is null
+        select new TrialFinding(
+            states.Contains(GroupState.Starting) ? FindingKind.Pending
+            : _altered.Contains(name) && _updated.Count > 0 ? FindingKind.Stalled
+            : IsBusy() ? FindingKind.Pending : FindingKind.Suspect,
+            NotRunning(name));
+
+    /// <summary>The harmful problems that are new, and concern the cluster or something that the revision wants served.</summary>
+    private IEnumerable<TrialFinding> OfProblems()
     {
-        if (before.Running.FirstOrDefault(group => view.OwnerOf(group) is null) is { } stopped)
-            return NotRunning(stopped, there);
-        var checks = there.SelectMany(n => n.Report!.Checks).ToLookup(c => c.Service, c => c.State, StringComparer.Ordinal);
-        return before.Served.FirstOrDefault(s => checks.Contains(s) && !checks[s].Contains(CheckState.Up)) is { } dark ? (Sentence)$"no real server of {dark} answers" : null;
+        var served = _before.Served.ToHashSet(StringComparer.Ordinal);
+        foreach (var problem in _view.Problems.Where(TrialBaseline.IsHarm))
+        {
+            var isDown = problem.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked;
+            var counts = isDown ? _running.Contains(problem.Subject)
+                : _before.Known is not null && !_known.Contains(problem.Key) && problem.SubjectKind switch
+                {
+                    SubjectKind.Group => _running.Contains(problem.Subject),
+                    SubjectKind.Service => served.Contains(problem.Subject),
+                    _ => true,
+                };
+            if (!counts)
+                continue;
+            var waits = problem.Data.GetValueOrDefault("waiting") is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration;
+            yield return new(problem.SubjectKind == SubjectKind.Group && (waits || IsBusy()) ? FindingKind.Pending : FindingKind.Suspect,
+                isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
+        }
     }
 
-    /// <summary>Names the newest failure, because the rollback may remove the resource, and its error with it.</summary>
-    private static Sentence NotRunning(string name, List<NodeStatus> nodes)
+    private bool IsBusy() => _view.Reports.Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping)
+        || r.Conditions.Any(c => c.State == ConditionState.Pending));
+
+    private IEnumerable<TrialFinding> OfNode(NodeReport report) =>
+        [.. Failures(report), .. Conditions(report), .. Services(report), .. Warnings(report)];
+
+    /// <summary>
+    /// An agent clears the failures of a resource whose declaration changes, so a failure of such a resource is a new one.
+    /// </summary>
+    private IEnumerable<TrialFinding> Failures(NodeReport report)
     {
-        var failures = from node in nodes
-                       from state in node.Report!.Groups
-                       where state.Group == name
-                       let last = LastFailure(node.Report!, state)
-                       let resource = last?.Resource ?? state.FailedResource
-                       where resource is not null && (last?.Detail ?? state.Error) is not null
-                       orderby last?.Since descending
-                       select (Node: node.Name, Resource: resource, Error: KeyedText.OrLegacy(last?.Detail ?? state.Error));
-        if (failures.ToList() is not [var newest, ..])
-            return $"{name} is not running on any node";
-        return $"{name} is not running on any node; its resource {newest.Resource} failed on {newest.Node} ({newest.Error})";
+        foreach (var group in report.Groups)
+        {
+            var isNew = !_known.Contains(TrialBaseline.Fault("failed", report.Node, group.Group));
+            if (group.State == GroupState.Blocked && isNew)
+                yield return Suspect($"{group.Group} cannot be stopped on {report.Node}: {KeyedText.OrLegacy(group.Error)}");
+            else if ((group.Failures ?? group.FailCount) > 0 && group.State != GroupState.Blocked
+                && _altered.Contains(group.Group) && _running.Contains(group.Group)
+                && !(report.UptimeMs - group.FailedAtUptimeMs > _age.TotalMilliseconds)
+                && (isNew || _before.Staging.Resources.Contains(group.FailedResource, StringComparer.Ordinal)))
+                yield return Certain(Failure(group.Group, [report]) is { } failure
+                    ? Failed(group.Group, failure) : NotRunning(group.Group));
+        }
     }
 
-    /// <summary>A failed start is counted only after the stop that follows it, which may take longer than the rollout waits.</summary>
-    private static ResourceReport? LastFailure(NodeReport report, GroupReport state) => report.ResourceFailures?
-        .Where(f => f.Group == state.Group && (f.Resource == state.FailedResource || report.At - f.Since < TimeSpan.FromMinutes(1)))
-        .MaxBy(f => f.Since);
+    private IEnumerable<TrialFinding> Conditions(NodeReport report) =>
+        from condition in report.Conditions
+        where _altered.Contains(condition.Group) && _running.Contains(condition.Group)
+            && !_known.Contains(TrialBaseline.Fault("unfit", report.Node, condition.Group))
+        where condition.RulesOut || condition.State == ConditionState.Pending
+        // A promotion score lapses while its clone restarts.
+        let isScore = _view.Group(condition.Group)?.Declared.Resources.Any(r => r is PrimaryResource && r.Name == condition.Name) == true
+        select condition.State == ConditionState.Pending
+            ? new TrialFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
+            : new TrialFinding(!isScore ? FindingKind.Certain : IsBusy() ? FindingKind.Pending : FindingKind.Suspect,
+                $"{report.Node} can no longer run {condition.Group}, because {condition.Name} fails "
+                + $"({KeyedText.OrLegacy(condition.Detail)})");
+
+    private IEnumerable<TrialFinding> Services(NodeReport report) =>
+        from service in ServiceHealth.Doubtful(report, _view.Status.Topology.VirtualServices, _before.Staging.Services)
+        where _before.Served.Contains(service.Service, StringComparer.Ordinal)
+            && !_known.Contains(TrialBaseline.Fault("dead", report.Node, service.Service))
+        let isAltered = _before.Staging.Services.Contains(service.Service, StringComparer.Ordinal)
+        where service.IsDead || isAltered
+        select new TrialFinding(!service.IsDead ? FindingKind.Pending : isAltered ? FindingKind.Certain : FindingKind.Suspect,
+            $"no real server of {service.Service} answers");
+
+    private IEnumerable<TrialFinding> Warnings(NodeReport report) =>
+        from warning in report.Warnings
+        let code = warning.Split(' ', 2)[0]
+        where _before.Known is not null && !_known.Contains(TrialBaseline.Fault(code, report.Node))
+        where code == NodeWarning.DuplicateAddress ? _altered.Count > 0
+            : code == NodeWarning.PathUnusable && _before.Staging.Order is RolloutOrder.PathsFirst or RolloutOrder.Together
+                && !_view.Status.Topology.Paths.Skip(report.Warnings.Count(w => w.StartsWith(code, StringComparison.Ordinal))).Any()
+        select Certain($"{report.Node} warns: {KeyedText.OrLegacy(warning)}");
+
+    private Sentence NotRunning(string group) => Failure(group, _updated) is { } failure ? Failed(group, failure)
+        : $"{group} is not running on any node";
+
+    private Sentence Failed(string group, (string Node, string Resource, string Error) failure) => _view.OwnerOf(group) is null
+        ? (Sentence)$"{group} is not running on any node; its resource {failure.Resource} failed on {failure.Node} ({failure.Error})"
+        : $"the resource {failure.Resource} of {group} failed on {failure.Node} ({failure.Error})";
+
+    /// <summary>The newest since the rollout began. The rollback may remove the resource, and its error with it.</summary>
+    private (string Node, string Resource, string Error)? Failure(string name, IEnumerable<NodeReport> reports) => (
+        from report in reports
+        from state in report.Groups
+        where state.Group == name
+        // A failed start is counted only after the stop that follows it.
+        let last = report.ResourceFailures?.Where(f => f.Group == name && report.At - f.Since <= _view.Status.At - _before.StartedAt)
+            .MaxBy(f => f.Since)
+        let resource = last?.Resource ?? state.FailedResource
+        let error = last?.Detail ?? state.Error
+        where resource is not null && error is not null
+        orderby last?.Since descending
+        select ((string, string, string)?)(report.Node, resource, KeyedText.OrLegacy(error))).FirstOrDefault();
 }

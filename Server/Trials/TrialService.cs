@@ -5,6 +5,7 @@ using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Trials;
@@ -20,31 +21,42 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     /// <summary>The author of a rollback.</summary>
     private const string Portal = "portal";
 
-    /// <summary>How long a node may take to report a revision that it was given.</summary>
-    private static readonly TimeSpan TakeTimeout = TimeSpan.FromSeconds(30);
-
-    /// <summary>How long agents may take to be back after the portal itself was away.</summary>
-    private static readonly TimeSpan ReturnTimeout = TimeSpan.FromSeconds(60);
-
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
-
     public string Kind => OperationKind.Apply;
 
-    public async Task<Answer<ClusterOperation>> ApplyAsync(Actor actor, string cluster, ClusterTopology topology, string etag, string why, CancellationToken cancellationToken)
+    public Task<Answer<ClusterOperation>> ApplyAsync(
+        Actor actor, string cluster, ClusterTopology topology, string etag, string why, CancellationToken cancellationToken) =>
+        StartAsync(new(actor, cluster, topology, etag, why), cancellationToken);
+
+    /// <summary>Stages the return to an older revision like any other change.</summary>
+    public async Task<Answer<ClusterOperation>> RollbackAsync(
+        Actor actor, string cluster, long number, string? etag, string why, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(actor);
-        if (await loader.FindAsync(cluster, etag, cancellationToken) is not { } there)
-            return Answers.NoCluster<ClusterOperation>(cluster);
-        var revision = there.Head.Revision.Number + 1; // the ETag sees to it
-        var baseline = TrialBaseline.Of(there.Snapshots.Now, topology, revision) with { InForce = there.Head.LastInForce };
-        var start = new OperationStart(there.Head.Id, Kind, Sentence.Text($"revision {revision}"), actor.Name, why)
+        var edit = await topologies.RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
+        return edit.Error is { } error ? new(null, error) : await StartAsync(edit.Value!, cancellationToken);
+    }
+
+    private async Task<Answer<ClusterOperation>> StartAsync(TopologyEdit edit, CancellationToken cancellationToken)
+    {
+        var prepared = await topologies.PrepareAsync(edit, cancellationToken);
+        if (prepared.Error is { } error)
+            return new(null, error);
+        var (there, topology) = prepared.Value!;
+        var (head, status) = (there.Head, there.Snapshots.Now);
+        var revision = head.Revision.Number + 1; // the ETag sees to it
+        var inForce = head.LastInForce == head.Revision.Number ? head.Topology : CanonicalJson.ReadStored(head.Trial!.Base.Document);
+        var baseline = TrialBaseline.Of(status, inForce, topology, revision) with { InForce = head.LastInForce };
+        // After an unfinished rollout some nodes run another revision, so the change may mean more to them.
+        if (head.Trial is not null && baseline.Staging.Order is RolloutOrder.Immediate or RolloutOrder.Services)
+            baseline = baseline with { Staging = baseline.Staging with { Order = RolloutOrder.Gradual } };
+        var start = new OperationStart(head.Id, Kind, Sentence.Text($"revision {revision}"), edit.By.Name, edit.Why)
         {
             Revision = revision,
-            Nodes = TrialWaves.All(there.Snapshots.Now with { Topology = topology }).SelectMany(w => w),
+            Nodes = baseline.Staging.Order == RolloutOrder.Immediate ? []
+                : TrialWaves.All(ClusterView.Of(status with { Topology = topology }), baseline.Staging).SelectMany(w => w),
             Context = StoredJson.Write(baseline),
             Insert = async row =>
             {
-                var saved = await topologies.SaveAsync(new(actor, cluster, topology, etag, why) { Trial = row }, cancellationToken);
+                var saved = await topologies.SaveAsync(edit with { Trial = row }, cancellationToken);
                 return saved.Value is { } info && info.Number != revision
                     ? PortalError.Of(Codes.Conflict, $"The document contains no changes.")
                     : saved.Error;
@@ -62,10 +74,10 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         await RunAsync(run, baseline, async () =>
         {
             // Agents that come back one after the other have not lost anything: the portal was away.
-            var until = time.GetUtcNow() + ReturnTimeout;
+            var until = time.GetUtcNow() + Rollout.ReturnTimeout;
             while (time.GetUtcNow() < until
                 && Picture(run).Nodes.Any(n => baseline.Peers.ContainsKey(n.Name) && !(n.Connected && n.Report is not null)))
-                await run.PauseAsync(LookEvery);
+                await run.PauseAsync(Rollout.LookEvery);
             return await ReleaseAllAsync(run, baseline);
         });
     }
@@ -135,6 +147,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     /// <summary>Null: everybody has it and is well. Else what harm it did.</summary>
     private async Task<Sentence?> ReleaseAllAsync(OperationRun run, TrialBaseline baseline)
     {
+        // After a restart of the portal nobody knows how the released nodes have fared, so they are watched anew.
+        var rollout = new Rollout(baseline);
         while (true)
         {
             run.Ending.ThrowIfCancellationRequested();
@@ -142,11 +156,14 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                 throw new OperationFailedException($"A newer revision has replaced this one.");
             if (head.Trial is not { } trial)
                 return null;
-            // Whoever has it is looked at first, also after a restart of the portal: nobody knows then how they fared.
-            if (trial.Released.Count > 0 && await WatchAsync(run, baseline, trial.Released) is { } harm)
-                return harm;
-            var next = await NextAsync(run, baseline, trial.Released);
-            await ReleaseAsync(run, baseline, next.Count > 0 ? next : null);
+            // The snapshot of a watched cluster can lag behind the revision that was just saved.
+            var (picture, now) = (Picture(run), time.GetUtcNow());
+            var step = picture.Cluster.Revision == baseline.Revision
+                ? rollout.Next(ClusterView.Of(picture, now), trial.Released, now) : null;
+            Tell(run, trial.Released, step);
+            if (step is RolloutStep.RollBack rollBack)
+                return rollBack.Harm;
+            await (step is RolloutStep.Release release ? ReleaseAsync(run, baseline, release.Nodes) : run.PauseAsync(Rollout.LookEvery));
         }
     }
 
@@ -171,56 +188,23 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         }
     }
 
-    /// <summary>Whose turn it is; nobody: all have it. Who was there when it began and is away is waited for: else it would take the revision unwatched.</summary>
-    private async Task<IReadOnlyList<string>> NextAsync(OperationRun run, TrialBaseline baseline, IReadOnlySet<string> released)
+    private static void Tell(OperationRun run, IReadOnlySet<string> released, RolloutStep? step)
     {
-        var until = time.GetUtcNow() + ReturnTimeout;
-        while (true)
+        var finding = (step as RolloutStep.Watch)?.Finding?.Text ?? (step as RolloutStep.RollBack)?.Harm;
+        foreach (var node in step is null ? [] : released.Where(n => finding is not null || StateOf(n) != OperationState.Done))
         {
-            var picture = Picture(run);
-            var next = TrialWaves.Next(picture, released);
-            var away = picture.Nodes.Where(n => baseline.Peers.ContainsKey(n.Name) && !released.Contains(n.Name)).Select(n => n.Name).ToList();
-            if (next.Count > 0 || away.Count == 0 || time.GetUtcNow() > until)
-                return next;
-            foreach (var node in away)
-                run.Step(node, OperationState.Waiting, $"disconnected; gets the revision when it reconnects");
-            await run.PauseAsync(LookEvery);
-        }
-    }
-
-    /// <summary>Until all of them have it and have been well for the whole watch; answers the harm that lasted, or null.</summary>
-    private async Task<Sentence?> WatchAsync(OperationRun run, TrialBaseline baseline, IReadOnlySet<string> released)
-    {
-        var started = time.GetUtcNow();
-        var (wellSince, harmedSince) = ((DateTimeOffset?)null, (DateTimeOffset?)null);
-        while (true)
-        {
-            var now = time.GetUtcNow();
-            var picture = Picture(run);
-            var without = TrialJudge.Without(baseline, picture, released);
-            var harm = TrialJudge.Harm(baseline, picture, released, now);
-            Tell(run, released, without, harm);
-            harmedSince = harm is null ? null : harmedSince ?? now;
-            wellSince = harm is null && without.Count == 0 ? wellSince ?? now : null;
-            if (now - harmedSince >= baseline.Watch)
-                return harm;
-            if (without.Count > 0 && now - started >= TakeTimeout)
-                return $"{string.Join(", ", without)} did not accept it within {TakeTimeout.TotalSeconds:0} s";
-            if (wellSince is { } since && now - since >= baseline.Watch && TrialJudge.AllHeardSince(baseline, picture, released, since + baseline.Watch))
-                break;
-            await run.PauseAsync(LookEvery);
+            if (step is RolloutStep.Release or RolloutStep.Await)
+                run.Step(node, OperationState.Done);
+            else if (finding is null && step is RolloutStep.Watch watch)
+                run.Step(node, OperationState.Running, watch.Without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health");
+            else if (StateOf(node) != OperationState.Done || step is not RolloutStep.Watch { Finding.Kind: FindingKind.Pending })
+                run.Step(node, OperationState.Running, finding);
         }
 
-        foreach (var node in released)
-            run.Step(node, OperationState.Done);
-        return null;
-    }
+        foreach (var node in (step as RolloutStep.Await)?.Away ?? [])
+            run.Step(node, OperationState.Waiting, $"disconnected; gets the revision when it reconnects");
 
-    private static void Tell(OperationRun run, IReadOnlySet<string> released, IReadOnlyList<string> without, Sentence? harm)
-    {
-        foreach (var node in released.Where(n => harm is not null || run.Now.Steps.FirstOrDefault(s => s.Name == n)?.State != OperationState.Done))
-            run.Step(node, OperationState.Running, harm
-                ?? (without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health"));
+        OperationState? StateOf(string node) => run.Now.Steps.FirstOrDefault(s => s.Name == node)?.State;
     }
 
     /// <summary>Commits what was before as a new revision, for everybody at once. As long as the database is away it is tried again.</summary>

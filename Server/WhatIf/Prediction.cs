@@ -14,6 +14,9 @@ public sealed class Prediction
 {
     private const int MostEvents = 500;
 
+    /// <summary>How far ahead a change is followed at least: a failback may wait for some seconds.</summary>
+    private const int ChangeSeconds = 30;
+
     /// <summary>An agent takes a ping group for lost after three rounds without an answer.</summary>
     private static readonly TimeSpan PingLostAfter = TimeSpan.FromSeconds(3);
 
@@ -38,7 +41,7 @@ public sealed class Prediction
 
         (_status, _topology) = (status, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
-        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))]);
+        _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))], new(status, topology));
         _cutsNow = CutsNow();
         TellPings(topology, []);
         _cluster.Settle();
@@ -52,18 +55,34 @@ public sealed class Prediction
         TellConditions(topology);
         _cluster.Follow(topology);
         foreach (var node in _cluster.Nodes)
+        {
+            // An owner goes on standby only now, because it keeps its groups while they are unmanaged or it is in maintenance.
+            node.Take(new StandbyChanged(ReportOf(node.Name)?.Membership.Standby == true, By: ""));
             node.Take(new FailuresKnown(ReportOf(node.Name)?.Groups ?? []));
+        }
+
         _cluster.Settle();
         PutBack();
     }
 
     /// <summary>What would happen. To be asked once.</summary>
     /// <param name="draft">The topology that takes the place of the newest; null: none.</param>
-    public WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft)
+    public WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft) =>
+        Answer(question, draft, action: null, new KnownHosts(_status, _topology), toTheEnd: false);
+
+    /// <summary>What a change or an operator's action would do, until the cluster has come to rest. To be asked once.</summary>
+    internal ChangeOutcome Change(ClusterTopology? draft, OperationRequest? action, KnownHosts hosts) =>
+        new(Answer(new WhatIfQuestion { Seconds = ChangeSeconds }, draft, action, hosts, toTheEnd: true), _cluster.Serving,
+            _cluster.IsWhole);
+
+    private WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft, OperationRequest? action, KnownHosts hosts, bool toTheEnd)
     {
         ArgumentNullException.ThrowIfNull(question);
-        _cluster.Begin();
-        foreach (var cut in question.Cuts)
+        _cluster.Begin(hosts);
+        if (action is not null)
+            Act(action);
+        var lostPaths = hosts.Isolated.SelectMany(node => _cluster.Nodes.Select(peer => new LinkCut(node, peer.Name)));
+        foreach (var cut in question.Cuts.Concat(lostPaths))
             _cluster.Cut(cut);
         foreach (var lost in question.NodesLost)
             _cluster[lost]?.PowerOff();
@@ -79,6 +98,8 @@ public sealed class Prediction
         if (question.PingsLost.Count > 0)
             _cluster.Time.After(PingLostAfter, () => TellPings(draft ?? _topology, question.PingsLost));
         _cluster.Run(TimeSpan.FromSeconds(question.Seconds));
+        if (toTheEnd)
+            _cluster.Finish();
         if (!_cluster.IsWhole)
             _notes.Add($"The cluster is large: the prediction ends early, {(_cluster.Told is [.., var last] ? last.AtMs : 0) / 1000:0} s ahead.");
         if (_cluster.Told.Any(told => told.Kind == EventKind.NodeFenced))
@@ -123,6 +144,30 @@ public sealed class Prediction
         _cluster.Recover();
         return new(before, Runners(), _cluster.Reports(), _cluster.IsWhole, _cluster.Time.Steps);
     }
+
+    /// <summary>The actions that agents carry out. The others change the topology.</summary>
+    private void Act(OperationRequest action)
+    {
+        var (group, target) = (action.Group ?? "", action.Target ?? action.Node ?? "");
+        switch (action.Kind)
+        {
+            case OperationKind.Standby or OperationKind.Online:
+                _cluster[action.Node ?? ""]?.Take(new StandbyChanged(action.Kind == OperationKind.Standby, By: ""));
+                break;
+            case OperationKind.Move:
+                Move(group, action.Target);
+                break;
+            case OperationKind.Restart:
+                _cluster.Nodes.Where(n => n.Answers(group)).ToList().ForEach(n => n.Take(new RestartRequested(group)));
+                break;
+            case OperationKind.Fence:
+                _cluster.Nodes.Where(n => n.Name != target).ToList().ForEach(n => n.Take(new FenceRequested(target)));
+                break;
+        }
+    }
+
+    private void Move(string group, string? target) => _cluster.Reports().Where(r => r.Membership.Coordinator == r.Node)
+        .Select(r => _cluster[r.Node]!).ToList().ForEach(n => n.Take(new MoveRequested(group, target)));
 
     private ILookup<string, string> Runners() => _topology.Groups
         .SelectMany(g => _cluster.Nodes.Where(n => n.Answers(g.Name)).Select(n => (Group: g.Name, Node: n.Name)))
@@ -171,9 +216,10 @@ public sealed class Prediction
     /// <summary>The topology under which groups start where they really run, and those that run nowhere do not start.</summary>
     private ClusterTopology Pinned() => _topology with
     {
-        Nodes = [.. _topology.Nodes.Select(n => n with { Maintenance = false })],
+        Nodes = [.. _topology.Nodes.Select(n => n with { Maintenance = false, Standby = false })],
         Groups = [.. _topology.Groups.Select(g => g with
         {
+            Resources = Running(g),
             Unmanaged = null,
             Preferences = _owners[g.Name] is { } owner ? [new NodePreference(owner, 1)] : [],
             PreferredOnly = true,
@@ -182,15 +228,21 @@ public sealed class Prediction
         })],
     };
 
-    /// <summary>Where an operator has moved a group away from where the rules would have it, it is moved again.</summary>
+    private IReadOnlyList<Resource> Running(Group group) => _owners[group.Name] is { } owner && ReportOf(owner) is { } report
+        ? RunningResources.Of(group, report.Groups.First(g => g.Group == group.Name))
+        : group.Resources;
+
+    /// <summary>A group that runs elsewhere than the rules would have it is moved there, and each pin is set again.</summary>
     private void PutBack()
     {
         var elsewhere = _owners.Where(o => o.Value is not null && _cluster.OwnerOf(o.Key) != o.Value).ToList();
-        if (elsewhere.Count == 0)
-            return;
-        foreach (var (group, owner) in elsewhere)
-            _cluster.Reports().Where(r => r.Membership.Coordinator == r.Node).Select(r => _cluster[r.Node]!).ToList().ForEach(n => n.Take(new MoveRequested(group, owner)));
-        _cluster.Settle();
+        var pinned = ClusterView.Of(_status).Groups.Where(group => group.PinnedTo is not null).ToList();
+        elsewhere.ForEach(o => Move(o.Key, o.Value));
+        if (elsewhere.Count > 0)
+            _cluster.Settle();
+        pinned.ForEach(group => Move(group.Name, group.PinnedTo));
+        if (pinned.Count > 0)
+            _cluster.Settle();
         foreach (var (group, owner) in elsewhere.Where(e => _cluster.OwnerOf(e.Key) != e.Value))
             _notes.Add(_cluster.OwnerOf(group) is { } other
                 ? (Sentence)$"{group} runs on {owner}, but the placement rules put it on {other}. The prediction starts from that placement."
@@ -199,8 +251,11 @@ public sealed class Prediction
 
     private NodeReport? ReportOf(string node) => ClusterView.Of(_status).ReportOf(node);
 
+    /// <summary>A group that is starting its last resources serves already with its first.</summary>
     private string? RunnerOf(string group) =>
-        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name)?.Runs(group) == true)?.Name;
+        _topology.Nodes.FirstOrDefault(n => ReportOf(n.Name)?.Runs(group) == true)?.Name
+        ?? (ClusterView.Of(_status).Group(group)?.Foremost is (var node, { State: GroupState.Starting })
+            && _topology.Nodes.Any(n => n.Name == node) ? node : null);
 
     /// <summary>It reports, or others hear it. Where nobody reports, every node is taken to be on.</summary>
     private bool IsOn(Node node)

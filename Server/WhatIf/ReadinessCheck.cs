@@ -63,6 +63,11 @@ public sealed class ReadinessCheck
             done += LosePath(path, cancellationToken) ? 1 : 0;
         foreach (var host in LastServers.Of(_status, _topology).GroupBy(s => s.Node, s => s.Service, StringComparer.Ordinal))
             _risks.Add(ReadinessRisks.OfLastServer(host.Key, [.. host]));
+        _risks.AddRange(from declared in _groups
+                        let node = view.Group(declared.Name)?.PinnedTo
+                        where node is not null && node == view.OwnerOf(declared.Name)
+                        from condition in (declared.Conditions ?? []).Where(c => c.Weight != 0).Take(1)
+                        select ReadinessRisks.OfPin(declared.Name, node, condition.Name));
         List<string> stopped =
             [.. _groups.Where(g => g.Unmanaged != true && (isStopped(g) || _runners?.Contains(g.Name) == false)).Select(g => g.Name)];
         var word = _risks.Count > 0 ? FailoverReadiness.AtRisk

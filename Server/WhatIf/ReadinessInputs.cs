@@ -15,6 +15,8 @@ public static class ReadinessInputs
         hash.Add((status.Cluster.Revision, status.RevisionHash));
         foreach (var report in ClusterView.Of(status).Reports)
             Add(ref hash, report);
+        foreach (var group in ClusterView.Of(status).Groups)
+            hash.Add(group.PinnedTo, StringComparer.Ordinal);
         foreach (var last in LastServers.Of(status, topology))
             hash.Add(last);
         return hash.ToHashCode();

@@ -25,6 +25,12 @@ internal static class ReadinessRisks
         Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
         Sentence.Text($"Add a real server on another machine, or bring back one that is down or drained."));
 
+    /// <summary>A pin ends with the loss of its node, but it overrides the weights of conditions.</summary>
+    public static ReadinessRisk OfPin(string group, string node, string condition) => new(
+        ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], "pinned",
+        Sentence.Text($"If condition {condition} fails on {node}, {group} would stay there, because a move has pinned it."),
+        Sentence.Text($"Release the group to let the cluster place it again."));
+
     private static string Names(IReadOnlyList<string> names) =>
         string.Join(", ", names.Take(MostNamed)) + (names.Count > MostNamed ? ", …" : "");
 }

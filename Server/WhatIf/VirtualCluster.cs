@@ -22,11 +22,12 @@ internal sealed class VirtualCluster
     private long _revision = 1;
     private long? _start;
     private int _fencing;
+    private int _working;
 
     /// <param name="nodes">Each with its last report if there is one.</param>
-    public VirtualCluster(ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes)
+    public VirtualCluster(ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes, KnownHosts hosts)
     {
-        _topology = topology;
+        (_topology, Serving, Hosts) = (topology, new(Time), hosts);
         _brokenDevices = [.. nodes.SelectMany(n => (n.Report?.FenceDevices ?? []).Where(f => !f.Ok).Select(f => (n.Name, f.Device)))];
         _longestWatchdogMs = nodes.Max(n => n.Report?.WatchdogMs) ?? 0;
         Nodes = [.. nodes.Select((node, index) => new VirtualNode(this, new NodeStart
@@ -37,7 +38,7 @@ internal sealed class VirtualCluster
             Revision = 1,
             RevisionHash = 1,
             Persisted = new StatePersisted(0, TimeSpan.Zero),
-            Standby = node.Report?.Membership.Standby ?? false,
+            Standby = node.Report is { Membership.Standby: true } report && report.Groups.All(group => group.State.IsIdle()),
             Watchdog = TimeSpan.FromMilliseconds(node.Report?.WatchdogMs ?? 0),
         }))];
     }
@@ -45,6 +46,10 @@ internal sealed class VirtualCluster
     public VirtualTime Time { get; } = new();
 
     public IReadOnlyList<VirtualNode> Nodes { get; }
+
+    public ServingLog Serving { get; }
+
+    public KnownHosts Hosts { get; private set; }
 
     /// <value>False: the prediction was given up because it cost too much.</value>
     public bool IsWhole { get; private set; } = true;
@@ -58,9 +63,10 @@ internal sealed class VirtualCluster
     public string? OwnerOf(string group) => Nodes.FirstOrDefault(n => n.Answers(group))?.Name;
 
     /// <summary>From here on events are told, and gaps counted.</summary>
-    public void Begin()
+    public void Begin(KnownHosts hosts)
     {
-        _start = Time.Now;
+        (_start, Hosts) = (Time.Now, hosts);
+        Serving.Begin();
         _answering.Clear();
         foreach (var group in _topology.Groups)
             _answering[group.Name] = (OwnerOf(group.Name) is not null, Time.Now, 0);
@@ -89,6 +95,31 @@ internal sealed class VirtualCluster
     }
 
     public void Run(TimeSpan time) => IsWhole = IsWhole && Time.Run(time, MostSteps);
+
+    /// <summary>A program starts or stops. Before <see cref="Begin"/> that takes no time.</summary>
+    public void Work(TimeSpan takes, Action ended)
+    {
+        if (takes == TimeSpan.Zero || _start is null)
+        {
+            ended();
+            return;
+        }
+
+        _working++;
+        Time.After(takes, () =>
+        {
+            _working--;
+            ended();
+        });
+    }
+
+    /// <summary>Until slow starts and stops have ended. A start that fails for ever is retried for ever, so there is a bound.</summary>
+    public void Finish()
+    {
+        var end = Time.Now + TimeSpan.TicksPerHour / 4;
+        while (IsWhole && Time.Now < end && (_working > 0 || IsChanging()))
+            Run(TimeSpan.FromSeconds(1));
+    }
 
     /// <summary>Until views are agreed on and nothing is being moved, within bounds.</summary>
     public void Settle()
@@ -134,7 +165,7 @@ internal sealed class VirtualCluster
             _fencing--;
             if (by.IsOn && delayMs is not null)
                 this[node]?.PowerOff();
-            by.Take(delayMs is null ? new FenceFailed(node, Sentence.Text($"no fence device can fence {node}")) : new NodeFenced(node));
+            by.Take(delayMs is null ? new FenceFailed(node, $"no fence device can fence {node}") : new NodeFenced(node));
         });
     }
 
@@ -150,6 +181,8 @@ internal sealed class VirtualCluster
             return;
         _answering[group] = (!seen.Answers, Time.Now, seen.Silent + (seen.Answers ? 0 : Time.Now - seen.Since));
     }
+
+    private bool IsChanging() => Reports().Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping));
 
     private bool IsQuiet(Func<PlacementReport, bool> isStuck) => Reports().All(r =>
         (r.Membership.ViewInstalled || !r.Membership.Quorate)

@@ -1,8 +1,10 @@
+using System.Net;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
 
@@ -40,6 +42,7 @@ internal sealed class VirtualNode : IdealHost
     public void PowerOff()
     {
         IsOn = false;
+        _cluster.Serving.EndAll(Name);
         foreach (var group in _groups.Keys.ToList())
             Set(group, GroupState.Stopped);
     }
@@ -79,6 +82,33 @@ internal sealed class VirtualNode : IdealHost
 
     public override void Handle(HandoverDone effect) => PowerOff();
 
+    public override void Handle(MigrateGroup effect)
+    {
+        _cluster.Serving.Migrates(effect.Group);
+        base.Handle(effect);
+    }
+
+    protected override void Start(Resource resource, Action<Sentence?> done) => _cluster.Work(_cluster.Hosts.StartOf(Name, resource), () =>
+    {
+        var isMissing = _cluster.Hosts.Lacks(Name, resource);
+        _cluster.Serving.Set(Served.Resource(resource.Name), Name, IsOn && !isMissing);
+        done(isMissing ? Sentence.Verbatim("missing") : null);
+    });
+
+    protected override void Stop(Resource resource, Action<Sentence?> done)
+    {
+        _cluster.Serving.Set(Served.Resource(resource.Name), Name, serves: false);
+        _cluster.Work(_cluster.Hosts.StopOf(Name, resource), () => done(null));
+    }
+
+    protected override bool Lacks(IpResource vip) => _cluster.Hosts.Lacks(Name, vip);
+
+    protected override void Serve(IEnumerable<IPAddress> vips, bool serves)
+    {
+        foreach (var vip in vips)
+            _cluster.Serving.Set(Served.Vip(vip), Name, serves && IsOn);
+    }
+
     protected override void Later(Action action) => _cluster.Time.After(Moment, action);
 
     private void Arm()
@@ -91,6 +121,7 @@ internal sealed class VirtualNode : IdealHost
     private void Set(string group, GroupState state)
     {
         _groups[group] = state;
+        _cluster.Serving.Set(Served.Group(group), Name, state == GroupState.Started);
         _cluster.Moved(group);
     }
 }

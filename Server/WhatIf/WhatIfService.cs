@@ -40,13 +40,19 @@ public sealed class WhatIfService(LiveClusters live) : IDisposable
     }
 
     /// <summary>Makes a prediction from how the cluster stands now.</summary>
-    public async Task<T> PredictAsync<T>(LiveCluster cluster, Func<Prediction, T> ask, CancellationToken cancellationToken)
+    public Task<T> PredictAsync<T>(LiveCluster cluster, Func<Prediction, T> ask, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
+        return AloneAsync(() => ask(new Prediction(cluster.Snapshots.Now, cluster.Head.Topology)), cancellationToken);
+    }
+
+    /// <summary>Runs work that makes predictions, while no other does.</summary>
+    internal async Task<T> AloneAsync<T>(Func<T> work, CancellationToken cancellationToken)
+    {
         await _predicting.WaitAsync(cancellationToken);
         try
         {
-            return await Task.Run(() => ask(new Prediction(cluster.Snapshots.Now, cluster.Head.Topology)), cancellationToken);
+            return await Task.Run(work, cancellationToken);
         }
         finally
         {

@@ -106,7 +106,7 @@ public sealed class EditingPageTests : Circuit
         page.Find("header button").Click();
         Assert.Contains("new revision after 12", page.FindAll("dialog")[^1].TextContent);
         page.Find("dialog button.primary").Click();
-        Assert.Equal(["rollback web-pair 11"], Portal.Calls);
+        Assert.Equal(["stage rollback web-pair 11 \"12\" "], Portal.Calls);
         Assert.EndsWith("/clusters/web-pair/revisions/13", Services.GetRequiredService<NavigationManager>().Uri);
     }
 

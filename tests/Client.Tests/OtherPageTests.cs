@@ -26,7 +26,7 @@ public sealed class OtherPageTests : Circuit
     {
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "lvs-master"));
         page.Find("header button").Click();
-        Assert.Contains("192.168.2.254 moves away from lvs-master", page.Find("dialog").TextContent);
+        Assert.Contains("lvs-master gives up 192.168.2.254", page.Find("dialog").TextContent);
         page.Find("dialog button.primary").Click();
         Assert.Equal(["start standby web-pair lvs-master"], Portal.Calls);
     }

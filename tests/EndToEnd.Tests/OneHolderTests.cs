@@ -50,7 +50,7 @@ public sealed class OneHolderTests(Demonstration demonstration)
     public async Task A_killed_agent_comes_back_and_two_nodes_never_answer_ARP()
     {
         await demonstration.ServedByAsync(Lab.Master);
-        var before = await IncarnationAsync();
+        var before = await Demonstration.UntilAsync(IncarnationAsync, now => now.Length > 0, "the portal shows the group as started");
         using var neighbour = demonstration.Lab.Probe("gateway", "watch-arp", "192.168.2.254");
         await neighbour.BeginAsync(CancellationToken.None);
 

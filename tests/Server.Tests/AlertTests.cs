@@ -66,7 +66,8 @@ public sealed class AlertTests(PortalFixture portal)
             Assert.Equal(2, await agent.EventsAsync(events));
         }
 
-        await receiver.ToldAsync("web1: ");
+        foreach (var (node, _, _) in nodes)
+            await receiver.ToldAsync(node + ": ");
         Assert.Equal(nodes.Length, receiver.Lines.Count(line => line.Contains("fresh", StringComparison.Ordinal)));
         Assert.DoesNotContain(receiver.Lines, line => line.Contains("stale", StringComparison.Ordinal));
 

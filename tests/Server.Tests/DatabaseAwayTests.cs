@@ -55,7 +55,7 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
         await portal.UntilAsync(topology.Name, s => s.Nodes[0].Report is not null);
         using var admin = portal.Admin();
         using var request = new HttpRequestMessage(HttpMethod.Put, $"/api/v1/clusters/{topology.Name}/topology?trial=true");
-        request.Content = PortalFixture.Json(topology with { Description = "new" });
+        request.Content = PortalFixture.Json(topology with { Timing = topology.Timing with { InitdeadMs = 2_000 } });
         request.Headers.TryAddWithoutValidation("If-Match", etag);
         var operation = (await (await admin.SendAsync(request)).Content.ReadFromJsonAsync<ClusterOperation>())!;
         await portal.UntilAsync(topology.Name, s => s.Nodes[0].Report!.RevisionNumber == 2);

@@ -21,12 +21,14 @@ public sealed class LargeReportTests(PortalFixture portal)
         var cluster = Samples.Name();
         await portal.CreateAsync(Samples.Topology(cluster));
         await using var agent = await TestAgent.ConnectAsync(portal, cluster, "lb1");
-        var whole = Report(Enumerable.Range(0, services), servers: servers);
+        var whole = Report(Enumerable.Range(0, services), servers: servers) with { ResourceTimes = [new("app", "web", 1_200, null)] };
         var (rows, report) = _splitter.Split(whole, TimeSpan.Zero);
         foreach (var some in rows)
             await agent.Hub.InvokeAsync(nameof(IAgentHub.Rows), some);
         await agent.ReportAsync(report);
-        Assert.Equal(Lines(whole), Lines((await portal.UntilAsync(cluster, s => s.Nodes[0].Report is not null)).Nodes[0].Report!));
+        var arrived = (await portal.UntilAsync(cluster, s => s.Nodes[0].Report is not null)).Nodes[0].Report!;
+        Assert.Equal(Lines(whole), Lines(arrived));
+        Assert.Equal(whole.ResourceTimes, arrived.ResourceTimes);
     }
 
     [Fact]

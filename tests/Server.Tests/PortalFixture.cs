@@ -67,6 +67,7 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
             await StartDatabaseAsync();
         UseKestrel(0);
         StartServer();
+        await Wait.UntilAsync(() => !Services.GetRequiredService<Database>().Away, "the portal has read its database and listens to it");
         if (_first is not null)
         {
             _token = _first._token;
@@ -83,7 +84,11 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>As an admin, by the token of the bootstrap file.</summary>
     public HttpClient Admin() => With(_token);
 
-    public HttpClient Anonymous() => new(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = Address, Timeout = TimeSpan.FromSeconds(100) };
+    public HttpClient Anonymous() => new(new SocketsHttpHandler { AllowAutoRedirect = false, Expect100ContinueTimeout = Wait.Patience })
+    {
+        BaseAddress = Address,
+        Timeout = TimeSpan.FromSeconds(100),
+    };
 
     public HttpClient With(string token)
     {
@@ -184,6 +189,7 @@ public sealed class PortalFixture : WebApplicationFactory<AgentHub>, IAsyncLifet
     /// <summary>The first snapshot, from now on, of which this is true.</summary>
     public async Task<ClusterStatus> UntilAsync(string cluster, Func<ClusterStatus, bool> isSo)
     {
+        await Wait.UntilAsync(() => Live.Find(cluster) is not null, $"the portal knows {cluster}"); // another replica may have created it
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(90));
         var feed = Live.Find(cluster)!.Snapshots.Watch();
         if (isSo(feed.Now))

@@ -1,8 +1,10 @@
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Server.Agents;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.SignalR.Client;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Server.Tests;
@@ -54,6 +56,9 @@ public sealed class TestAgent : IAsyncDisposable
         var signIn = new PortalSignIn(address, identity.AgentId, key);
         var agent = new TestAgent(key, identity, PortalConnection.Create(address, signIn.TokenAsync, NullLoggerFactory.Instance));
         await agent.Hub.StartAsync();
+        // The handshake ends before the hub admits the connection.
+        var connections = portal.Services.GetRequiredService<AgentConnections>();
+        await Wait.UntilAsync(() => connections.Of(identity.AgentId) is not null || agent.Closed.Task.IsCompleted, $"{node} is admitted");
         return agent;
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -15,11 +16,12 @@ internal static class ActionCommands
 
     public static IEnumerable<Command> All() =>
     [
-        Action(OperationKind.Standby, "Move everything off a node. It stays a member and keeps its vote.", Node),
+        Action(OperationKind.Standby, "Move everything off a node, and wait until it serves elsewhere. The node keeps its vote.", Node),
         Action(OperationKind.Online, "End a node's standby.", Node),
         Action(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
         Action(OperationKind.EndMaintenance, "End a node's maintenance.", Node),
-        Action(OperationKind.Move, "Move a group to a node.", Group, Target.Optional("The target node. Default: undo an earlier move.")),
+        Action(OperationKind.Move, "Move a group to a node, and pin it there unless that is its preferred node.",
+            Group, Target.Optional("The target node. Without one, the pin of an earlier move is released.")),
         Action(OperationKind.Restart, "Stop and start a group where it runs.", Group),
         Action(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
@@ -49,13 +51,18 @@ internal static class ActionCommands
                 command.Add(field.AsArgument());
         }
 
+        if (OperationRequest.HasPlan(kind))
+            Array.ForEach<Option>([Consent.DryRunOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption], command.Add);
         return Session.Run(command, async session =>
         {
             var body = new JsonObject { ["why"] = session.Args.GetValue(Session.ReasonOption) ?? "" };
             foreach (var field in fields)
                 body[field.Member] = session.Args.GetValue<string?>(field.Name);
             var cluster = await session.ClusterAsync();
-            await Operations.FollowAsync(session, cluster, await session.Portal.PostAsync($"{cluster}/actions/{kind}", body));
+            if (OperationRequest.HasPlan(kind) && !await ActionForecast.ClearAsync(session, cluster, kind, body))
+                return;
+            var query = PortalRequest.Query(Consent.Parameter(session));
+            await Operations.FollowAsync(session, cluster, await session.Portal.PostAsync($"{cluster}/actions/{kind}{query}", body));
         });
     }
 

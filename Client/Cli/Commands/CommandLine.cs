@@ -39,7 +39,7 @@ internal static class CommandLine
         [
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
             ImportCommand.Build(), CollectCommand.Build(),
-            ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), TopologyCommands.Rollback(),
+            ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), RollbackCommand.Build(),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),
             AccessCommands.Create(), AccessCommands.Delete(),
         ];

@@ -4,6 +4,7 @@ using ClusterPortal.Client.Cli.Errors;
 using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -27,11 +28,13 @@ internal static class ExportCommand
         {
             var chosen = session.Args.GetValue(format) ?? (session.Printer.IsJson ? "json" : "yaml");
             // YAML is written here, where control characters are escaped without changing the document.
-            var path = $"{await session.ClusterAsync()}/export/{(chosen == "yaml" ? "json" : chosen)}";
+            var cluster = await session.ClusterAsync();
+            var path = $"{cluster}/export/{(chosen == "yaml" ? "json" : chosen)}";
+            var stamp = chosen is "yaml" or "json" ? await StampAsync(session, cluster, session.Args.GetValue(revision), chosen) : null;
             var query = PortalRequest.Query(("revision", session.Args.GetValue(revision)));
             var answer = (await session.Portal.GetAsync(path + query)).AsArray();
             var files = answer.Select(file => chosen == "yaml"
-                ? (Name: "topology.yaml", Lines: YamlText.Lines(JsonNode.Parse($"{file?["text"]}")))
+                ? (Name: "topology.yaml", Lines: Yaml($"{file?["text"]}", stamp))
                 : (Name: Path.GetFileName($"{file?["name"]}"), Lines: $"{file?["text"]}".TrimEnd('\n').Split('\n'))).ToList();
             foreach (var lost in answer.SelectMany(file => file?["unsaid"]?.AsArray() ?? []))
                 Terminal.Note($"Not exported: {lost}");
@@ -44,6 +47,20 @@ internal static class ExportCommand
                     files.SelectMany(f => files.Count > 1 ? f.Lines.Prepend($"# ==> {f.Name} <==") : f.Lines));
         });
     }
+
+    /// <summary>Asked before the export, so that a change in between counts as a later one.</summary>
+    private static async Task<ExportStamp?> StampAsync(Session session, string cluster, int? revision, string format)
+    {
+        var current = await session.Portal.SendAsync(new(HttpMethod.Get, cluster));
+        var stamp = revision is null ? ExportStamp.Parse(current.ETag)
+            : await LaterChanges.TryStampOfAsync(session, cluster, revision.Value);
+        if (format == "json")
+            Session.BasesOf(current).ExportedAsJson(stamp);
+        return stamp;
+    }
+
+    private static IEnumerable<string> Yaml(string json, ExportStamp? stamp) =>
+        stamp is null ? YamlText.Lines(JsonNode.Parse(json)) : YamlText.Lines(JsonNode.Parse(json)).Prepend(stamp.Comment);
 
     private static void Write(Session session, List<(string Path, IEnumerable<string> Lines)> files)
     {

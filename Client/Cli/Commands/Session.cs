@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 
@@ -35,6 +36,11 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
         HelpName = "text",
     };
 
+    public static readonly Option<bool> AllWarningsOption = new("--all-warnings")
+    {
+        Description = "Also show the warnings and risks that the cluster has already.",
+    };
+
     private PortalClient? _portal;
 
     public ParseResult Args => parsed;
@@ -48,6 +54,11 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
     /// <value>Null: the user has named none.</value>
     public string? NamedCluster =>
         parsed.GetValue(ClusterArgument) ?? parsed.GetValue(ClusterOption) ?? Login.Variable("CLUSTERPORTAL_CLUSTER");
+
+    public bool ShowsAllWarnings => parsed.GetValue(AllWarningsOption);
+
+    /// <param name="cluster">The portal's description of the cluster.</param>
+    public static FileBases BasesOf(PortalAnswer cluster) => new(Login.FilePath + ".revisions", $"{cluster.Json["id"]}");
 
     public static string PathOf(string cluster) => "clusters/" + PortalRequest.Segment(cluster);
 

@@ -5,80 +5,117 @@ using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Cli.Views;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
-/// <summary>plan, apply and rollback.</summary>
+/// <summary>plan and apply.</summary>
 internal static class TopologyCommands
 {
+    public static readonly Option<bool> TrialOption = new("--trial")
+    {
+        Description = "Roll the change out node by node, and roll it back if it causes a failure.",
+    };
+
     private static readonly Option<string> FileOption = new("--file", "-f")
     {
         Description = "The topology, in YAML or JSON; - is standard input.",
         Required = true,
     };
 
-    public static Command Plan() =>
-        Session.Run(new Command("plan", "Validate a topology file and show what apply would change.") { FileOption }, async session =>
-        {
-            var change = await PrepareAsync(session);
-            session.Printer.Print(change.Json, () => change.Plan.Changes.Count == 0 ? [$"No changes: {change.Cluster} matches the file."]
-                : PlanView.Lines(change.Plan).Prepend($"apply would {(change.Current is null ? "create" : "change")} {change.Cluster}:"));
-        });
-
-    public static Command Apply()
+    public static Command Plan()
     {
-        var trial = new Option<bool>("--trial") { Description = "Roll the change out node by node, and roll it back if it causes a failure." };
-        var command = new Command("apply", "Create or change a cluster from a topology file. An unchanged file changes nothing.")
+        var command = new Command("plan", "Validate a topology file and show what apply would stop, restart, move and change.")
         {
-            FileOption, trial, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,
+            FileOption, Consent.AllowOption, Session.AllWarningsOption,
         };
         return Session.Run(command, async session =>
         {
             var change = await PrepareAsync(session);
-            if (change.Current is { } same && change.Plan.Changes.Count == 0)
+            Show(session, change.Forecast, $"No changes: {change.Cluster} matches the file.",
+                $"apply would {(change.Current is null ? "create" : "change")} {change.Cluster}:", change.File);
+        });
+    }
+
+    public static Command Apply()
+    {
+        var command = new Command("apply", "Create or change a cluster from a topology file. An unchanged file changes nothing.")
+        {
+            FileOption, TrialOption, Session.ReasonOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption,
+            Operations.NoWaitOption, Operations.TimeoutOption,
+        };
+        return Session.Run(command, async session =>
+        {
+            var change = await PrepareAsync(session);
+            if (change.Current is { } current && change.Forecast.Plan.Changes.Count > 0)
             {
-                Report(session, change.Cluster, "unchanged", same.Json["revision"]);
+                await ChangeAsync(session, change, current);
                 return;
             }
 
-            var (path, isTrial) = (Session.PathOf(change.Cluster), session.Args.GetValue(trial));
-            var target = change.Current is null ? new PortalRequest(HttpMethod.Post, "clusters")
-                : new PortalRequest(HttpMethod.Put, $"{path}/topology{(isTrial ? "?trial=true" : "")}");
-            var saved = await session.Portal.SendAsync(target with
-            {
-                File = change.File,
-                Headers = [("If-Match", change.Current?.ETag), ("X-Change-Reason", session.Args.GetValue(Session.ReasonOption))],
-            });
-            if (change.Current is not null && session.Printer.IsTable)
-                Terminal.Lines(PlanView.Lines(change.Plan));
-            if (change.Current is null)
-                Report(session, change.Cluster, "created", saved.Json["revision"]);
-            else if (isTrial)
-                await Operations.FollowAsync(session, path, saved.Json);
-            else
-                Report(session, change.Cluster, "changed", saved.Json["number"]);
+            Warn(session, change.Forecast, change.File);
+            var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
+            Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
+            Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
         });
     }
 
-    public static Command Rollback()
+    /// <summary>Prints a plan that is not carried out.</summary>
+    public static void Show(Session session, Forecast forecast, string unchanged, string? heading = null, TopologyFile? file = null)
     {
-        var revision = new Argument<long>("revision") { Description = "The revision to restore; \"get revisions\" lists them." };
-        return Session.Run(new Command("rollback", "Restore an earlier topology as a new revision.") { revision }, async session =>
-        {
-            var path = await session.ClusterAsync();
-            var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
-            var saved = await session.Portal.SendAsync(new(HttpMethod.Post, $"{path}/revisions/{session.Args.GetValue(revision)}/rollback")
-            {
-                Headers = [("If-Match", current.ETag)],
-            });
-            Report(session, $"{current.Json["name"]}", saved.ETag == current.ETag ? "unchanged" : "changed", saved.Json["number"]);
-        });
+        session.Printer.Print(forecast.Json, () => forecast.Plan.Changes.Count == 0 ? [unchanged]
+            : [.. heading is null ? Array.Empty<string>() : [heading], .. PlanView.Lines(forecast, session.ShowsAllWarnings)]);
+        if (!session.Printer.IsTable)
+            Consent.PrintObjections(forecast);
+        Warn(session, forecast, file);
+        Consent.Check(session, forecast);
     }
 
-    private static void Report(Session session, string cluster, string result, JsonNode? revision) => session.Printer.Print(
+    /// <summary>Prints the plan of a change before it is made, with its impacts last and next to the question.</summary>
+    /// <param name="print">Standard error for a command whose standard output was released as one line.</param>
+    public static Task AnnounceAsync(Session session, Forecast forecast, Action<string> print, TopologyFile? file = null)
+    {
+        foreach (var line in session.Printer.IsTable ? PlanView.Details(forecast.Plan, session.ShowsAllWarnings) : [])
+            print(line);
+        Warn(session, forecast, file);
+        return Consent.ObtainAsync(session, forecast);
+    }
+
+    public static void Report(Session session, string cluster, string result, JsonNode? revision) => session.Printer.Print(
         new JsonObject { ["cluster"] = cluster, ["result"] = result, ["revision"] = revision?.DeepClone() },
         () => [$"Cluster {cluster} {result}: revision {revision}."]);
+
+    private static async Task ChangeAsync(Session session, Change change, PortalAnswer current)
+    {
+        await AnnounceAsync(session, change.Forecast, Terminal.Line, change.File);
+        var (path, isTrial) = (Session.PathOf(change.Cluster), session.Args.GetValue(TrialOption));
+        var query = PortalRequest.Query(("trial", isTrial ? "true" : null), Consent.Parameter(session));
+        var saved = await session.Portal.SendAsync(Save(session, change, HttpMethod.Put, $"{path}/topology{query}"));
+        if (isTrial)
+        {
+            // A rollout that is rolled back leaves the file with the base that it had.
+            var stamp = await LaterChanges.TryStampOfAsync(session, path, (long?)saved.Json["revision"] ?? 0);
+            await Operations.FollowAsync(session, path, saved.Json);
+            Session.BasesOf(current).Applied(change.File, stamp);
+            return;
+        }
+
+        Session.BasesOf(current).Applied(change.File, ExportStamp.Parse(saved.ETag));
+        await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, change.Forecast.Plan.Changes);
+        Report(session, change.Cluster, "changed", saved.Json["number"]);
+    }
+
+    private static PortalRequest Save(Session session, Change change, HttpMethod method, string path) => new(method, path)
+    {
+        File = change.File,
+        Headers = [("If-Match", change.Current?.ETag), ("X-Change-Reason", session.Args.GetValue(Session.ReasonOption))],
+    };
+
+    private static void Warn(Session session, Forecast forecast, TopologyFile? file)
+    {
+        foreach (var line in PlanView.Warnings(forecast.Plan, session.ShowsAllWarnings, file is null ? null : file.Describe))
+            Terminal.Note(line);
+    }
 
     /// <summary>Reads the ETag before the plan, so that a change made by someone else in between is never overwritten.</summary>
     private static async Task<Change> PrepareAsync(Session session)
@@ -98,12 +135,22 @@ internal static class TopologyCommands
             File = file,
             Headers = [("If-None-Match", current is null ? "*" : null)],
         });
-        var plan = CliJson.Read<TopologyPlan>(answer.Json);
-        string[] problems = [.. plan.Problems.Select(file.Describe)];
-        if (plan.Problems.Any(problem => problem.Severity == "error"))
-            throw new CliException(ExitCode.Invalid, $"{file.Path} is not a valid topology. Nothing was changed.") { Details = problems };
-        Array.ForEach(problems, Terminal.Note);
-        return new Change(file, cluster, current, answer.Json, plan);
+        var forecast = Forecast.Of(answer.Json);
+        if (forecast.Plan.Problems.Any(problem => problem.Severity == "error"))
+        {
+            throw new CliException(ExitCode.Invalid, $"{file.Path} is not a valid topology. Nothing was changed.")
+            {
+                Details = [.. PlanView.Warnings(forecast.Plan, session.ShowsAllWarnings, file.Describe)],
+            };
+        }
+
+        if (current is not null && Session.BasesOf(current).Of(file) is { } basis)
+        {
+            var (path, newest) = (Session.PathOf(cluster), (long?)current.Json["revision"] ?? 0);
+            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, path, basis, newest, forecast.Plan.Changes) };
+        }
+
+        return new Change(file, cluster, current, forecast);
     }
 
     private static async Task<PortalAnswer?> FindAsync(Session session, string cluster)
@@ -119,5 +166,5 @@ internal static class TopologyCommands
     }
 
     /// <param name="Current">Null: the cluster does not exist yet.</param>
-    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, JsonNode Json, TopologyPlan Plan);
+    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, Forecast Forecast);
 }

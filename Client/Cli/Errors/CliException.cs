@@ -8,6 +8,9 @@ internal sealed class CliException(ExitCode code, string message) : Exception(me
     /// <value>Printed below the message, one per line.</value>
     public IReadOnlyList<string> Details { get; init; } = [];
 
+    /// <value>The HTTP status of the portal's refusal; null for any other failure.</value>
+    public int? Status { get; init; }
+
     /// <value>The portal is down or busy, so the same request may succeed later.</value>
     public bool IsTransient { get; init; }
 }

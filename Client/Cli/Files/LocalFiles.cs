@@ -33,6 +33,23 @@ internal static class LocalFiles
         }
     }
 
+    /// <summary>Replaces a file in one step with one that only its owner can read.</summary>
+    public static void ReplacePrivate(string path, string text)
+    {
+        var temporary = $"{path}.{Path.GetRandomFileName()}";
+        var file = CreatePrivate(temporary);
+        try
+        {
+            using (file)
+                file.Write(text);
+            File.Move(temporary, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+    }
+
     /// <summary>Creates a file that only its owner can read. An existing file or link is never written through.</summary>
     public static StreamWriter CreatePrivate(string path)
     {

@@ -19,7 +19,7 @@ internal sealed partial class TopologyFile
 
     private TopologyFile(string path, string text)
     {
-        (Path, Text) = (path, text);
+        (Path, Text, Stamp) = (path, text, ExportStamp.In(text));
         var json = ParseJson(text);
         IsJson = json is not null || path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
         try
@@ -43,6 +43,9 @@ internal sealed partial class TopologyFile
     public string Text { get; }
 
     public bool IsJson { get; }
+
+    /// <value>Null: it is no YAML export, or has lost that comment.</value>
+    public ExportStamp? Stamp { get; }
 
     /// <value>Null: the file names no cluster, or cannot be parsed.</value>
     public string? Name { get; private set; }

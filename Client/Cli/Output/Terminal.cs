@@ -12,6 +12,32 @@ internal static partial class Terminal
     private const int BrokenPipe = 32; // EPIPE
 
     private static readonly Stream Out = OpenOutput();
+    private static readonly TimeSpan LongestQuestion = TimeSpan.FromMinutes(10);
+
+    /// <value>A person can see a question and answer it.</value>
+    public static bool IsInteractive => !Console.IsInputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>Anything but yes is no, and so is silence.</summary>
+    public static async Task<bool> ConfirmAsync(string question, CancellationToken cancel)
+    {
+        await Console.Error.WriteAsync($"{question} [y/N] ");
+        try
+        {
+            var answer = await Task.Run(ReadLine, cancel).WaitAsync(LongestQuestion, cancel);
+            return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+
+        // Console.ReadLine would switch the terminal's echo off, and leave it so if nobody answers.
+        static string? ReadLine()
+        {
+            using var input = new StreamReader(new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0));
+            return input.ReadLine();
+        }
+    }
 
     public static void Line(string text) => Lines([text]);
 

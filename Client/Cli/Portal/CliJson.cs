@@ -13,6 +13,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(ClusterOperation))]
 [JsonSerializable(typeof(ClusterEvent))]
 [JsonSerializable(typeof(TopologyPlan))]
+[JsonSerializable(typeof(TopologyChange))]
 [JsonSerializable(typeof(ImportRequest))]
 [JsonSerializable(typeof(ImportReport))]
 [JsonSerializable(typeof(CollectRequest))]
@@ -31,4 +32,5 @@ internal sealed partial class CliJson : JsonSerializerContext
 
 /// <summary>The members of an RFC 9457 problem that the portal fills in.</summary>
 internal sealed record Problem(
-    string? Title, string? Detail, IReadOnlyList<ValidationProblem>? Errors, IReadOnlyList<TopologyChange>? Changes);
+    string? Title, string? Detail, IReadOnlyList<ValidationProblem>? Errors, IReadOnlyList<TopologyChange>? Changes,
+    IReadOnlyList<Impact>? Impacts);

@@ -48,21 +48,7 @@ internal sealed record Login(string Url, string Token, string? CaFile = null, st
             : throw new CliException(ExitCode.Denied,
                 $"{source} does not hold an API token, which is one word that starts with cp_. Create one in the dashboard under Access.");
 
-    public void Save()
-    {
-        var temporary = $"{FilePath}.{Path.GetRandomFileName()}";
-        var file = LocalFiles.CreatePrivate(temporary);
-        try
-        {
-            using (file)
-                file.WriteLine(JsonSerializer.Serialize(this, CliJson.Default.Login));
-            File.Move(temporary, FilePath, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(temporary);
-        }
-    }
+    public void Save() => LocalFiles.ReplacePrivate(FilePath, JsonSerializer.Serialize(this, CliJson.Default.Login) + "\n");
 
     public override string ToString() => Url;
 

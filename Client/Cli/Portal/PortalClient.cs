@@ -95,7 +95,12 @@ internal sealed class PortalClient : IDisposable
             .Select(e => request.File?.Describe(e) ?? $"{e.Pointer} {e.Message}".TrimStart());
         return new CliException(code, message)
         {
-            Details = [.. errors, .. (problem.Changes ?? []).Select(change => $"{change.Change} {change.Pointer}")],
+            Details =
+            [
+                .. errors, .. (problem.Changes ?? []).Select(change => $"{change.Change} {change.Pointer}"),
+                .. (problem.Impacts ?? []).Select(impact => impact.Message),
+            ],
+            Status = (int)response.StatusCode,
             IsTransient = code == ExitCode.Unreachable || response.StatusCode == HttpStatusCode.InternalServerError,
         };
     }

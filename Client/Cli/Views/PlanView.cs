@@ -1,25 +1,58 @@
+using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Views;
 
-/// <summary>What a change of the topology would do.</summary>
+/// <summary>What a change of the topology or an action would do.</summary>
 internal static class PlanView
 {
-    public static IEnumerable<string> Lines(TopologyPlan plan) =>
+    private const int MostImpacts = 50;
+
+    /// <summary>What clients would notice comes first.</summary>
+    public static IEnumerable<string> Lines(Forecast forecast, bool withStanding) =>
     [
-        .. plan.Changes.Select(Change),
-        .. plan.Moves.Select(move => $"Group {move.Group} moves from {move.From ?? "nowhere"} to {move.To ?? "nowhere"}"
-            + $" ({Wording.Reason(move.Reason)}){(move.GapMs is { } gap ? $", with {gap:0} ms of downtime" : "")}."),
+        .. Impacts(forecast).DefaultIfEmpty(forecast.HasImpacts ? "Nothing stops, restarts or moves." : "No group stops or moves."),
+        .. forecast.Plan.Refusal is { } refusal ? ["The portal would refuse this now: " + refusal] : Array.Empty<string>(),
+        .. forecast.Objections,
+        .. Details(forecast.Plan, withStanding),
+    ];
+
+    public static IEnumerable<string> Impacts(Forecast forecast) =>
+        forecast.HasImpacts ? Messages(forecast.Plan.Impacts).Concat(forecast.Plan.Caveats)
+        : forecast.Plan.Moves.Where(move => move.From is not null).Select(Move);
+
+    public static IEnumerable<string> Messages(IReadOnlyList<Impact> impacts) => impacts.Take(MostImpacts + 1)
+        .Select((impact, i) => i < MostImpacts ? impact.Message : $"{impacts.Count - i} more are affected; a plan in JSON lists all.");
+
+    public static IEnumerable<string> Details(TopologyPlan plan, bool withStanding) =>
+    [
+        .. ChangeView.Lines(plan.Changes),
+        .. plan.Moves.Where(move => move.From is null).Select(Move),
         .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} break ({hurt.Why})."),
         .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
-        .. (plan.Readiness?.Risks ?? []).Select(risk => $"Risk: {risk.Message} {risk.Remedy}"),
+        .. Risks(plan).Where(risk => withStanding || risk.Standing != true)
+            .Select(risk => $"{(risk.Standing == true ? "Standing risk" : "Risk")}: {risk.Message} {risk.Remedy}"),
         .. plan.Notes.Select(note => "Note: " + note),
     ];
 
-    private static string Change(TopologyChange change) => change.Change switch
+    /// <summary>The new warnings, and then the standing ones or their number.</summary>
+    public static IEnumerable<string> Warnings(TopologyPlan plan, bool withStanding, Func<ValidationProblem, string>? describe = null)
     {
-        "added" => $"+ {change.Pointer}: {change.After}",
-        "removed" => $"- {change.Pointer}: {change.Before}",
-        _ => $"~ {change.Pointer}: {change.Before} -> {change.After}",
+        describe ??= problem => $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
+        var standing = plan.Problems.Where(problem => problem.Standing == true).ToList();
+        var count = standing.Count + Risks(plan).Count(risk => risk.Standing == true);
+        IEnumerable<string> rest = withStanding ? standing.Select(problem => describe(problem) + " (standing)")
+            : count > 0 ? [$"Warnings and risks that the cluster has already: {count}. --all-warnings shows them."]
+            : [];
+        return plan.Problems.Where(problem => problem.Standing != true).Select(describe).Concat(rest);
+    }
+
+    private static IReadOnlyList<ReadinessRisk> Risks(TopologyPlan plan) => plan.Readiness?.Risks ?? [];
+
+    private static string Move(PlannedMove move) => move switch
+    {
+        { From: null } => $"Group {move.Group} starts on {move.To}.",
+        { To: null } => $"Group {move.Group} stops on {move.From} ({Wording.Reason(move.Reason)}).",
+        _ => $"Group {move.Group} moves from {move.From} to {move.To} ({Wording.Reason(move.Reason)}).",
     };
 }

@@ -7,7 +7,7 @@ namespace ClusterPortal.Client.Components.Editing;
 /// <summary>From a draft to a revision: what it would do, why it is done, and then on trial.</summary>
 public sealed partial class ChangePanel
 {
-    private TopologyPlan? _plan;
+    private PlanReview? _review;
     private ClusterOperation? _applied;
     private PortalError? _error;
     private string? _planned;
@@ -19,6 +19,9 @@ public sealed partial class ChangePanel
     [Parameter, EditorRequired]
     public TopologyDraft Draft { get; set; } = null!;
 
+    private bool MayApply =>
+        !_busy && Draft.Theirs is null && !string.IsNullOrWhiteSpace(Draft.Why) && _planned == Draft.Text && _review?.MayProceed == true;
+
     /// <summary>As the newest snapshot has it. The last state is kept, because a snapshot lists only the latest operations.</summary>
     private ClusterOperation? Rollout() => _applied = Page.Status?.Operations.FirstOrDefault(o => o.Id == _applied?.Id) ?? _applied;
 
@@ -26,7 +29,7 @@ public sealed partial class ChangePanel
     {
         _planned = Draft.Text;
         var answer = await Page.Portal.Plan(Page.Cluster, _planned);
-        (_plan, _error, _applied) = (answer.Value, answer.Error, null);
+        (_review, _error, _applied) = (PlanReview.Of(answer), answer.Error, null);
     });
 
     private Task ApplyAsync() => Busy(async () =>
@@ -35,14 +38,14 @@ public sealed partial class ChangePanel
         if (answer.Error is { Code: "precondition-failed" })
         {
             Draft.Conflict(await Page.Portal.Topology(Page.Cluster));
-            _plan = null;
+            _review = null;
             return;
         }
 
         (_error, _applied) = (answer.Error, answer.Value);
         if (!answer.Ok)
             return;
-        _plan = null;
+        _review = null;
         Draft.Saved(await Page.Portal.Topology(Page.Cluster));
         await Page.EditedAsync();
     });
@@ -55,7 +58,7 @@ public sealed partial class ChangePanel
 
     private Task TouchedAsync()
     {
-        _plan = null;
+        _review = null;
         return Page.EditedAsync();
     }
 

@@ -1,17 +1,22 @@
 using ClusterPortal.Client.Model.Actions;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 
 namespace ClusterPortal.Client.Components.Operations;
 
-/// <summary>Begins actions for all buttons of a page. What can hurt says first what it would do, in figures of now.</summary>
+/// <summary>Begins actions for all buttons of a page. What can hurt shows the portal's plan first.</summary>
 public sealed partial class ActionDialog
 {
     private ConfirmDialog? _dialog;
     private OperationRequest? _request;
     private Advice? _advice;
+    private PlanReview? _review;
+    private PortalError? _unplanned;
     private PortalError? _error;
+    private bool _isPlanning;
+    private int _asked;
 
     [Parameter, EditorRequired]
     public ClusterPage Page { get; set; } = null!;
@@ -22,13 +27,26 @@ public sealed partial class ActionDialog
 
     private string Verb => Kind is null ? "" : L.Say("Do_" + Kind, ("target", _request!.Target)).TrimEnd('…');
 
+    /// <summary>Fencing is urgent and has a confirmation of its own, so it does not wait for the plan.</summary>
+    private bool Blocked => _advice?.Grade != Grade.Typed && (_isPlanning || _review?.MayProceed == false);
+
+    private bool IsObstructed => _review?.Plan.Problems.Any(problem => problem.Code == OperationRequest.Obstructed) == true;
+
     public async Task AskAsync(OperationRequest request)
     {
-        (_request, _error) = (request, null);
-        _advice = Adviser.Of(Page.Status!, request, Page.Now);
-        if (_advice.Grade == Grade.AtOnce)
-            _error = await StartAsync();
-        else
+        var (asked, advice) = (++_asked, Adviser.Of(Page.Status!, request, Page.Now));
+        (_request, _advice, _review, _unplanned, _error) = (request, advice, null, null, null);
+        _isPlanning = OperationRequest.HasPlan(request.Kind);
+        if (advice.Grade != Grade.AtOnce)
+            _dialog?.Show();
+        StateHasChanged();
+        var plan = _isPlanning ? await Page.Portal.PlanAction(Page.Cluster, request) : null;
+        var isHarmless = advice.Grade == Grade.AtOnce && (plan is null || Adviser.IsHarmless(request, plan));
+        var error = isHarmless ? (await Page.Portal.Start(Page.Cluster, request)).Error : null;
+        if (asked != _asked)
+            return; // another button was pressed meanwhile, and the dialog is about that
+        (_isPlanning, _review, _unplanned, _error) = (false, plan is null ? null : PlanReview.Of(plan), plan?.Error, error);
+        if (advice.Grade == Grade.AtOnce && !isHarmless)
             _dialog?.Show();
         StateHasChanged();
     }

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model.Actions;
 
-/// <summary>Weighs an action before it begins: the more it can hurt, the more it asks.</summary>
+/// <summary>Weighs an action by what it touches now. What then stops or moves is for the portal's plan to say.</summary>
 public static class Adviser
 {
     /// <summary>The action that takes an operation back; null when there is none.</summary>
@@ -27,6 +27,11 @@ public static class Adviser
 
     /// <summary>A move without a target ends the pin of an earlier move.</summary>
     public static bool IsRelease(OperationRequest request) => request is { Kind: OperationKind.Move, Target: null };
+
+    /// <summary>The portal's plan gives no reason to ask. A move always has one, because it pins the group.</summary>
+    public static bool IsHarmless(OperationRequest request, Answer<TopologyPlan> plan) =>
+        request is not { Kind: OperationKind.Move } && plan is { Value: { Impacts: [], Caveats: [], Refusal: null } predicted }
+        && predicted.Problems.All(problem => problem.Standing == true);
 
     public static Advice Of(ClusterStatus status, OperationRequest request, DateTimeOffset now) => request.Kind switch
     {

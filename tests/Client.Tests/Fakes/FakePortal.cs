@@ -102,8 +102,22 @@ public sealed class FakePortal : IPortal
     public Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
         Give($"save {cluster} {etag} {why} {document}", new RevisionInfo(13, Now, "ada", why, new string('c', 64), 1));
 
-    public Task<Answer<RevisionInfo>> Rollback(string cluster, long number, CancellationToken cancellationToken = default) =>
-        Give($"rollback {cluster} {number}", new RevisionInfo(13, Now, "ada", $"rollback to {number}", new string('c', 64), 1));
+    public Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(PlanToGive));
+
+    public Task<Answer<RevisionInfo>> Rollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
+        Give($"rollback {cluster} {number} {etag} {why}", new RevisionInfo(13, Now, "ada", why, new string('c', 64), 1));
+
+    public Task<Answer<ClusterOperation>> StageRollback(
+        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
+        Give($"stage rollback {cluster} {number} {etag} {why}", Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
+
+    public Task<Answer<TopologyPlan>> ActionPlan { get; set; } = Task.FromResult(Answers.Ok(new TopologyPlan([], [])));
+
+    public Task<Answer<TopologyPlan>> PlanAction(
+        string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
+        ActionPlan;
 
     public Task<Answer<ClusterOperation>> Apply(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
         Give($"apply {cluster} {etag} {why} {document}", LastApply = Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });

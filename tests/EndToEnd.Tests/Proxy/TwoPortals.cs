@@ -10,7 +10,7 @@ using ClusterPortal.Tests.Support;
 namespace ClusterPortal.EndToEnd.Tests.Proxy;
 
 /// <summary>
-/// Two portal processes over one database, set up by the text of docs/guides/reverse-proxy.md. Only names, addresses and file paths are
+/// Two portal processes over one database, set up by the text of docs/portal.md. Only names, addresses and file paths are
 /// replaced. The certificate comes from a CA that nothing on this machine trusts.
 /// </summary>
 public sealed class TwoPortals : IAsyncLifetime
@@ -18,7 +18,7 @@ public sealed class TwoPortals : IAsyncLifetime
     public const string Issuer = "CN=Example Private CA";
 
     private static readonly string Repository = Path.GetFullPath(Path.Combine(Here(), "../../.."));
-    private static readonly string Guide = File.ReadAllText(Path.Combine(Repository, "docs/guides/reverse-proxy.md"));
+    private static readonly string Guide = File.ReadAllText(Path.Combine(Repository, "docs/portal.md"));
 
     /// <summary>A loopback address of this process alone, so that the port is free. HSTS is never sent to 127.0.0.1.</summary>
     private readonly IPEndPoint _front = new(new IPAddress([127, 200, (byte)(Environment.ProcessId >> 8), (byte)Environment.ProcessId]), 8443);

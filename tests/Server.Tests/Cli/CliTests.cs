@@ -76,7 +76,9 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         Assert.Contains("192.0.2.99 -> 192.0.2.98", await _user.OkAsync("apply", "-f", edited, "-m", "新的 BMC"), StringComparison.Ordinal);
         Assert.Equal("hunter2", portal.Live.Find(_name)!.Head.Topology.FenceDevices[0].Parameters["password"]);
         Assert.Contains("新的 BMC", await _user.OkAsync("get", "revisions"), StringComparison.Ordinal);
-        Assert.Contains("changed: revision 3", await _user.OkAsync("rollback", "1"), StringComparison.Ordinal);
+        Assert.Contains("192.0.2.98 -> 192.0.2.99", await _user.OkAsync("rollback", "1", "--dry-run"), StringComparison.Ordinal);
+        Assert.Contains("changed: revision 3", await _user.OkAsync("rollback", "1", "-m", "the old BMC"), StringComparison.Ordinal);
+        Assert.Contains("the old BMC", await _user.OkAsync("get", "revisions"), StringComparison.Ordinal);
         Assert.Equal("changed 4",
             await ApplyAsync(_user.Write("secret.yaml", Cluster.Replace("hunter2", "other", StringComparison.Ordinal))));
     }

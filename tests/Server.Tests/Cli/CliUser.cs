@@ -39,6 +39,17 @@ public sealed class CliUser : IDisposable
         return outcome;
     }
 
+    /// <summary>Runs a command on a pseudo-terminal, answers its question, and returns its exit code.</summary>
+    public async Task<int> AnswerAsync(string answer, params string[] arguments)
+    {
+        var line = string.Join(' ', Program.Concat(arguments).Select(word => $"'{word}'"));
+        using var command = new RunningCommand(["script", "--quiet", "--return", "--command", line, "/dev/null"], Variables);
+        await command.PrintedAsync("Continue? [y/N]");
+        await command.Process.StandardInput.WriteAsync(answer + "\n");
+        await command.Process.WaitForExitAsync().WaitAsync(Wait.Patience);
+        return command.Process.ExitCode;
+    }
+
     public async Task<string> OkAsync(params string[] arguments) => (await RunAsync(0, arguments)).Out;
 
     public async Task<JsonNode> JsonAsync(params string[] arguments) => JsonNode.Parse(await OkAsync([.. arguments, "-o", "json"]))!;

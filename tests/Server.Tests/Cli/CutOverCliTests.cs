@@ -23,7 +23,9 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             StartKeepalived(cluster.Network, 2, "BACKUP", 100);
             await cluster.EnrolAllAsync();
             var observed = await cluster.UntilAsync(
-                s => s.Nodes.All(n => n.Connected) && s.Nodes.Count(n => n.Report?.CutOver?.Observing == true) == 2, "a and b observe");
+                s => s.Nodes.All(n => n is { Connected: true, Report: not null })
+                    && s.Nodes.Count(n => n.Report?.CutOver?.Observing == true) == 2,
+                "a and b observe");
             Assert.Equal("observing", ClusterJudge.Verdict(observed, observed.At).Word);
             await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
 

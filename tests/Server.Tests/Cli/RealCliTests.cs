@@ -20,6 +20,9 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         Assert.Equal("standby a: done\n", standby.Out);
         Assert.Contains("] a: done", standby.Errors, StringComparison.Ordinal);
         Assert.False(cluster.Job.Runs(1));
+        await _user.FailsAsync(7, "10.88.0.50", "standby", "b", "--allow", "interruption");
+        Assert.Equal(1, await _user.AnswerAsync("n", "standby", "b"));
+        Assert.True(cluster.Job.Runs(2));
         await _user.OkAsync("online", "a");
         await _user.OkAsync("move", "vip", "a");
         await _user.OkAsync("move", "job", "a");
@@ -41,10 +44,11 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
     });
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public Task Long_operations_show_progress_and_can_be_left_resumed_and_cancelled() => AsAdminAsync(async cluster =>
     {
         var changed = JsonNode.Parse(await _user.OkAsync("export", "-o", "json"))!;
-        changed["description"] = "on trial";
+        changed["nodes"]![2]!["priority"] = 7;
         var trial = await _user.RunAsync(0, ["apply", "--trial", "-f", _user.Write("c.json", changed.ToJsonString())]);
         Assert.Matches(@"(?s)\] b: running.*\] a: done", trial.Errors);
 

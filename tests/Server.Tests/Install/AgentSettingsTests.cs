@@ -32,6 +32,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("metrics = secret.example:9469", "such as 192.0.2.11:9469")]
     [InlineData("metrics = 9469", "such as 192.0.2.11:9469")]
     [InlineData("metrics = 192.0.2.11", "such as 192.0.2.11:9469")]
+    [InlineData("probe-vips = secret", "such as no")]
     [InlineData("watchdog-seconds = 1", "from 2 to 3600")]
     public void A_bad_line_is_named_with_its_remedy_and_the_others_apply(string line, string remedy)
     {

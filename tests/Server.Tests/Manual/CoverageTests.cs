@@ -19,7 +19,7 @@ public sealed class CoverageTests
 
     [Fact]
     public void Every_problem_code_is_documented() =>
-        AssertSame(Constants(typeof(ProblemCode)), new ManualPage("docs/problems.md").Entries("Codes"));
+        AssertSame(Constants(typeof(ProblemCode)), new ManualPage("docs/troubleshooting.md").Entries("Problem codes"));
 
     [Fact]
     public void Every_warning_that_changes_the_verdict_is_documented()
@@ -27,7 +27,7 @@ public sealed class CoverageTests
         var status = Pictures.Healthy(Samples.Topology("web"), "lb1")
             .With("lb2", r => r with { Warnings = [.. Constants(typeof(NodeWarning))] });
         AssertSame(ClusterView.Of(status).Problems.Where(p => p.Subject == "lb2" && p.Severity > ProblemSeverity.Info).Select(p => p.Code),
-            new ManualPage("docs/problems.md").Entries("Node warnings"));
+            new ManualPage("docs/troubleshooting.md").Entries("Warnings that change the verdict"));
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class AlertRuleTests
     {
         var rules = File.ReadLines(Promtool.Shipped("alerts.yml")).Select(line => line.Split("- alert: ClusterPortal"))
             .Where(parts => parts.Length == 2).Select(parts => parts[1]).Order(StringComparer.Ordinal).ToList();
-        Assert.Equal(rules, new ManualPage("docs/guides/monitoring.md").Entries("Alert rules"));
+        Assert.Equal(rules, new ManualPage("docs/monitoring.md").Entries("Alert rules"));
         Assert.All(rules, rule => Assert.Contains($"\"ClusterPortal{rule}\"", File.ReadAllText(Cases), StringComparison.Ordinal));
     }
 

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using ClusterPortal.Server.Data;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests.Proxy;
 
@@ -13,7 +11,6 @@ public sealed class ReadYourWritesTests(PortalFixture portal)
     {
         // It listens to another database, so no notification reaches it.
         await using var late = await SecondPortal.StartAsync(portal, ("ConnectionStrings:Direct", portal.ConnectionString + ";Database=template1"));
-        await Wait.UntilAsync(() => Task.FromResult(!late.Services.GetRequiredService<Database>().Away), "it listens");
         using var reader = late.Admin();
         using var writer = portal.Admin();
         var (first, second) = (Samples.Name(), Samples.Name());

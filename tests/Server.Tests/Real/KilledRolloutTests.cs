@@ -29,6 +29,13 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
         await OvertakenAsync(cluster);
     });
 
+    /// <summary>A new description alone would be applied at once.</summary>
+    private static ClusterTopology Staged(RealCluster cluster, string description) => cluster.Topology with
+    {
+        Description = description,
+        Timing = cluster.Topology.Timing with { InitdeadMs = cluster.Topology.Timing.InitdeadMs + description.Length },
+    };
+
     private static string Wave(int nodes) => $"UPDATE ON clusters FOR EACH ROW WHEN (cardinality(NEW.released) = {nodes})";
 
     /// <summary>An acknowledged cancellation holds, although the portal dies before it has rolled anything back.</summary>
@@ -36,7 +43,7 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
     {
         var operation = await KillAsync(cluster, [Rollback, End], async () =>
         {
-            var id = await ApplyAsync(cluster, cluster.Topology with { Description = "cancelled" });
+            var id = await ApplyAsync(cluster, Staged(cluster, "cancelled"));
             using var answer = await cluster.Api.PostAsync($"clusters/real/operations/{id}/cancel", content: null);
             Assert.Equal(HttpStatusCode.Accepted, answer.StatusCode);
             return id;
@@ -48,7 +55,7 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
     private async Task HarmlessAsync(RealCluster cluster)
     {
         var operation = await KillAsync(
-            cluster, [Wave(1), Wave(2), Wave(3), LastWave, End], () => ApplyAsync(cluster, cluster.Topology with { Description = "good" }));
+            cluster, [Wave(1), Wave(2), Wave(3), LastWave, End], () => ApplyAsync(cluster, Staged(cluster, "good")));
         Assert.Equal((OperationState.Done, null), (operation.State, operation.Error));
         Assert.All(operation.Steps, step => Assert.Equal(OperationState.Done, step.State));
         Assert.Equal(["b", "c", "a"], operation.Steps.OrderBy(s => s.At).Select(s => s.Name));
@@ -57,8 +64,7 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
 
     private async Task HarmfulAsync(RealCluster cluster)
     {
-        var deaf = cluster.Topology with { Paths = [cluster.Topology.Paths[0] with { Port = 1_694 }] };
-        var operation = await KillAsync(cluster, [Wave(1), Rollback, End], () => ApplyAsync(cluster, deaf));
+        var operation = await KillAsync(cluster, [Wave(1), Rollback, End], () => ApplyAsync(cluster, RealTrialTests.Deaf(cluster)));
         Assert.Equal(OperationState.RolledBack, operation.State);
         Assert.NotNull(operation.Error);
         await SettledAsync(cluster, revisions: 2, "good");
@@ -71,7 +77,7 @@ public sealed class KilledRolloutTests(ITestOutputHelper output)
         Guid id;
         await using (var gate = await CommitGate.CloseAsync(cluster.ConnectionString, End))
         {
-            id = await ApplyAsync(cluster, cluster.Topology with { Description = "finished" });
+            id = await ApplyAsync(cluster, Staged(cluster, "finished"));
             await gate.ReachedAsync();
             (await cluster.PutAsync(cluster.Topology with { Description = "next" })).Dispose();
             await cluster.EndPortalAsync("KILL");

@@ -210,7 +210,7 @@ public sealed class RealCluster : IAsyncDisposable
     public void AssertUnharmed()
     {
         Assert.Empty(_agents.Observer.Doubles);
-        Assert.Equal(TestNetwork.Hardware(1), _agents.Observer.Owner);
+        _agents.WaitForOwner(1);
     }
 
     public string LogOf(int host) => _agents.LogOf(host);

@@ -12,11 +12,64 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
     public Task What_runs_goes_where_operators_want_it() => shared.TellAsync(output, async cluster =>
     {
         await cluster.DoAsync(OperationKind.Standby, new { node = "a", why = "new memory" });
+        Assert.True(cluster.Job.Runs(2) && !cluster.Job.Runs(1));
         await cluster.UntilAsync(s => RealCluster.Runs(s, "b") && !RealCluster.Runs(s, "a"), "b has taken over");
         await cluster.DoAsync(OperationKind.Online, new { node = "a" });
         await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
         await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
+        await cluster.UntilAsync(s => s.Problems!.All(p => p.Code != ProblemCode.GroupPinned), "the moves back have left no pin");
         await cluster.DoAsync(OperationKind.Restart, new { group = "vip" });
+    });
+
+    [RootFact]
+    public Task Standby_and_move_fail_with_the_error_of_the_start() => shared.TellAsync(output, async cluster =>
+    {
+        cluster.Job.Break(2);
+        await FailsAsync(OperationKind.Move, new { group = "job", target = "b" });
+        await cluster.UntilAsync(s => RealCluster.Runs(s, "a", "job"), "job is back");
+        await cluster.DoAsync(OperationKind.Cleanup, new { group = "job", node = "b" });
+        await FailsAsync(OperationKind.Standby, new { node = "a" });
+        cluster.Job.Repair(2);
+        await cluster.DoAsync(OperationKind.Online, new { node = "a" });
+        await cluster.DoAsync(OperationKind.Cleanup, new { group = "job", node = "b" });
+        await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
+        await cluster.DoAsync(OperationKind.Move, new { group = "job", target = "a" });
+
+        async Task FailsAsync(string kind, object body) => Assert.StartsWith("job failed to start on b, at resource program: ",
+            (await cluster.EndedAsync((await cluster.BeginAsync(kind, body)).Id)).Error, StringComparison.Ordinal);
+    });
+
+    [RootFact]
+    public Task What_would_stop_is_announced_and_refused_on_request() => shared.TellAsync(output, async cluster =>
+    {
+        await cluster.DoAsync(OperationKind.Standby, new { node = "b" });
+        var before = await cluster.UntilAsync(
+            s => s.Nodes.SelectMany(n => n.Report!.Placement).Any(p => p.Candidates.Any(c => c.Reason == "standby")), "the plan has it");
+        var withoutJob = PortalFixture.Json(cluster.Topology with { Groups = [cluster.Topology.Groups[0]] });
+        await RefusedAsync(HttpMethod.Post, "actions/standby", JsonContent.Create(new { node = "a" }), "program");
+        await RefusedAsync(HttpMethod.Post, "actions/move", JsonContent.Create(new { group = "job", target = "b" }), "b is in standby");
+        await RefusedAsync(HttpMethod.Put, "topology", withoutJob, "program");
+        await cluster.UntilAsync(s => WeightOf(s) == 1, "the real server takes connections");
+        await RefusedAsync(HttpMethod.Delete, "virtual-services/http/real-servers/10.88.0.4:80", body: null, "http");
+        var after = await cluster.UntilAsync(_ => true, "there is a status");
+        Assert.Equal((before.Cluster.Revision, before.Operations[0].Id), (after.Cluster.Revision, after.Operations[0].Id));
+
+        var restart = await cluster.BeginAsync(OperationKind.Restart, new { group = "job" });
+        Assert.Contains(restart.Impacts!, impact => impact is { Subject: "program", Effect: ImpactEffect.Restart });
+        await cluster.EndedAsync(restart.Id);
+        await cluster.DoAsync(OperationKind.Online, new { node = "b" });
+
+        async Task RefusedAsync(HttpMethod method, string route, HttpContent? body, string named)
+        {
+            foreach (var (query, expected) in new[] { ("dryRun=true", 200), ("allow=interruption", 409) })
+            {
+                var request = new HttpRequestMessage(method, $"clusters/real/{route}?{query}") { Content = body };
+                request.Headers.TryAddWithoutValidation("If-Match", before.Cluster.ETag);
+                using var answer = await cluster.Api.SendAsync(request);
+                var text = await answer.Content.ReadAsStringAsync();
+                Assert.True((int)answer.StatusCode == expected && text.Contains(named, StringComparison.Ordinal), $"{route}: {text}");
+            }
+        }
     });
 
     /// <summary>Asking for the status makes the cluster watched for 10 s; asking for the overview does not.</summary>
@@ -58,7 +111,11 @@ public sealed class RealOperationTests(SharedRealCluster shared, ITestOutputHelp
     {
         var fenced = await cluster.DoAsync(OperationKind.Fence, new { target = "a" });
         Assert.Equal(["b", "c"], fenced.Steps.Select(s => s.Name).Where(name => name != "cluster")); // that step is there only if the device had to be waited for
-        var now = await cluster.UntilAsync(s => RealCluster.Runs(s, "b") && RealCluster.Runs(s, "b", "job") && s.Failovers.Any(f => f is { Group: "vip", From: "a", To: "b", Candidates.Count: > 0 }), "b has taken over");
+        // The newest one: other tests have moved the VIP of this cluster before.
+        var now = await cluster.UntilAsync(
+            s => RealCluster.Runs(s, "b") && RealCluster.Runs(s, "b", "job")
+                && s.Failovers.FirstOrDefault(f => f.Group == "vip") is { From: "a", To: "b", Candidates.Count: > 0 },
+            "b has taken over");
         Assert.Equal("not-member", now.Failovers.First(f => f.Group == "vip").Candidates.Single(c => c.Node == "a").Reason);
 
         cluster.StartAgent(1);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Tests.Cli;
@@ -28,8 +29,9 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         (await cluster.PutAsync(topology)).Dispose();
         await cluster.DoAsync(OperationKind.RotateKeys, new { });
         using var observer = cluster.Network.Observe(IPAddress.Parse("10.88.0.51"));
-        await Wait.UntilAsync(() => Task.FromResult(observer.Owner is not null), "the second VIP answers");
-        var (owner, since) = (observer.Owner, DateTimeOffset.UtcNow);
+        PhysicalAddress? owner = null;
+        await Wait.UntilAsync(() => (owner = observer.Owner) is not null, "the second VIP answers");
+        var since = DateTimeOffset.UtcNow;
 
         await LoseDatabaseAsync(cluster, "restored");
         await ServerAsync(cluster, "restore");
@@ -41,7 +43,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         await AdoptAsync(cluster);
         await AssertInChargeAsync(cluster, topology with { Description = "after the adoption" }, since);
 
-        Assert.Equal(owner, observer.Owner);
+        await Wait.UntilAsync(() => Equals(owner, observer.Owner), "the same host answers for the second VIP");
         Assert.Empty(observer.Doubles);
     });
 

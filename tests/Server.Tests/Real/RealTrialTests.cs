@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;
@@ -9,6 +10,7 @@ namespace ClusterPortal.Server.Tests.Real;
 public sealed class RealTrialTests(ITestOutputHelper output)
 {
     [RootFact]
+    [Trait("Suite", "soak")]
     public Task While_the_portal_is_away_nobody_takes_what_is_on_trial_before_its_turn() => RealCluster.TellAsync(output, async cluster =>
     {
         var nodes = cluster.Topology.Nodes;
@@ -30,15 +32,31 @@ public sealed class RealTrialTests(ITestOutputHelper output)
     [RootFact]
     public Task A_change_that_deafens_the_standby_is_taken_back_also_by_the_next_portal() => RealCluster.TellAsync(output, async cluster =>
     {
-        var operation = await cluster.ApplyAsync(cluster.Topology with { Paths = [cluster.Topology.Paths[0] with { Port = 1_694 }] });
-        await cluster.UntilAsync(s => s.Nodes.Single(n => n.Name == "b").Report!.RevisionNumber == 2, "b has the revision");
-        await cluster.EndPortalAsync("TERM");
-        await cluster.StartPortalAsync();
+        Guid operation;
+        await using (var gate =
+            await CommitGate.CloseAsync(cluster.ConnectionString, "INSERT ON revisions FOR EACH ROW WHEN (NEW.by = 'portal')"))
+        {
+            operation = await cluster.ApplyAsync(Deaf(cluster));
+            await gate.ReachedAsync();
+            await cluster.EndPortalAsync("KILL");
+        }
 
+        await cluster.StartPortalAsync();
         var ended = await cluster.EndedAsync(operation);
         Assert.Equal(OperationState.RolledBack, ended.State);
         await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == 3 && n.Report.Peers.Count(p => p.Up) == 2), "all hear each other again");
+        await Wait.UntilAsync(
+            async () => await cluster.AppliedAsync("a") is [.., "3"] && await cluster.AppliedAsync("b") is [.., "3"],
+            "the events of the rollback are stored");
         Assert.Equal(["1", "3"], await cluster.AppliedAsync("a"));
         Assert.Equal(["1", "2", "3"], await cluster.AppliedAsync("b"));
+
+        // The only path can change only on all nodes at once.
+        var moved = await cluster.ApplyAsync(cluster.Topology with { Paths = [cluster.Topology.Paths[0] with { Port = 1_694 }] });
+        ended = await cluster.EndedAsync(moved);
+        Assert.Equal((OperationState.Done, null), (ended.State, ended.Error));
     });
+
+    internal static ClusterTopology Deaf(RealCluster cluster) =>
+        cluster.Topology with { Paths = [cluster.Topology.Paths[0] with { Kind = PathKind.Broadcast, Interface = "eht0" }] };
 }

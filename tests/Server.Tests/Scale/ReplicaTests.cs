@@ -111,7 +111,6 @@ public sealed class ReplicaTests(TwoReplicas replicas) : IClassFixture<TwoReplic
         var (other, unannounced) = (Samples.Name(), Guid.NewGuid());
         await CreateAsync();
         await _first.CreateAsync(Samples.Topology(other));
-        await Wait.UntilAsync(() => Task.FromResult(!_first.Services.GetRequiredService<Database>().Away), "it has read all");
         await _first.SqlAsync("INSERT INTO agents (id, cluster_id, node, kind, public_key, enrolled_at) "
             + $"VALUES ('{unannounced}', '{_first.Live.Find(other)!.Head.Id}', 'lb1', 'agent', '', now())");
         await using var agent = await TestAgent.ConnectAsync(_first, _cluster, "lb1");

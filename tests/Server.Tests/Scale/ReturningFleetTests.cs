@@ -102,7 +102,6 @@ public sealed class ReturningFleetTests(PortalFixture portal)
     {
         var cluster = await CreateAsync();
         var report = TestAgent.Report("lb1", 1) with { RevisionHash = cluster.Revision.Hash };
-        await Wait.UntilAsync(() => Task.FromResult(!portal.Services.GetRequiredService<Database>().Away), "it has read all");
         await using var blocker = await HoldAsync("LOCK TABLE clusters IN SHARE MODE");
         for (var i = 0; i < 100; i++)
             portal.Services.GetRequiredService<AgentReception>().Reported(cluster with { Id = Guid.NewGuid() }, report);

@@ -21,7 +21,11 @@ public sealed class PlayedAgent : IAsyncDisposable
         agent.Hub.On(nameof(IAgentClient.ApplyRevision), (RevisionEnvelope r) => Take(r.Number));
         agent.Hub.On(nameof(IAgentClient.ApplyKeys), (KeyRing keys) => Keys = keys);
         agent.Hub.On(nameof(IAgentClient.Execute), (AgentCommand c) =>
-            Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"]) { Description = Describes?.Invoke(c.Agent) }));
+            Task.FromResult(new CommandResult(true, Findings: [$"{c.Verb} on {node}"])
+            {
+                Description = Describes?.Invoke(c.Agent),
+                Draft = c.Draft is { } draft ? Checks?.Invoke(draft) : null,
+            }));
         _reporting = ReportAsync();
     }
 
@@ -33,6 +37,9 @@ public sealed class PlayedAgent : IAsyncDisposable
     /// <value>Its answer about an OCF or fence agent; null: it is too old to give one.</value>
     public Func<string?, AgentDescription?>? Describes { get; set; }
 
+    /// <value>Its answer about a draft; null: it is too old to give one.</value>
+    public Func<DraftCheck, DraftAnswer>? Checks { get; set; }
+
     public KeyRing? Keys { get; private set; }
 
     /// <value>A node that it does not hear.</value>
@@ -40,6 +47,9 @@ public sealed class PlayedAgent : IAsyncDisposable
 
     /// <value>With this revision it hears nobody.</value>
     public long DeafWith { get; init; }
+
+    /// <value>It reports no later revision than this, so a trial waits for it.</value>
+    public long ReportsUpTo { get; set; } = long.MaxValue;
 
     public static async Task<PlayedAgent> StartAsync(PortalFixture portal, ClusterTopology topology, string node, string owner, long deafWith = 0)
     {
@@ -76,7 +86,7 @@ public sealed class PlayedAgent : IAsyncDisposable
         while (true)
         {
             await Task.Delay(200, _stop.Token);
-            var revision = Volatile.Read(ref _revision);
+            var revision = Math.Min(Volatile.Read(ref _revision), ReportsUpTo);
             if (revision == 0)
                 continue;
             var report = Pictures.Report(_topology, Node, _owner, revision, ++_sequence) with { KeyIds = Keys is { } k ? [k.SendWith, .. k.Keys.Select(x => (int)x.Id).Where(i => i != k.SendWith)] : [] };

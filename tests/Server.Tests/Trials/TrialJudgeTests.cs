@@ -1,5 +1,7 @@
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Tests.Trials;
 
@@ -8,7 +10,8 @@ public sealed class TrialJudgeTests
     private static readonly ClusterStatus Before = Pictures.Healthy(Samples.Topology("c"), "lb1")
         .With("lb1", r => r with { Checks = [new CheckReport { Service = "http", RealServer = "192.0.2.21:80", State = CheckState.Up }] });
 
-    private static readonly TrialBaseline Baseline = TrialBaseline.Of(Before, Before.Topology, revision: 2);
+    private static readonly TrialBaseline Baseline =
+        TrialBaseline.Of(Before, Before.Topology, Before.Topology, revision: 2) with { StartedAt = Pictures.Now.AddSeconds(-10) };
 
     [Fact]
     public void Nothing_lost_is_no_harm() => Assert.Null(Harm(Before));
@@ -28,7 +31,7 @@ public sealed class TrialJudgeTests
         "peers" => Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node == "web2")] }),
         "quorum" => Before.With("lb2", r => r with { Membership = r.Membership with { Quorate = false } }),
         "group" => Before.With("lb1", r => r with { Groups = [new GroupReport { Group = "vip", State = GroupState.Failed }] }),
-        "service" => Before.With("lb2", r => r with { Checks = [new CheckReport { Service = "http", RealServer = "192.0.2.21:80", State = CheckState.Down }] }),
+        "service" => Before.With("lb2", r => r with { Checks = [Down("192.0.2.21:80"), Down("192.0.2.22:80")] }),
         _ => Before with { RecentEvents = [new(1, "c", "lb2", 1, Pictures.Now, EventKind.RevisionRefused, EventSeverity.Error, new Dictionary<string, string> { ["revision"] = "2", ["reason"] = "bad hash" })] },
     }));
 
@@ -50,7 +53,7 @@ public sealed class TrialJudgeTests
 
     [Theory]
     [InlineData(5, "vip is not running on any node; its resource app failed on lb1 (exit code 7)")]
-    [InlineData(3_600, "vip is not running on any node")]
+    [InlineData(30, "vip is not running on any node")]
     public void A_failed_start_is_named_before_it_is_counted_unless_it_is_old(int secondsAgo, string expected)
     {
         var now = Before.With("lb1", r => r with
@@ -58,21 +61,51 @@ public sealed class TrialJudgeTests
             Groups = [new() { Group = "vip", State = GroupState.Starting }],
             ResourceFailures = [new() { Group = "vip", Resource = "app", Detail = "exit code 7", Since = r.At.AddSeconds(-secondsAgo) }],
         });
-        Assert.Equal(expected, TrialJudge.Harm(Baseline, now, new HashSet<string> { "lb1" }, Pictures.Now)?.ToString());
+        Assert.Equal(expected, Judge(Baseline, now, "lb1")?.Text.ToString());
     }
 
     [Fact]
     public void Nodes_that_do_not_have_it_yet_are_not_judged() =>
-        Assert.Null(TrialJudge.Harm(Baseline, Before.WithNode("web2", n => n with { Connected = false }), new HashSet<string> { "lb2" }, Pictures.Now));
+        Assert.Null(Harm(Before.WithNode("web2", n => n with { Connected = false })));
 
     [Fact]
     public void What_the_revision_itself_takes_away_is_not_missed()
     {
         var without = Before.Topology with { Groups = [], VirtualServices = [], Nodes = [.. Before.Topology.Nodes.SkipLast(1)] };
-        var baseline = TrialBaseline.Of(Before, without, revision: 2);
+        var baseline = TrialBaseline.Of(Before, Before.Topology, without, revision: 2);
         Assert.Empty(baseline.Running);
-        Assert.Null(TrialJudge.Harm(baseline, Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node != "web2")], Groups = [] }), new HashSet<string> { "lb2" }, Pictures.Now));
+        Assert.Null(Judge(baseline, Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node != "web2")], Groups = [] }), "lb2"));
     }
 
-    private static string? Harm(ClusterStatus now) => TrialJudge.Harm(Baseline, now, new HashSet<string> { "lb2" }, Pictures.Now)?.ToString();
+    [Fact]
+    public void A_rollout_that_the_previous_release_began_is_judged_by_its_baseline()
+    {
+        var stored = StoredJson.Read<TrialBaseline>(
+            """{"revision":2,"peers":{"lb2":["lb1"]},"quorate":["lb2"],"running":["vip"],"served":["http"],"watch":"00:00:05.5"}""");
+
+        Assert.Null(Judge(stored, Before, "lb2"));
+        Assert.Equal(FindingKind.Suspect, Judge(stored, Before.With("lb1", r => r with { Groups = [] }), "lb2")?.Kind);
+    }
+
+    [Fact]
+    public void A_standby_that_can_no_longer_run_an_altered_group_ends_the_rollout_at_once()
+    {
+        var group = Before.Topology.Groups[0];
+        var after = Before.Topology with { Groups = [group with { Resources = [.. group.Resources.Reverse()] }] };
+        ConditionReport lack = new() { Group = "vip", Name = "ip", Kind = "host", RulesOut = true, Detail = "there is no interface eht0" };
+        var now = Before.With("lb2", r => r with { Conditions = [lack with { State = ConditionState.Failing }] });
+
+        var finding = Judge(TrialBaseline.Of(Before, Before.Topology, after, revision: 2), now, "lb2");
+        Assert.Equal((FindingKind.Certain, "lb2 can no longer run vip, because ip fails (there is no interface eht0)"),
+            (finding?.Kind, finding?.Text.ToString()));
+        Assert.Null(Judge(TrialBaseline.Of(now, Before.Topology, after, revision: 2), now, "lb2"));
+    }
+
+    private static CheckReport Down(string server) => new() { Service = "http", RealServer = server, State = CheckState.Down };
+
+    private static string? Harm(ClusterStatus now) => Judge(Baseline, now, "lb2")?.Text.ToString();
+
+    private static TrialFinding? Judge(TrialBaseline baseline, ClusterStatus now, string released) => TrialJudge.Of(baseline,
+        ClusterView.Of(now.With(released, r => r with { RevisionNumber = 2 })), new HashSet<string> { released }, isLast: false,
+        age: TimeSpan.FromSeconds(10));
 }

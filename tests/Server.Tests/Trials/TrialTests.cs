@@ -27,11 +27,14 @@ public sealed class TrialTests(PortalFixture portal)
     {
         var etag = await portal.CreateAsync(_topology);
         await using var agents = await AgentsAsync(deafWith: 2);
+        var standby = agents.Single(a => a.Node == "lb2");
+        standby.ReportsUpTo = 1;
         var operation = await ApplyAsync(etag);
         using (var admin = portal.Admin())
         using (var second = await PutAsync(admin, (await admin.GetAsync($"/api/v1/clusters/{_topology.Name}")).Headers.ETag!.Tag, "", 11))
             Assert.Equal(HttpStatusCode.Conflict, second.StatusCode); // nothing is built on a revision that is on trial
 
+        standby.ReportsUpTo = long.MaxValue;
         var ended = await portal.EndedAsync(_topology.Name, operation);
         Assert.Equal(OperationState.RolledBack, ended.State);
         Assert.Contains("no longer reach lb2", ended.Error, StringComparison.Ordinal);
@@ -39,7 +42,7 @@ public sealed class TrialTests(PortalFixture portal)
         var head = portal.Live.Find(_topology.Name)!.Head;
         Assert.Equal((3, 50), (head.Revision.Number, head.Topology.Nodes[2].Priority));
         await portal.UntilAsync(_topology.Name, s => s.Nodes.All(n => n.Report?.RevisionNumber == 3));
-        Assert.Equal([1, 2, 3], agents.Single(a => a.Node == "lb2").Taken);
+        Assert.Equal([1, 2, 3], standby.Taken);
         Assert.Equal([1, 3], agents.Single(a => a.Node == "lb1").Taken);
     }
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace ClusterPortal.Shared.Tests.Structure;
 
-/// <summary>The diagrams in docs/architecture.md are the rule: a folder uses only folders of a lower row.</summary>
+/// <summary>The diagrams in docs/dev/architecture.md are the rule: a folder uses only folders of a lower row.</summary>
 public sealed class LayerTests
 {
     [Theory]
@@ -20,7 +20,7 @@ public sealed class LayerTests
         var upwards = uses.Where(u => rows[u.To].Row <= rows[u.From].Row && rows[u.To] != rows[u.From])
             .Select(u => $"{project}/{u.Path} uses {u.To}").ToList();
         Assert.True(upwards.Count == 0,
-            "Move what both folders need to a lower row of docs/architecture.md:\n" + string.Join('\n', upwards));
+            "Move what both folders need to a lower row of docs/dev/architecture.md:\n" + string.Join('\n', upwards));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class LayerTests
     /// The first code block below the project's heading: a line for each row, from the top. Folders joined by + are one unit.
     /// </summary>
     private static Dictionary<string, (int Row, string Unit)> Rows(string project) =>
-        File.ReadLines(Path.Combine(Repository(), "docs", "architecture.md"))
+        File.ReadLines(Path.Combine(Repository(), "docs", "dev", "architecture.md"))
         .SkipWhile(line => line != "## " + project).SkipWhile(line => line != "```text").Skip(1).TakeWhile(line => line != "```")
         .SelectMany((line, row) => line.Split([' ', '│', '▼'], StringSplitOptions.RemoveEmptyEntries).Select(unit => (row, unit)))
         .SelectMany(place => place.unit.Split('+').Select(folder => (folder, place)))

@@ -1,0 +1,88 @@
+using System.CommandLine;
+using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Cli.Output;
+using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Cli.Commands;
+
+internal static class RollbackCommand
+{
+    private const int PreconditionRequired = 428;
+
+    public static Command Build()
+    {
+        var revision = new Argument<long>("revision") { Description = "The revision to restore; \"get revisions\" lists them." };
+        var command = new Command("rollback", "Restore an earlier topology as a new revision.")
+        {
+            revision, Consent.DryRunOption, TopologyCommands.TrialOption, Session.ReasonOption, Consent.YesOption, Consent.AllowOption,
+            Session.AllWarningsOption, Operations.NoWaitOption, Operations.TimeoutOption,
+        };
+        return Session.Run(command, session => RunAsync(session, session.Args.GetValue(revision)));
+    }
+
+    private static async Task RunAsync(Session session, long revision)
+    {
+        var path = await session.ClusterAsync();
+        var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
+        var (route, name) = ($"{path}/revisions/{revision}/rollback", $"{current.Json["name"]}");
+        var forecast = await PlanAsync(session, route);
+        if (forecast?.Plan is { } plan && TopologyRules.Forbid(plan.Problems))
+        {
+            throw new CliException(ExitCode.Invalid, $"Revision {revision} is no longer a valid topology. Nothing was changed.")
+            {
+                Details = [.. PlanView.Warnings(plan, withStanding: true)],
+            };
+        }
+
+        if (forecast is not null && session.Args.GetValue(Consent.DryRunOption))
+        {
+            TopologyCommands.Show(session, forecast, $"No changes: {name} matches revision {revision}.");
+            return;
+        }
+
+        if (forecast is not null)
+            await TopologyCommands.AnnounceAsync(session, forecast, Terminal.Note);
+        var isTrial = session.Args.GetValue(TopologyCommands.TrialOption) && forecast?.Plan.Changes.Count > 0;
+        var query = PortalRequest.Query(("trial", isTrial ? "true" : null), Consent.Parameter(session));
+        var saved = await session.Portal.SendAsync(new(HttpMethod.Post, route + query)
+        {
+            Headers = [("If-Match", current.ETag), ("X-Change-Reason", session.Args.GetValue(Session.ReasonOption))],
+        });
+        Session.BasesOf(current).ForgetApplied();
+        if (isTrial)
+        {
+            await Operations.FollowAsync(session, path, saved.Json);
+            return;
+        }
+
+        await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, forecast?.Plan.Changes ?? []);
+        TopologyCommands.Report(session, name, saved.ETag == current.ETag ? "unchanged" : "changed", saved.Json["number"]);
+    }
+
+    /// <summary>Sent without If-Match, so that a portal before 0.3.0, which ignores dryRun, refuses it and does not roll back.</summary>
+    /// <returns>Null: there is no plan, and the command needs none.</returns>
+    private static async Task<Forecast?> PlanAsync(Session session, string route)
+    {
+        var needsPlan = session.Args.GetValue(Consent.DryRunOption) ? "--dry-run"
+            : session.Args.GetValue(TopologyCommands.TrialOption) ? "--trial"
+            : Consent.IsStrict(session) ? "--allow" : null;
+        try
+        {
+            return Forecast.Of(await session.Portal.PostAsync(route + "?dryRun=true", body: null));
+        }
+        catch (CliException e) when (e.Status == PreconditionRequired)
+        {
+            if (needsPlan is not null)
+                throw Forecast.TooOld(needsPlan);
+            Terminal.Note("warning: This portal is too old to predict what a rollback interrupts, or to store its reason.");
+        }
+        catch (CliException e) when (e.Code == ExitCode.Failed && needsPlan is null)
+        {
+            Terminal.Note($"warning: The portal cannot predict what this interrupts. {e.Message}");
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Planning;
+
+/// <summary>The ways in which a change may interrupt service that its prediction cannot show.</summary>
+internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview review)
+{
+    /// <param name="isWhole">The prediction ran until the cluster had come to rest.</param>
+    public IReadOnlyList<string> All(bool isWhole)
+    {
+        var running = from before in delta.Before.Groups
+                      where delta.Groups.Contains(before.Name)
+                      from after in delta.After.Groups.Where(g => g.Name == before.Name)
+                      let owner = view.OwnerOf(before.Name)
+                      where owner is not null && !after.Disabled
+                      select (before, after, owner);
+        IEnumerable<Sentence?> caveats =
+        [
+            isWhole ? null : (Sentence)$"The prediction ended early, so later interruptions are not listed.",
+            review.Problems.Any(problem => problem.Code == DraftFinding.RouteShadowed)
+                ? (Sentence)$"A new network replaces part of a route. Clients behind that route would get no replies from any VIP." : null,
+            .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
+        ];
+        return [.. caveats.OfType<Sentence>().Take(ProblemLimits.Most).Select(Sentence.Text)];
+    }
+
+    private static Sentence? OfConditions(Group before, Group after)
+    {
+        var known = GroupConditions.Of(before).Select(Text).ToHashSet(StringComparer.Ordinal);
+        var untried = string.Join(", ", GroupConditions.Of(after).Where(c => !known.Contains(Text(c))).Select(c => c.Name));
+        return untried.Length == 0 ? null
+            : (Sentence)$"These conditions of {after.Name} have not run yet: {untried}. If one fails, the group may move or stop.";
+    }
+
+    /// <summary>The prediction runs the code of this release.</summary>
+    private Sentence? OfOlderAgent(Group before, Group after, string owner)
+    {
+        if (view.ReportOf(owner)?.AgentVersion.Split('.') is not ["0", "1" or "2", ..])
+            return null;
+        if (GroupHash.Kept(before.Resources, after.Resources) > 0)
+        {
+            return after.Resources.Count == before.Resources.Count ? null
+                : (Sentence)$"{owner} runs an agent older than 0.3.0, which stops all of {after.Name} if a new resource fails to start.";
+        }
+
+        return after.Unmanaged == true || delta.After.Nodes.Any(node => node.Name == owner && node.Maintenance)
+            ? (Sentence)($"{owner} runs an agent older than 0.3.0, which stops the changed resources of {after.Name} at once. "
+                + $"Nothing starts them until the cluster manages the group again.")
+            : null;
+    }
+
+    private static string Text(NodeCondition condition) => JsonSerializer.Serialize(condition, ContractJson.Default.NodeCondition);
+}

@@ -1,0 +1,62 @@
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Planning;
+
+/// <summary>What clients would notice of a change or an action, found by playing it on the agents' own code.</summary>
+/// <param name="action">Null for a change of the topology alone.</param>
+internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, OperationRequest? action, DraftReview review)
+{
+    /// <summary>A downtime that grows when untimed programs take this long, instead of no time, depends on them and is unknown.</summary>
+    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(10);
+
+    /// <summary>The action may stop, restart or move something.</summary>
+    public static bool Knows(OperationRequest request) => OperationRequest.HasPlan(request.Kind);
+
+    /// <summary>Null unless every group stays as it is.</summary>
+    public Outlook? WithoutPrediction() => delta.ChangesCluster || IsForAgents(action) ? null
+        : new(new ImpactList(ClusterView.Of(status), delta, fast: null, slow: null).All(), Caveats: []);
+
+    public (WhatIfAnswer Predicted, Outlook Outlook) Predict()
+    {
+        var (view, hosts) = (ClusterView.Of(status), Hosts(untimed: TimeSpan.Zero));
+        var fast = Play(hosts);
+        var slow = hosts.HasGuessed ? Play(Hosts(Slow)) : fast;
+        var impacts = new ImpactList(view, delta, fast, slow);
+        var groups = fast.Answer.Groups.Select(group => impacts.IsTimed(Served.Group(group.Group)) ? group : group with { GapMs = null });
+        return (fast.Answer with { Groups = [.. groups], Notes = [.. fast.Answer.Notes, .. DelayedFailbacks(fast.Answer)] },
+            new(impacts.All(), new Caveats(view, delta, review).All(fast.IsWhole)));
+    }
+
+    private static bool IsForAgents(OperationRequest? request) =>
+        request?.Kind is OperationKind.Standby or OperationKind.Online or OperationKind.Move or OperationKind.Restart
+            or OperationKind.Fence;
+
+    /// <summary>A failback may be delayed for days, which no prediction can play. Its downtime is the same without the delay.</summary>
+    private static ClusterTopology WithoutDelays(ClusterTopology topology)
+    {
+        return topology with
+        {
+            Failback = AtOnce(topology.Failback),
+            Groups = [.. topology.Groups.Select(group => group.Failback is { } own ? group with { Failback = AtOnce(own) } : group)],
+        };
+
+        static Failback AtOnce(Failback failback) => failback.Mode == FailbackMode.After ? new() { Mode = FailbackMode.On } : failback;
+    }
+
+    private IEnumerable<string> DelayedFailbacks(WhatIfAnswer answer) => answer.Groups.Any(moved =>
+        moved is { Before: not null, After: not null } && moved.Before != moved.After
+        && action?.Kind is null or OperationKind.Online or OperationKind.EndMaintenance
+        && delta.After.Groups.Any(g => g.Name == moved.Group && (g.Failback ?? delta.After.Failback).Mode == FailbackMode.After))
+        ? [Sentence.Text($"A failback is listed even if it happens only after its delay.")]
+        : [];
+
+    private KnownHosts Hosts(TimeSpan untimed) =>
+        new(status, delta.Before) { Lacking = review.Lacking, Isolated = review.Isolated, Untimed = untimed };
+
+    private ChangeOutcome Play(KnownHosts hosts) => new Prediction(status, WithoutDelays(delta.Before))
+        .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
+}

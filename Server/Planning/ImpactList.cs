@@ -1,0 +1,118 @@
+using System.Net;
+using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Planning;
+
+/// <summary>Lists the VIPs, virtual services and resources that are served now, and that a prediction has interrupted.</summary>
+/// <param name="fast">With untimed programs taking no time. Null: no group is affected.</param>
+/// <param name="slow">With untimed programs taking long.</param>
+internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOutcome? fast, ChangeOutcome? slow)
+{
+    /// <summary>Two predictions differ by less than this through the phase of their heartbeats alone.</summary>
+    private readonly TimeSpan _noise = TimeSpan.FromMilliseconds(Math.Min(delta.Before.Timing.KeepaliveMs, 5_000));
+
+    private readonly List<Resource> _later = [.. delta.After.Groups.SelectMany(group => group.Resources).Where(r => !r.EndsWithLease)];
+
+    public IReadOnlyList<Impact> All() =>
+        [.. delta.Before.Groups.SelectMany(OfGroup).Concat(OfServices()).OrderBy(impact => impact.Effect != ImpactEffect.Stop)];
+
+    /// <summary>Its downtime does not depend on a start or stop that no node has timed.</summary>
+    public bool IsTimed(Served what, Served? successor = null) => fast is { IsWhole: true } && slow is { IsWhole: true }
+        && ((slow.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)
+            - (fast.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)).Duration() < _noise;
+
+    private IEnumerable<Impact> OfGroup(Group group) => InService(group)
+        .Select(resource => resource switch
+        {
+            IpResource vip => Of(ImpactKind.Vip, vip.Address, group.Name, Served.Vip(IPAddress.Parse(vip.Address))),
+            DirectorResource => null,
+            _ when GroupConditions.IsStoredScript(resource) => null,
+            _ => Of(ImpactKind.Resource, resource.Name, group.Name, Served.Resource(resource.Name), Served.Resource(NextName(resource))),
+        }).OfType<Impact>();
+
+    /// <summary>A prediction takes a group that is still starting for a whole one.</summary>
+    private IEnumerable<Resource> InService(Group group) =>
+        view.Group(group.Name)?.Foremost?.Report is ({ State: GroupState.Started } or { RunsUpTo: not null }) and var report
+            ? RunningResources.Of(group, report)
+            : group.Resources.Where(resource => resource is IpResource vip ? view.HoldersOf(vip.Address).Any()
+                : view.Reports.SelectMany(r => r.Resources).Any(r => r.Resource == resource.Name && r.State == GroupState.Started));
+
+    /// <summary>A renamed resource restarts; it does not stop.</summary>
+    private string NextName(Resource resource) => (_later.Find(r => r.Name == resource.Name)
+        ?? Successors(resource).FirstOrDefault(r => r.Identity == resource.Identity || Planner.SameRun(resource with { Name = r.Name }, r))
+        ?? resource).Name;
+
+    /// <summary>A rename that was deferred is no part of this change any more.</summary>
+    private IEnumerable<Resource> Successors(Resource resource) =>
+        delta.Before.Groups.Any(group => group.Resources.Any(r => r.Name == resource.Name)) ? delta.Resources : _later;
+
+    /// <summary>Clients know a virtual service by its address and port, or its mark, and not by its name.</summary>
+    private IEnumerable<Impact> OfServices()
+    {
+        var down = view.Deciding.SelectMany(r => r.Checks).Where(c => c.State == CheckState.Down)
+            .Select(c => (c.Service, c.RealServer)).ToHashSet();
+        var (vips, served) =
+            (Vips(view.Status.Topology.Groups.SelectMany(g => g.Resources)), Vips(delta.Before.Groups.SelectMany(InService)));
+        var later = Directed(delta.After).ToLookup(held => IpvsCompiler.Key(held.Service));
+        foreach (var (service, group) in Directed(delta.Before).DistinctBy(held => held.Service.Name, StringComparer.Ordinal))
+        {
+            var (next, nextGroup) = later[IpvsCompiler.Key(service)].FirstOrDefault();
+            var what = service.Address is { } address ? Served.Vip(IPAddress.Parse(address)) : Served.Group(group);
+            var impact = next is null ? Stop(service, group, $"{Subject(ImpactKind.Service, service.Name)} stops.")
+                : !HasServer(next, service.Name)
+                    ? Stop(service, group,
+                        $"{Subject(ImpactKind.Service, service.Name)} stops, because no real server is left to take new connections.")
+                : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what);
+            var isHeld = vips.Contains(what) ? served.Contains(what) : view.OwnerOf(group) is not null;
+            if (impact is not null && isHeld && HasServer(service, service.Name))
+                yield return impact;
+        }
+
+        bool HasServer(VirtualService service, string checkedAs) =>
+            IpvsCompiler.Compile(service, (s, server) => !down.Contains((checkedAs, IpvsCompiler.ServerName(s, server))))
+                .Destinations.Any(destination => destination.Weight > 0);
+    }
+
+    private static HashSet<Served> Vips(IEnumerable<Resource> resources) =>
+        [.. resources.OfType<IpResource>().Select(vip => Served.Vip(IPAddress.Parse(vip.Address)))];
+
+    private static IEnumerable<(VirtualService Service, string Group)> Directed(ClusterTopology topology) =>
+        topology.Groups.Where(g => !g.Disabled).SelectMany(g => IpvsCompiler.ServicesOf(topology, g).Select(service => (service, g.Name)));
+
+    private Impact Stop(VirtualService service, string group, Sentence message) =>
+        new(ImpactKind.Service, service.Name, ImpactEffect.Stop, Sentence.Text(message)) { Group = group, From = view.OwnerOf(group) };
+
+    private Impact? Of(string kind, string name, string group, Served what, Served? successor = null)
+    {
+        if (fast?.Serving.Of(what, successor ?? what) is not var (from, to, downtime))
+            return null;
+        var migrates = to is not null && to != from && fast.Serving.HasMigrated(group);
+        double? ms = to is not null && !migrates && IsTimed(what, successor) ? Math.Ceiling(downtime.TotalMilliseconds) : null;
+        var subject = Subject(kind, name);
+        (string Effect, Sentence Message) said = to is null ? (ImpactEffect.Stop, (Sentence)$"{subject} stops.")
+            : migrates ? (ImpactEffect.Move, (Sentence)$"{subject} migrates live from {from} to {to}.")
+            : to == from ? (ImpactEffect.Restart, (Sentence)$"{subject} restarts on {from}, {Downtime(ms)}.")
+            : (ImpactEffect.Move, (Sentence)$"{subject} moves from {from} to {to}, {Downtime(ms)}.");
+        return new(kind, name, said.Effect, Sentence.Text(said.Message)) { Group = group, From = from, To = to, DowntimeMs = ms };
+    }
+
+    private static Sentence Subject(string kind, string name) => kind switch
+    {
+        ImpactKind.Vip => $"VIP {name}",
+        ImpactKind.Service => $"Virtual service {name}",
+        _ => $"Resource {name}",
+    };
+
+    private static Sentence Downtime(double? ms) => ms switch
+    {
+        null => $"with unknown downtime (a start or stop has not been timed yet)",
+        < 1_000 => $"with about {ms:0} ms of downtime",
+        _ => $"with about {ms / 1_000:0.#} s of downtime",
+    };
+}

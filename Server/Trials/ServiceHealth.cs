@@ -1,0 +1,36 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Trials;
+
+/// <summary>
+/// Whether a director could serve a virtual service, by its checks. A standby runs them too, so it shows a mistake first.
+/// </summary>
+internal static class ServiceHealth
+{
+    /// <summary>The real servers that take new connections while they pass their check.</summary>
+    public static IEnumerable<RealServer> Candidates(VirtualService service) =>
+        service.RealServers.Where(server => server is { Weight: > 0, Drain: false }
+            && (server.Check ?? service.Check).Type != CheckType.Off);
+
+    /// <summary>
+    /// The services that this node checks and of which no candidate is up. Dead: all have failed. Else some have no result yet.
+    /// </summary>
+    /// <param name="altered">Their checks may still be those of the previous revision.</param>
+    public static IEnumerable<(string Service, bool IsDead)> Doubtful(
+        NodeReport report, IEnumerable<VirtualService> services, IReadOnlyCollection<string> altered)
+    {
+        var suspects = report.Checks.Where(c => c.State != CheckState.Up).Select(c => c.Service).Concat(altered)
+            .ToHashSet(StringComparer.Ordinal);
+        var checks = report.Checks.Where(c => suspects.Contains(c.Service)).ToLookup(c => c.Service, StringComparer.Ordinal);
+        foreach (var service in services.Where(s => checks.Contains(s.Name)))
+        {
+            var results = checks[service.Name].ToLookup(c => c.RealServer, c => c.State, StringComparer.Ordinal);
+            var states = Candidates(service).Select(server => (server.Check ?? service.Check).Type == CheckType.On
+                ? CheckState.Up : results[IpvsCompiler.ServerName(service, server)].FirstOrDefault()).ToList();
+            if (states.Count > 0 && !states.Contains(CheckState.Up))
+                yield return (service.Name, states.TrueForAll(state => state == CheckState.Down));
+        }
+    }
+}

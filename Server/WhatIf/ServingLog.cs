@@ -1,0 +1,78 @@
+using System.Net;
+
+namespace ClusterPortal.Server.WhatIf;
+
+/// <summary>Something that a virtual node serves.</summary>
+internal readonly record struct Served(char Kind, string Name)
+{
+    public static Served Vip(IPAddress address) => new('v', address.ToString());
+
+    /// <summary>Any resource but an address or a director.</summary>
+    public static Served Resource(string name) => new('r', name);
+
+    public static Served Group(string name) => new('g', name);
+}
+
+/// <param name="To">Null: it is not served at the end.</param>
+/// <param name="Downtime">Until it is served again; zero if it never is.</param>
+internal sealed record Interruption(string From, string? To, TimeSpan Downtime);
+
+/// <summary>When each VIP, resource and group was served where, as the agents' own executor caused it in a virtual cluster.</summary>
+internal sealed class ServingLog(VirtualTime time)
+{
+    private readonly Dictionary<Served, SortedSet<string>> _nodes = [];
+    private readonly List<(long At, Served What, string Node, bool Serves)> _changes = [];
+    private readonly HashSet<string> _migrated = new(StringComparer.Ordinal);
+    private Dictionary<Served, string[]> _first = [];
+    private ILookup<Served, int>? _index;
+
+    /// <summary>What is served now is what can be interrupted.</summary>
+    public void Begin()
+    {
+        _first = _nodes.ToDictionary(pair => pair.Key, pair => pair.Value.ToArray());
+        _changes.Clear();
+        _migrated.Clear();
+    }
+
+    public void Set(Served what, string node, bool serves)
+    {
+        if (!_nodes.TryGetValue(what, out var nodes))
+            _nodes[what] = nodes = new(StringComparer.Ordinal);
+        if (serves ? nodes.Add(node) : nodes.Remove(node))
+            _changes.Add((time.Now, what, node, serves));
+    }
+
+    public void EndAll(string node)
+    {
+        foreach (var what in _nodes.Keys.ToList())
+            Set(what, node, serves: false);
+    }
+
+    public void Migrates(string group) => _migrated.Add(group);
+
+    public bool HasMigrated(string group) => _migrated.Contains(group);
+
+    /// <summary>Null if some node served it all the time, or none did at the beginning. To be asked when the log is complete.</summary>
+    /// <param name="successor">What it is called after the change.</param>
+    public Interruption? Of(Served what, Served successor)
+    {
+        if (_first.GetValueOrDefault(what) is not [var from, ..] nodes)
+            return null;
+        _index ??= Enumerable.Range(0, _changes.Count).ToLookup(i => _changes[i].What);
+        var serving = nodes.Select(node => (What: what, Node: node)).ToList();
+        var (downSince, downtime) = ((long?)null, 0L);
+        foreach (var (at, changed, node, serves) in _index[what].Union(_index[successor]).Order().Select(i => _changes[i]))
+        {
+            if (serves && serving.Count == 0)
+                downtime += at - downSince!.Value;
+            if (serves)
+                serving.Add((changed, node));
+            else if (serving.Remove((changed, node)) && serving.Count == 0)
+                downSince = at;
+        }
+
+        return downSince is null ? null
+            : serving.Count == 0 ? new(from, To: null, TimeSpan.Zero)
+            : new(from, serving.Exists(s => s.Node == from) ? from : serving[0].Node, TimeSpan.FromTicks(downtime));
+    }
+}

@@ -1,0 +1,40 @@
+using System.Globalization;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>CHANGE_SEEDS=FIRST..LAST plays other seeds, on all cores. A single seed also writes every step of every machine.</summary>
+public sealed class ChangeSeedTests(ITestOutputHelper output)
+{
+    private const int Seeds = 200;
+
+    public static TheoryData<string> Mutants => [.. Mutant.All.Keys];
+
+    [Fact]
+    public void No_change_causes_an_outage_that_was_not_announced()
+    {
+        var asked = Environment.GetEnvironmentVariable("CHANGE_SEEDS")?.Split("..")
+            .Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToList();
+        var (first, last) = asked is null ? (1, Seeds) : (asked[0], asked[^1]);
+        using var log = first == last ? new StringWriter(CultureInfo.InvariantCulture) : null;
+
+        var failures = Enumerable.Range(first, last - first + 1).AsParallel().AsOrdered()
+            .WithDegreeOfParallelism(asked is null ? 1 : Environment.ProcessorCount)
+            .Select(seed => ChangeRun.Failure((ulong)seed, Mutant.None, log)).OfType<string>().ToList();
+
+        output.WriteLine(log?.ToString() ?? $"{last - first + 1} seeds, {failures.Count} failed");
+        Assert.True(failures.Count == 0, $"{failures.Count} seeds fail:\n{string.Join('\n', failures.Take(40))}");
+    }
+
+    [Theory]
+    [MemberData(nameof(Mutants))]
+    public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
+    {
+        var caught = Enumerable.Range(1,
+            Seeds).Select(seed => (Seed: (ulong)seed, Failure: ChangeRun.Failure((ulong)seed, Mutant.All[mutant])))
+            .FirstOrDefault(run => run.Failure is not null && ChangeRun.Failure(run.Seed, Mutant.None) is null).Failure;
+
+        output.WriteLine(caught ?? "");
+        Assert.NotNull(caught);
+    }
+}

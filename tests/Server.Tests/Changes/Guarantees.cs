@@ -1,0 +1,39 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>Compares what the portal announced with what clients saw. Each method returns the differences.</summary>
+/// <param name="clients">Those that were served before the step.</param>
+internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Client> clients)
+{
+    /// <summary>
+    /// The simulated network and disks are slower than those of a prediction, and nodes get a revision up to 20 ms apart.
+    /// </summary>
+    private const double ToleranceMs = 150;
+
+    /// <summary>A plan counts a program's stop as downtime, while a simulated client is served until its end.</summary>
+    private const double LongestStopMs = 2_000;
+
+    public IEnumerable<string> NothingUnannounced() =>
+        clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null).Select(client => $"not announced: {client}");
+
+    public IEnumerable<string> NothingInterrupted() => clients.Where(client => client.Gaps > 0).Select(client => $"interrupted: {client}");
+
+    /// <param name="slackMs">For what depends on the phase of the heartbeats.</param>
+    /// <param name="mayMove">What is served again may be on another node than the plan says.</param>
+    public IEnumerable<string> PlanHappened(double slackMs, bool mayMove = false)
+    {
+        foreach (var impact in plan)
+        {
+            var client = clients.FirstOrDefault(c => c.IsSubjectOf(impact));
+            if (mayMove && client is { Gaps: > 0, Node: not null } && impact.To is not null && client.Node != impact.To)
+                continue;
+            var early = ToleranceMs + slackMs + (impact.Kind == ImpactKind.Resource ? LongestStopMs : 0);
+            if (client is null || client.Gaps == 0 || client.Node != impact.To
+                || client.DowntimeMs > impact.DowntimeMs + ToleranceMs + slackMs || client.DowntimeMs < impact.DowntimeMs - early)
+                yield return $"announced \"{impact.Message}\", seen {client?.ToString() ?? "no client"}";
+        }
+    }
+
+    private Impact? ImpactOn(Client client) => plan.FirstOrDefault(client.IsSubjectOf);
+}

@@ -1,0 +1,158 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>
+/// The portal's own plan, rollout, actions and view over simulated agents. Only its database and connections are replaced.
+/// </summary>
+internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Prng random, Mutant mutant)
+{
+    private readonly Dictionary<string, NodeStatus> _nodes = new(StringComparer.Ordinal);
+    private readonly List<ClusterTopology> _revisions = [first];
+
+    /// <summary>Null: no rollout is under way.</summary>
+    private HashSet<string>? _released;
+
+    public IReadOnlyList<ClusterTopology> Revisions => _revisions;
+
+    public ClusterTopology Topology => _revisions[^1];
+
+    /// <summary>A machine without power leaves its connection open, so its last report stays.</summary>
+    public ClusterStatus Status()
+    {
+        var now = Pictures.Now + cluster.Elapsed;
+        foreach (var machine in cluster.Machines.Where(machine => machine.Healthy))
+        {
+            var report = SimulatedTable.AddTo(machine.Agent!.Report() with { At = now }, machine.Topology);
+            _nodes[machine.Name] = new() { Name = machine.Name, Enrolled = true, Connected = true, ReportedAt = now, Report = report };
+        }
+
+        return new()
+        {
+            Version = 1,
+            At = now,
+            Cluster = new(Guid.Empty, Topology.Name, _revisions.Count, "", Pictures.Now),
+            Topology = Topology,
+            Nodes = [.. Topology.Nodes.Select(node => _nodes.GetValueOrDefault(node.Name) ?? new() { Name = node.Name })],
+        };
+    }
+
+    /// <summary>Null: the portal would not accept the action.</summary>
+    public ActionPlan? Prepare(OperationRequest action) => new ActionPlanner(action, Status()).Plan().Value;
+
+    public IReadOnlyList<Impact> Plan(ClusterTopology draft, OperationRequest? action)
+    {
+        var delta = new TopologyDelta(Topology, draft);
+        var review = new DraftReview { Lacking = [.. SimulatedHosts.Lacking(draft, delta.Resources)] };
+        var forecast = new Forecast(mutant.Status(Status()), delta, action, review);
+        return (forecast.WithoutPrediction() ?? forecast.Predict().Outlook).Impacts;
+    }
+
+    public void Apply(ClusterTopology draft)
+    {
+        Commit(draft);
+        _released = null;
+        Give(cluster.Machines);
+    }
+
+    /// <summary>Returns why it was rolled back; null if it was not.</summary>
+    public string? RollOut(ClusterTopology draft)
+    {
+        var before = Topology;
+        var rollout = new Rollout(mutant.Baseline(TrialBaseline.Of(Status(), before, draft, _revisions.Count + 1)));
+        Commit(draft);
+        _released = new(StringComparer.Ordinal);
+        while (true)
+        {
+            var status = Status();
+            switch (rollout.Next(ClusterView.Of(status), _released, status.At))
+            {
+                case RolloutStep.Release { Nodes: { } nodes }:
+                    cluster.Trace.Write("portal", $"releases revision {_revisions.Count} to {string.Join(", ", nodes)}");
+                    _released.UnionWith(nodes);
+                    Give(nodes.Select(node => cluster[node]));
+                    break;
+                case RolloutStep.Release:
+                    _released = null;
+                    Give(cluster.Machines);
+                    return null;
+                case RolloutStep.RollBack back:
+                    Apply(before);
+                    return back.Harm.ToString();
+                default:
+                    cluster.Run(Rollout.LookEvery);
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Returns once the portal would call the action done or failed; then with its error.</summary>
+    public string? Act(OperationRequest action, ActionPlan plan)
+    {
+        if (plan.Change is { } change)
+            Apply(change(Topology));
+        foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
+            Command(machine, action);
+        for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; cluster.Run(Rollout.LookEvery))
+        {
+            var status = Status();
+            var failure = plan.Failure(status);
+            if (failure is null && plan.WaitsFor(status) is not null)
+                continue;
+            if (plan.Afterwards(status, failure is not null) is { Command: { } next } then)
+                Act(new(next.Verb, Group: next.Group, Target: next.Target), then);
+            return failure?.ToString();
+        }
+
+        return "timed out";
+    }
+
+    /// <summary>An agent that connects gets the revision that is due for it.</summary>
+    public void PowerOn(Machine machine)
+    {
+        machine.PowerOn(cluster.AnyRate());
+        if (_released?.Contains(machine.Name) != false)
+            Give([machine]);
+    }
+
+    private static void Command(Machine machine, OperationRequest action)
+    {
+        if (action.Kind is OperationKind.Standby or OperationKind.Online)
+            machine.Standby = action.Kind == OperationKind.Standby;
+        machine.Agent?.Enqueue(action.Kind switch
+        {
+            OperationKind.Move => new MoveRequested(action.Group!, action.Target),
+            OperationKind.Restart => new RestartRequested(action.Group!),
+            _ => new StandbyChanged(machine.Standby, "operator"),
+        });
+    }
+
+    private void Commit(ClusterTopology draft)
+    {
+        _revisions.Add(draft);
+        cluster.AddRevision(draft);
+    }
+
+    /// <summary>Not all at the same instant: each has its own connection and disk.</summary>
+    private void Give(IEnumerable<Machine> machines)
+    {
+        var revision = _revisions.Count - 1;
+        foreach (var machine in machines.Where(machine => machine.Powered))
+        {
+            cluster.Scheduler.After(TimeSpan.FromMilliseconds(random.Below(20)), () =>
+            {
+                machine.TakeRevision(revision);
+                if (!machine.Declared)
+                    machine.AskToStop();
+                machine.StartAgent(); // of a node that the revision brings back
+            });
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Cli;
+
+/// <summary>A file that is older than the cluster does not silently undo what was changed since.</summary>
+[Collection(PortalCollection.Name)]
+public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
+{
+    private const string Undone = "added /groups/vip/resources/second";
+
+    private readonly CliUser _user = new();
+    private readonly string _name = Samples.Name();
+
+    private long Revision => portal.Live.Find(_name)!.Head.Revision.Number;
+
+    public async Task InitializeAsync()
+    {
+        _user.Variables["CLUSTERPORTAL_URL"] = portal.Address.ToString();
+        _user.Variables["CLUSTERPORTAL_TOKEN"] = await portal.TokenAsync(Roles.Admin);
+        _user.Variables["CLUSTERPORTAL_CLUSTER"] = _name;
+        await portal.CreateAsync(Samples.Topology(_name) with { Description = "first" });
+    }
+
+    public Task DisposeAsync()
+    {
+        _user.Dispose();
+        return Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task A_terminal_asks_the_flag_refuses_and_ones_own_changes_do_not_count()
+    {
+        var exported = await _user.OkAsync("export");
+        var file = _user.Write("c.yaml", exported.Replace("first", "mine", StringComparison.Ordinal));
+        await _user.OkAsync("apply", "-f", file);
+        await _user.OkAsync("apply", "-f", _user.Write("c.yaml", exported), "--allow", "none");
+        await AddVipAsync();
+
+        var refused = await _user.RunAsync(7, ["apply", "-f", file, "--allow", "interruption"]);
+        Assert.Contains(Undone, refused.Errors, StringComparison.Ordinal);
+        // The VIP is shown without its default values.
+        Assert.Contains("second:\n    kind: ip\n    address: 192.0.2.101\n    name: second\n", refused.Out, StringComparison.Ordinal);
+        Assert.DoesNotMatch(new Regex("TimeoutMs|arpBurst", RegexOptions.None, TimeSpan.FromSeconds(5)), refused.Out);
+        Assert.Equal((1, 4), (await _user.AnswerAsync("", "apply", "-f", file), Revision));
+        Assert.Equal((0, 5), (await _user.AnswerAsync("y", "apply", "-f", file), Revision));
+    }
+
+    [Fact]
+    public async Task A_script_with_an_old_JSON_export_is_warned_and_goes_on()
+    {
+        var file = _user.Write("c.json", await _user.OkAsync("export", "-o", "json"));
+        await AddVipAsync();
+        Assert.Contains(Undone, (await _user.RunAsync(0, ["apply", "-f", file])).Errors, StringComparison.Ordinal);
+        Assert.Equal(3, Revision);
+    }
+
+    private async Task AddVipAsync()
+    {
+        var vip = new IpResource { Name = "second", Address = "192.0.2.101" };
+        using var answer = await portal.ChangeAsync(
+            _name, t => t with { Groups = [t.Groups[0] with { Resources = [.. t.Groups[0].Resources, vip] }] });
+        answer.EnsureSuccessStatusCode();
+    }
+}

@@ -1,0 +1,134 @@
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Operations;
+
+/// <summary>When standby and move are through, have failed, or leave a pin. lb1 coordinates throughout.</summary>
+public sealed class RelocationTests
+{
+    private static readonly ClusterTopology Topology = Samples.Topology("c");
+    private static readonly CandidateReport InStandby = Out("lb1", "standby");
+    private static readonly ClusterStatus Before = Status("lb1", "lb1", Chosen("lb1", "preferred"), Possible("lb2"));
+
+    [Fact]
+    public void Standby_is_through_only_when_the_group_serves_elsewhere()
+    {
+        var plan = Plan(new(OperationKind.Standby, "lb1"));
+        Assert.NotNull(plan.WaitsFor(Status(owner: null, "lb2", InStandby, Chosen("lb2", "preferred"))));
+        Assert.Null(plan.WaitsFor(Status("lb2", "lb2", InStandby, Chosen("lb2", "preferred"))));
+    }
+
+    [Fact]
+    public void Standby_trusts_the_coordinator_about_a_node_that_cannot_reach_the_portal()
+    {
+        var plan = Plan(new(OperationKind.Standby, "lb1"));
+        static ClusterStatus Silent(string? owner) =>
+            Status(owner, "lb2", InStandby, Chosen("lb2", "preferred")).WithNode("lb2", n => n with { Connected = false });
+        Assert.NotNull(plan.WaitsFor(Silent(owner: null)));
+        Assert.Null(plan.WaitsFor(Silent("lb2")));
+    }
+
+    [Fact]
+    public void Standby_of_the_last_node_succeeds_and_says_what_is_stopped()
+    {
+        var (plan, now) = (Plan(new(OperationKind.Standby, "lb1")), Status(owner: null, target: null, InStandby, Out("lb2", "standby")));
+        Assert.Null(plan.WaitsFor(now) ?? plan.Failure(now));
+        Assert.Equal("vip is stopped: no other node may run it.", Assert.Single(plan.Findings(now)).ToString());
+    }
+
+    [Fact]
+    public void Standby_fails_with_the_error_of_the_start_once_no_node_is_left_also_during_a_retry()
+    {
+        var plan = Plan(new(OperationKind.Standby, "lb1"));
+        var exhausted = Status(owner: null, target: null, InStandby, Out("lb2", "failed"));
+        Assert.Null(plan.Failure(exhausted)); // an older failure, which the coordinator will retry
+        Assert.NotNull(plan.WaitsFor(exhausted));
+        Assert.Null(plan.Failure(Failed(Status(owner: null, "web1", InStandby, Out("lb2", "failed"), Chosen("web1", "preferred")))));
+        Assert.Equal("vip failed to start on lb2, at resource address: a typo", plan.Failure(Failed(exhausted))?.ToString());
+        Assert.NotNull(plan.Failure(Failed(Status(owner: null, "lb2", InStandby, Chosen("lb2", "retry")))));
+    }
+
+    [Fact]
+    public void A_move_whose_start_fails_fails_although_the_group_is_back_and_leaves_no_pin()
+    {
+        var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"));
+        var back = Failed(Status("lb1", "lb1", Chosen("lb1", "preferred"), Out("lb2", "failed")));
+        Assert.Contains("a typo", plan.Failure(back)?.ToString(), StringComparison.Ordinal);
+        Assert.Equal(new AgentCommand(default, OperationKind.Move, "vip"), plan.Afterwards(back, true)?.Command);
+    }
+
+    [Fact]
+    public void A_move_to_a_node_in_standby_is_accepted_and_names_the_standby()
+    {
+        var now = Status("lb1", "lb1", Chosen("lb1", "preferred"), Out("lb2", "standby"));
+        var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"), now);
+        Assert.Equal("vip cannot move to lb2 now: lb2 is in standby.", plan.Obstacle?.ToString());
+        Assert.EndsWith("lb2 is in standby", plan.WaitsFor(now)?.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_waiting_move_ends_when_a_later_one_replaces_it_and_leaves_that_ones_pin_alone()
+    {
+        var plan = Plan(new(OperationKind.Move, Group: "vip", Target: "lb2"));
+        Assert.Null(plan.Failure(After("vip → lb2", "vip → lb1")) ?? plan.Failure(After("other", "vip → lb2")));
+        Assert.NotNull(plan.Failure(After("vip → lb1", "vip → lb2")));
+        Assert.Null(plan.Afterwards(After("vip → lb1", "vip → lb2"), true));
+
+        static ClusterStatus After(params string[] newestFirst) => Before with
+        {
+            Operations = [.. newestFirst.Select(subject => new ClusterOperation
+            {
+                Id = Guid.NewGuid(), Kind = OperationKind.Move, Subject = subject, By = "ada", StartedAt = Pictures.Now,
+            })],
+        };
+    }
+
+    [Theory]
+    [InlineData("lb1", null, true)]
+    [InlineData("lb1", -60, false)] // released, it would leave at once
+    [InlineData("lb2", null, false)] // the best node only while lb1 is away
+    public void Only_a_move_to_the_preferred_node_ends_the_pin(string target, int? weight, bool ends)
+    {
+        var now = Status(target, target, Chosen(target, "move") with { Weight = weight }, target == "lb1" ? Possible("lb2") : InStandby);
+        var plan = Plan(new(OperationKind.Move, Group: "vip", Target: target), now);
+        Assert.Equal(ends, plan.Afterwards(now, false) is not null);
+        Assert.Equal(!ends, plan.Note!.ToString().Contains("clusterportal move vip", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_last_report_of_a_silent_node_does_not_end_a_move()
+    {
+        var now = Status(owner: null, "lb2", Possible("lb1"), Chosen("lb2", "move"))
+            .WithNode("lb2", n => n with { ReportedAt = Pictures.Now.AddMinutes(-1), Report = Pictures.Report(Topology, "lb2", "lb2") });
+        Assert.NotNull(Plan(new(OperationKind.Move, Group: "vip", Target: "lb2")).WaitsFor(now));
+    }
+
+    private static ActionPlan Plan(OperationRequest request, ClusterStatus? status = null) =>
+        new ActionPlanner(request, status ?? Before).Plan().Value!;
+
+    private static CandidateReport Chosen(string node, string reason) => new(node, "chosen", 0, reason);
+
+    private static CandidateReport Possible(string node) => new(node, "possible", 0, "lower-score");
+
+    private static CandidateReport Out(string node, string reason) => new(node, "ruled-out", null, reason);
+
+    private static ClusterStatus Status(string? owner, string? target, params CandidateReport[] candidates)
+    {
+        var waitingFor = target is null ? "no-candidate" : target == owner ? null : "start";
+        return Pictures.Healthy(Topology, owner ?? "").With("lb1", r => r with
+        {
+            Membership = r.Membership with { Coordinator = "lb1", Standby = candidates.Contains(Out("lb1", "standby")) },
+            Placement = [new() { Group = "vip", Target = target, WaitingFor = waitingFor, WaitingOn = target, Candidates = candidates }],
+        });
+    }
+
+    private static ClusterStatus Failed(ClusterStatus status) => status with
+    {
+        RecentEvents =
+        [
+            new(1, "c", "lb2", 1, Pictures.Now, EventKind.GroupFailed, EventSeverity.Error,
+                new Dictionary<string, string> { ["group"] = "vip", ["resource"] = "address", ["reason"] = "a typo" }),
+        ],
+    };
+}

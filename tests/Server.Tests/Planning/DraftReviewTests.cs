@@ -1,0 +1,75 @@
+using System.Text.Json;
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Tests.Trials;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterPortal.Server.Tests.Planning;
+
+/// <summary>What the portal asks of the nodes about a draft, and what it makes of their answers.</summary>
+[Collection(PortalCollection.Name)]
+public sealed class DraftReviewTests(PortalFixture portal)
+{
+    [Fact]
+    public async Task Nodes_are_asked_only_about_changes_and_those_that_cannot_be_asked_are_named()
+    {
+        var topology = Samples.Topology(Samples.Name());
+        await portal.CreateAsync(topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
+        await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n is { Report: not null, Connected: true }) == 2);
+        var (group, asked) = (topology.Groups[0], new List<DraftCheck>());
+        var last = $"/groups/0/resources/{group.Resources.Count}";
+        lb1.Checks = check =>
+        {
+            asked.Add(check);
+            return new([new(last, DraftFinding.ProgramMissing, "there is no program x", DraftEffect.Fails)], Complete: true);
+        };
+        var job = new CommandResource { Name = "job", Start = ["x", "--password=hunter22"], Stop = ["/bin/true"] };
+        var path = new HeartbeatPath { Name = "more", Kind = PathKind.Broadcast, Interface = "eth7" };
+
+        var review = await ReviewAsync(
+            topology with { Groups = [group with { Resources = [.. group.Resources, job] }], Paths = [.. topology.Paths, path] });
+        Assert.Equal((last, "program-missing"), (Assert.Single(review.Problems).Pointer, review.Problems[0].Code));
+        Assert.Equal([("lb1", "job")], review.Lacking);
+        Assert.Equal(
+            [
+                "The change was not checked on lb2: the agent is older than 0.3.0.",
+                "The change was not checked on web1, web2: not connected to the portal.",
+            ],
+            review.Notes);
+        Assert.Equal(group.Resources.Count, Assert.Single(Assert.Single(Assert.Single(asked).Groups).Changes).Index);
+        Assert.Equal("eth7", Assert.Single(asked[0].Needs).Name);
+        Assert.DoesNotContain("hunter22", JsonSerializer.Serialize(asked[0]), StringComparison.Ordinal);
+
+        Assert.Empty((await ReviewAsync(topology with { Description = "only words" })).Notes);
+        Assert.Single(asked);
+    }
+
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 0)]
+    public async Task What_a_service_may_provide_rules_nodes_out_only_if_the_owner_lacks_it_too(bool ownerLacks, int ruledOut)
+    {
+        var topology = Samples.Topology(Samples.Name());
+        var group = new Group { Name = "vpn", Resources = [new SystemdResource { Name = "wg", Unit = "wg", Exclusive = false }] };
+        await portal.CreateAsync(topology = topology with { Groups = [group, .. topology.Groups] });
+        await using var lb1 = await PlayedAgent.StartAsync(portal, topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
+        await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n is { Report: not null, Connected: true }) == 2);
+        DraftFinding finding = new("/groups/0/resources/1/interface", DraftFinding.InterfaceMissing, "no wg0", DraftEffect.MayFail);
+        lb1.Checks = _ => new(ownerLacks ? [finding] : [], Complete: true);
+        lb2.Checks = _ => new([finding], Complete: true);
+        var vip = new IpResource { Name = "inner", Address = "198.51.100.1", Interface = "wg0" };
+
+        var review = await ReviewAsync(
+            topology with { Groups = [group with { Resources = [.. group.Resources, vip] }, .. topology.Groups.Skip(1)] });
+        Assert.StartsWith(ownerLacks ? "On lb1, lb2, no wg0." : "On lb2, no wg0.",
+            Assert.Single(review.Problems).Message, StringComparison.Ordinal);
+        Assert.Equal(ruledOut, review.Lacking.Count);
+    }
+
+    private Task<DraftReview> ReviewAsync(ClusterTopology draft) => portal.Services.GetRequiredService<AgentReview>()
+        .ReviewAsync(portal.Live.Find(draft.Name)!, draft, CancellationToken.None);
+}
