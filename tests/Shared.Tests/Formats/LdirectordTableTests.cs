@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Tests.Formats;
 
-/// <summary>docs/ldirectord.md says of each directive what becomes of it: here every row is imported.</summary>
+/// <summary>Golden/ldirectord-directives.md says of each directive what becomes of it: here every row is imported.</summary>
 public class LdirectordTableTests
 {
     /// <summary>The parser of ldirectord 4.12.0.</summary>
@@ -36,16 +36,25 @@ public class LdirectordTableTests
     public void The_documented_table_is_what_happens()
     {
         var table = string.Concat(Examples.Select(Row));
-        var page = Path.Combine(Fixtures.Repository, "docs", "ldirectord.md");
+        var page = Path.Combine(Fixtures.Repository, "tests", "Shared.Tests", "Golden", "ldirectord-directives.md");
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
             File.WriteAllText(page, File.ReadAllText(page).Split("|---|---|---|\n")[0] + "|---|---|---|\n" + table);
         var documented = File.ReadAllText(page);
-        Assert.True(documented.Contains("|---|---|---|\n" + table, StringComparison.Ordinal), $"docs/ldirectord.md needs this table:\n{table}");
+        Assert.True(documented.Contains("|---|---|---|\n" + table, StringComparison.Ordinal), $"{page} needs this table:\n{table}");
     }
 
     [Fact]
     public void Every_directive_has_a_row() =>
         Assert.Empty(Directives.Split(' ').Except(Examples.Select(e => e.Split("; ")[^1].Split('=')[0])));
+
+    [Fact]
+    public void The_manual_lists_every_directive()
+    {
+        var listed = File.ReadLines(Path.Combine(Fixtures.Repository, "docs", "guides", "heartbeat.md"))
+            .SkipWhile(line => line is not "## ldirectord").Where(line => line.StartsWith("| `", StringComparison.Ordinal))
+            .SelectMany(row => row.Split('|')[1].Split('`'));
+        Assert.Empty(Directives.Split(' ').Except(listed, StringComparer.Ordinal));
+    }
 
     private static string Row(string example)
     {
