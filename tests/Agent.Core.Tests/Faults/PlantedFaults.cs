@@ -262,7 +262,7 @@ internal static class PlantedFaults
             new Edit("Execution/VipFilterControl.cs", "|| filter.Renew(end, out var refusal))",
                 "|| (filter.Renew(end, out var refusal) && lease.Now >= _gone))"),
             new Edit("Execution/VipFilterControl.cs", "var refusal = Cover(addresses);",
-                "var refusal = lease.Now < _gone ? \"No such file or directory\" : Cover(addresses);")),
+                "var refusal = lease.Now < _gone ? Sentence.Verbatim(\"No such file or directory\") : Cover(addresses);")),
         new("A failed start leaves the services running that an earlier agent had started", "Execution/GroupRunner.cs",
             "case RunPhase.Stopping when run.LeftRunning:", "case RunPhase.Stopping when !FAULT && run.LeftRunning:"),
         new("With freeze a node renews its own lease only when it has ended", "ClusterNode.Lease.cs",
