@@ -124,7 +124,8 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
         await page.WaitForSelectorAsync("main[data-interactive] h2 a:text-is('later')");
 
         await page.Locator("form[action='account/sign-out'] button").ClickAsync();
-        await Assertions.Expect(page).ToHaveURLAsync(portals.Url + "/sign-in");
+        // The open page may notice the end of its session first, and then adds its own address as returnTo.
+        await page.WaitForURLAsync(url => url.Split('?')[0] == portals.Url + "/sign-in");
     }
 
     private async Task<string> LinkAsync()
