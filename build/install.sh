@@ -93,6 +93,7 @@ install_for_test() {
     "resource-agents|OCF agents, run as they are|test -e /usr/lib/ocf/resource.d/heartbeat/Dummy" \
     "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate" \
     "fence-agents|fence agents, run as they are|have fence_dummy" \
+    "jq|edits topologies in the manual's examples|have jq" \
     "shellcheck|checks these scripts|have shellcheck"
   install_for_checks
   install_identity_provider
