@@ -1,6 +1,10 @@
 using ClusterPortal.Client.Model;
 using ClusterPortal.Client.Model.Editing;
+using ClusterPortal.Client.Model.Manual;
 using ClusterPortal.Client.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Localization;
@@ -19,4 +23,10 @@ public static class Dashboard
         services.TryAddSingleton(TimeProvider.System);
         return services.AddScoped<Pulse>().AddScoped<Drafts>();
     }
+
+    /// <summary>The manual's pages are a component; their images need an endpoint.</summary>
+    public static RouteHandlerBuilder MapManualImages(this IEndpointRouteBuilder app) =>
+        app.MapGet($"/{ManualFiles.Root}/images/{{name}}", (string name) =>
+            ManualFiles.Find("images/" + name) is { } file ? Results.Stream(ManualFiles.Open(file), "image/png") : Results.NotFound())
+        .ExcludeFromDescription();
 }

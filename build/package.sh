@@ -61,7 +61,7 @@ package_program() {
   files=("$packages/${name}_${version}_${deb_arch_of[$arch]}.deb" "$packages/$name-$version-1.${machine_of[$arch]}.rpm"
     "$packages/$name-$version-linux-$arch.tar.gz")
   release_program "$program" "$arch"
-  fingerprint=$(say "$maintainer"; content_hash "$built.stamp" build/package.sh build/packaging CHANGELOG.md examples
+  fingerprint=$(say "$maintainer"; content_hash "$built.stamp" build/package.sh build/packaging CHANGELOG.md docs examples
     [ "$program" != server ] || sha256sum "$packages"/clusterportal-agent*)
   if [ "$(cat "$built.packaged" 2>/dev/null)" = "$fingerprint" ] && ls "${files[@]}" >/dev/null 2>&1; then
     say "$name for $arch is up to date."
@@ -107,6 +107,7 @@ stage() { # tree
     collect_help "${run[@]}" -- | sed "s/\[default: $(uname -n | cut -d. -f1)\]/[default: host name]/" >"$work/help"
   man_page "$name" "$section" "${summary_of[$program]}" <"$work/help" | gzip -9n >"$1/usr/share/man/man$section/$name.$section.gz"
   completion "$name" <"$work/help" >"$1/usr/share/bash-completion/completions/$name"
+  stage_manual "$doc"
   gzip -9n <"$root/CHANGELOG.md" >"$doc/CHANGELOG.md.gz"
   # The portal's published list leaves out design-time packages. A native program has only the list that it was compiled from.
   notices "$(compgen -G "$built/*.deps.json" || say "$built.deps.json")" >"$doc/THIRD-PARTY-NOTICES"
@@ -116,10 +117,15 @@ stage() { # tree
 THIRD-PARTY-NOTICES in this folder covers the software of others that this package contains." >"$doc/copyright"
 }
 
-stage_cli() {
-  install "$built/$name" "$1/usr/bin/"
-  install -D -m 0644 -t "$1/usr/share/doc/$name/examples" "$root"/examples/*.yaml
+# Messages name these pages. The screenshots are left out for their size; the portal serves them.
+stage_manual() { # folder
+  local file
+  while read -r file; do
+    install -D -m 0644 "$root/$file" "$1/$file"
+  done < <(cd "$root" && find docs examples -name '*.md' -o -name '*.yaml')
 }
+
+stage_cli() { install "$built/$name" "$1/usr/bin/"; }
 
 stage_agent() {
   install "$built/$name" "$1/usr/sbin/"

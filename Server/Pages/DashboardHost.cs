@@ -31,6 +31,7 @@ public static class DashboardHost
     {
         app.MapStaticAssets().AllowAnonymous();
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode().WithMetadata(new FiltersClusters());
+        app.MapManualImages().WithMetadata(new FiltersClusters());
         AccountPages.Map(app);
     }
 }

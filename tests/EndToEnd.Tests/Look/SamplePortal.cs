@@ -42,6 +42,7 @@ public sealed class SamplePortal : IAsyncDisposable
         app.UseAuthorization();
         app.UseAntiforgery();
         app.MapStaticAssets();
+        app.MapManualImages();
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         await app.StartAsync();
         return new SamplePortal(app);

@@ -58,6 +58,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("password", "/password?result=wrong"),
         new("audit", "/audit"),
         new("help", "/help"),
+        new("manual", "/manual/concepts"),
+        new("manual-problem", "/manual/troubleshooting#no-quorum"),
+        new("manual-images", "/manual/dashboard"),
         new("not-found", "/clusters/nowhere/map"),
     ];
 

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Markdig;
+using Markdig.Extensions.AutoIdentifiers;
+using Markdig.Extensions.Tables;
+using Markdig.Renderers.Html;
+using Markdig.Syntax;
+using Markdig.Syntax.Inlines;
+
+namespace ClusterPortal.Client.Model.Manual;
+
+/// <summary>A page of the manual as HTML, with links that work inside the dashboard.</summary>
+/// <param name="Language">Of the text, which need not be the dashboard's.</param>
+public sealed record ManualArticle(string Title, string Language, string Html)
+{
+    private static readonly MarkdownPipeline Pipeline =
+        new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
+
+    private static readonly ConcurrentDictionary<string, ManualArticle> Rendered = new(StringComparer.Ordinal);
+
+    /// <param name="address">Below <see cref="ManualFiles.Root"/>; null or empty for the contents.</param>
+    public static ManualArticle? Find(string? address) =>
+        ManualFiles.Find(address) is { } file && Path.GetExtension(file) != ".png" ? Rendered.GetOrAdd(file, Render) : null;
+
+    private static ManualArticle Render(string file)
+    {
+        using var reader = new StreamReader(ManualFiles.Open(file));
+        var text = Path.GetExtension(file) == ".yaml" ? $"# {file}\n````yaml\n{reader.ReadToEnd()}````" : reader.ReadToEnd();
+        var document = Markdown.Parse(text, Pipeline);
+        foreach (var link in document.Descendants<LinkInline>().ToList())
+            Redirect(link, file);
+        NameRows(document);
+        // Keyboard users must be able to scroll what is wider than the page.
+        foreach (var block in document.Descendants<Block>().Where(b => b is Table or CodeBlock))
+            block.GetAttributes().AddProperty("tabindex", "0");
+        var language = file.Contains("/zh-Hans/", StringComparison.Ordinal) ? "zh-Hans" : "en";
+        return new(text.Split('\n', 2)[0].TrimStart('#', ' '), language, document.ToHtml(Pipeline));
+    }
+
+    /// <summary>A link to source code has no target in the portal, so only its text stays.</summary>
+    private static void Redirect(LinkInline link, string from)
+    {
+        if (link.Url is not { } url || url.Contains("://", StringComparison.Ordinal))
+            return;
+        var target = new Uri(new Uri("http://manual/" + from), url);
+        if (ManualFiles.LinkTo(target.AbsolutePath[1..]) is { } address)
+        {
+            link.Url = address + target.Fragment;
+            return;
+        }
+
+        link.MoveChildrenAfter(link);
+        link.Remove();
+    }
+
+    /// <summary>Makes the codes in the first column of a table into anchors, so that a problem can link to its own row.</summary>
+    private static void NameRows(MarkdownDocument document)
+    {
+        var taken = document.Descendants<HeadingBlock>().Select(heading => heading.GetAttributes().Id).ToHashSet(StringComparer.Ordinal);
+        foreach (var code in document.Descendants<TableRow>().SelectMany(row => ((TableCell)row[0]).Descendants<CodeInline>()))
+        {
+            if (code.Content.All(c => char.IsAsciiLetterLower(c) || c == '-') && taken.Add(code.Content))
+                code.GetAttributes().Id = code.Content;
+        }
+    }
+}

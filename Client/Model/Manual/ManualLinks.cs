@@ -1,0 +1,27 @@
+namespace ClusterPortal.Client.Model.Manual;
+
+/// <summary>The section of the manual that explains a page of the dashboard, or a problem.</summary>
+public static class ManualLinks
+{
+    /// <param name="section">The page's name in its address.</param>
+    public static string OfPage(string section) => ManualFiles.Root + section switch
+    {
+        "groups" => "/placement",
+        "nodes" => "/agent",
+        "services" or "drift" => "/load-balancing",
+        "connectivity" => "/quorum#heartbeat-paths",
+        "events" => "/events",
+        "failover" or "operations" => "/dashboard#pages",
+        "what-if" => "/dashboard#predict-and-rehearse-failures",
+        "topology" or "settings" => "/topology",
+        "revisions" => "/changes",
+        "new" => "#set-up",
+        "import" => "/guides/migration",
+        "access" or "password" => "/security#users-and-tokens",
+        "audit" => "/security#audit-log",
+        _ => "",
+    };
+
+    /// <param name="code">A problem's code or a node's warning.</param>
+    public static string OfProblem(string code) => $"{ManualFiles.Root}/troubleshooting#{Uri.EscapeDataString(code)}";
+}

@@ -1,0 +1,57 @@
+using AngleSharp.Html.Parser;
+using ClusterPortal.Client.Layout;
+using ClusterPortal.Client.Model.Manual;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Tests;
+
+public sealed class ManualTests
+{
+    [Fact]
+    public void Every_link_and_image_of_the_served_manual_has_a_target()
+    {
+        var links = ManualFiles.Addresses.Select(ManualArticle.Find).OfType<ManualArticle>()
+            .SelectMany(article => new HtmlParser().ParseDocument(article.Html).QuerySelectorAll("a, img"))
+            .Select(element => element.GetAttribute("href") ?? element.GetAttribute("src")!)
+            .Where(link => !link.Contains("://", StringComparison.Ordinal)).Distinct().ToList();
+
+        Assert.Contains("manual/examples/lvs-dr.yaml", links);
+        Assert.Contains(links, link => link.EndsWith(".png", StringComparison.Ordinal));
+        Assert.All(links, AssertExists);
+    }
+
+    [Fact]
+    public void Every_page_and_problem_links_to_a_section_that_exists()
+    {
+        var pages = NavMenu.Sections.SelectMany(section => section.Pages).Concat(NavMenu.Portal).Select(page => page.Section);
+        var codes = typeof(ProblemCode).GetFields().Where(field => field.IsLiteral).Select(field => (string)field.GetValue(null)!);
+
+        Assert.All(pages.Concat(["import", "password"]).Select(ManualLinks.OfPage), AssertExists);
+        Assert.All(codes.Select(ManualLinks.OfProblem), AssertExists);
+    }
+
+    [Fact]
+    public void A_link_to_source_code_keeps_its_text()
+    {
+        var page = new HtmlParser().ParseDocument(ManualArticle.Find("monitoring")!.Html);
+
+        Assert.Contains("alerts.yml", page.Body!.TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain(page.Links, link => link.TextContent.Contains("alerts.yml", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("../Server/Program.cs")]
+    [InlineData("/etc/passwd")]
+    [InlineData("images/map.png")]
+    [InlineData("nothing")]
+    public void Other_addresses_are_no_pages(string address) => Assert.Null(ManualArticle.Find(address));
+
+    private static void AssertExists(string link)
+    {
+        Assert.StartsWith(ManualFiles.Root, link, StringComparison.Ordinal);
+        var parts = link[ManualFiles.Root.Length..].TrimStart('/').Split('#');
+        Assert.NotNull(ManualFiles.Find(parts[0]));
+        if (parts is [var page, var anchor])
+            Assert.Contains($"id=\"{Uri.UnescapeDataString(anchor)}\"", ManualArticle.Find(page)!.Html, StringComparison.Ordinal);
+    }
+}
