@@ -32,6 +32,7 @@ public sealed class EverydayTests(Demonstration demo)
         var start = new ProcessStartInfo("timeout", ["300", "bash", "-euo", "pipefail", "-c", script])
         {
             WorkingDirectory = demo.Folder,
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             Environment = { ["CLI"] = cli, ["HOME"] = demo.Folder, ["XDG_CONFIG_HOME"] = Path.Combine(demo.Folder, "config") },
         };
