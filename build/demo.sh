@@ -12,6 +12,8 @@ usage: ./portal demo VERB [NODE]
   kill-agent NODE   send SIGKILL to the agent; it restarts a second later
   pause-agent NODE  send SIGSTOP to the agent; the machine keeps running
   resume-agent NODE send SIGCONT to the agent
+  stop-web NODE     stop the web server, so that this real server fails its health check
+  start-web NODE    start it again
   stop-portal       stop the portal and its PostgreSQL; the cluster keeps running
   start-portal      start them again
   status            show whether each host is on, off or cut
@@ -26,7 +28,8 @@ demo() {
   [ $# -eq 0 ] || shift
   case $verb in
     help) demo_usage; return ;;
-    kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-portal | start-portal | status | run) find_runtime_folder ;;
+    kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-web | start-web | stop-portal | start-portal | status | run)
+      find_runtime_folder ;;
     *) demo_usage >&2; fail "There is no verb \"demo $verb\"." ;;
   esac
   [ ! -e "$runtime/lab" ] || { demo_machines "$verb" "$@"; return; }
@@ -36,6 +39,9 @@ demo() {
     cut) order cut cut "$@" ;;
     plug) order plug on "$@" ;;
     kill-agent | pause-agent | resume-agent) order "$verb" '*' "$@" ;;
+    stop-web | start-web)
+      is_server "${1:-}" || fail "\"${1:-}\" has no web server. Name one of ${servers[*]}."
+      order "$verb" '@(on|cut)' "$@" ;;
     stop-portal) signal_up USR1 ;;
     start-portal) signal_up USR2 ;;
     status) demo_status ;;

@@ -47,6 +47,7 @@ install_for_up() {
   install_packages \
     "curl|asks the portal whether it is ready|have curl" \
     "iproute2|makes the demonstration's network|have ip" \
+    "nftables|balances where the kernel has no ip_vs|have nft" \
     "busybox|the demonstration's web servers|have busybox" \
     "postgresql|the portal's own database|has_postgresql" \
     "libicu-dev|languages in .NET|has_icu"
@@ -88,7 +89,6 @@ install_for_test() {
     "qemu-system-x86|the hypervisor of those machines|have qemu-system-x86_64" \
     "chromium|the browser of the end-to-end test|have chromium" \
     "fonts-noto-cjk|Chinese in screenshots|test -d /usr/share/fonts/opentype/noto" \
-    "nftables|looks at gates from outside|have nft" \
     "ipvsadm|checks tables against the original tool|have ipvsadm" \
     "resource-agents|OCF agents, run as they are|test -e /usr/lib/ocf/resource.d/heartbeat/Dummy" \
     "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate" \

@@ -5,6 +5,7 @@
 keeper() {
   data=$1 runtime=$2
   local verb host
+  local -A web_supervisors=()
   trap 'hand_over; exit 0' TERM
   trap '' INT
   network_up
@@ -19,13 +20,15 @@ keeper() {
 obey() {
   is_host "$2" || return 1
   case $1 in
-    kill) [ "$(state "$2")" = off ] || { host_off "$2"; set_state "$2" off; } ;;
+    kill) [ "$(state "$2")" = off ] || { host_off "$2"; web_supervisors[$2]=; set_state "$2" off; } ;;
     start) [ "$(state "$2")" != off ] || start_host "$2" ;;
     cut) [ "$(state "$2")" != on ] || { cables "$2" down; set_state "$2" cut; } ;;
     plug) [ "$(state "$2")" != cut ] || { cables "$2" up; set_state "$2" on; } ;;
     kill-agent) signal_agent "$2" KILL ;;
     pause-agent) signal_agent "$2" STOP ;;
     resume-agent) signal_agent "$2" CONT ;;
+    stop-web) stop_web_server "$2" ;;
+    start-web) if is_server "$2" && [ "$(state "$2")" != off ] && [ -z "${web_supervisors[$2]:-}" ]; then start_web_server "$2"; fi ;;
     *) return 1 ;;
   esac
   say "$(printf '%(%T)T' -1) demo: $1 $2"
@@ -51,14 +54,20 @@ start_host() {
   set_state "$1" on
 }
 
-# The variable matters only on a kernel without ip_vs: failover still works there, and the verdict says that nothing is balanced.
-start_agent() { supervise "$1" agent env CLUSTERPORTAL_SIMULATE_IPVS=1 "$agent_program" run --state-dir "$data/nodes/$1"; }
+# The variable matters only on a kernel without ip_vs, where the demo's forwarder then balances.
+start_agent() { supervise "$1" agent env CLUSTERPORTAL_SIMULATE_IPVS=forward "$agent_program" run --state-dir "$data/nodes/$1"; }
 
 start_web_server() {
   local pages=$runtime/pages/$1
   mkdir -p "$pages"
   printf '<!doctype html><title>%s</title><p>test Page of %s\n' "$1" "$1" | tee "$pages/lvs_testpage.html" >"$pages/index.html"
   supervise "$1" web busybox httpd -f -p 0.0.0.0:80 -h "$pages"
+  web_supervisors[$1]=$!
+}
+
+stop_web_server() {
+  [ -z "${web_supervisors[$1]:-}" ] || kill -TERM "${web_supervisors[$1]}" 2>/dev/null || true
+  web_supervisors[$1]=
 }
 
 # host, name of the log, command: runs it on the host under the host's name, again a second after it ended (as systemd would).

@@ -144,6 +144,7 @@ demo_machines() { # verb, host, command...
     kill-agent) on_guest "$host" "systemctl kill --kill-whom=main --signal=KILL $unit" ;;
     pause-agent) on_guest "$host" "systemctl kill --kill-whom=main --signal=STOP $unit" ;;
     resume-agent) on_guest "$host" "systemctl kill --kill-whom=main --signal=CONT $unit" ;;
+    stop-web | start-web) on_guest "$host" "systemctl ${1%-web} www" ;;
     run) on_guest "$host" "$(printf '%q ' "${@:3}")" ;;
   esac
 }

@@ -32,6 +32,7 @@ up() {
   create_cluster
   enroll_all
   start_demonstration
+  wait_for 45 demo_serves || say "The cluster is not healthy yet. The dashboard says why."
   announce
   trap stop_portal USR1
   trap start_portal_again USR2
@@ -59,6 +60,11 @@ start_demonstration() {
   printf '%s\n' "$keeper_pid" >"$runtime/keeper"
   remember "$keeper_pid" KILL
   wait_for 30 test -e "$runtime/ready" || fail "The demonstration's network did not come up: see the messages above."
+}
+
+demo_serves() {
+  [ "$(rest GET "/clusters/$demo_cluster/status" 2>/dev/null | json_string grade)" = good ] &&
+    (run_on client curl -sf -m 1 --noproxy '*' -o /dev/null http://192.168.2.254/lvs_testpage.html)
 }
 
 announce() {

@@ -7,6 +7,10 @@ public sealed record TableReport
 {
     public TableKind Kind { get; init; }
 
+    /// <value>True: the table is in memory, and the demo's forwarder balances all its services with nftables.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Forwarded { get; init; }
+
     public IReadOnlyList<ServiceReport> Services { get; init; } = [];
 
     /// <value>What others changed, field by field: <c>192.168.2.254:80, server 192.168.2.250:80: weight is 5, wanted 1</c>.</value>

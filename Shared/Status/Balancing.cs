@@ -9,7 +9,7 @@ public static class Balancing
 {
     /// <summary>The director holds virtual services in a simulated table, which forwards no packet.</summary>
     public static bool IsSimulated(NodeReport report) =>
-        report.Table is { Kind: TableKind.Memory, Services.Count: > 0 } && IsActive(report);
+        report.Table is { Kind: TableKind.Memory, Forwarded: not true, Services.Count: > 0 } && IsActive(report);
 
     /// <summary>
     /// Real servers that still get connections from this director, on a lost node, without a good check since it was lost.

@@ -87,8 +87,17 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
         }
     }
 
-    public Task<string> ServedByAsync(string node) =>
-        UntilAsync(AskServiceAsync, page => page.Contains($"test Page of {node}", StringComparison.Ordinal), $"a client is served by {node}");
+    /// <summary>The client sends to this director's MAC address, and gets a page from any real server.</summary>
+    public async Task ServedByAsync(string director)
+    {
+        // See mac() in build/network.sh.
+        var mac = director == Lab.Master ? "02:00:c0:a8:02:fa" : "02:00:c0:a8:02:fb";
+        await UntilAsync(
+            async () => await AskServiceAsync() + await Lab.DemoAsync(CancellationToken.None, "run", "client", "ip", "neighbour"),
+            seen => seen.Contains("test Page of", StringComparison.Ordinal)
+                && seen.Contains($"192.168.2.254 dev eth0 lladdr {mac}", StringComparison.Ordinal),
+            $"a client is served through {director}");
+    }
 
     public async Task DisposeAsync()
     {

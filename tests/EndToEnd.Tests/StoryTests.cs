@@ -20,6 +20,7 @@ public sealed class StoryTests(Demonstration demonstration)
         {
             await SignInAsync(session);
             await MapShowsAHealthyClusterAsync(session);
+            await RequestsAreBalancedAsync(session);
             await ImportAsync(session);
             await KillThePrimaryAsync(session);
             await FailBackAsync(session);
@@ -61,6 +62,23 @@ public sealed class StoryTests(Demonstration demonstration)
         await session.PictureAsync("map");
         await demonstration.ServedByAsync(Lab.Master);
     }
+
+    private async Task RequestsAreBalancedAsync(BrowserSession session)
+    {
+        await Assertions.Expect(session.Page.Locator(".verdict.good")).ToBeVisibleAsync();
+        await AnswersComeFromAsync("lvs-backup lvs-master web1 web2");
+        await demonstration.Lab.DemoAsync(CancellationToken.None, "stop-web", "web1");
+        await Assertions.Expect(session.Page.Locator("section:has(#problems)"))
+            .ToContainTextAsync("192.168.2.252", new() { Timeout = 60_000 });
+        await AnswersComeFromAsync("lvs-backup lvs-master web2");
+        await demonstration.Lab.DemoAsync(CancellationToken.None, "start-web", "web1"); // its next check brings it back
+    }
+
+    /// <summary>All of 60 requests are answered, by exactly these servers.</summary>
+    private Task<string> AnswersComeFromAsync(string servers) => Demonstration.UntilAsync(
+        () => demonstration.Lab.DemoAsync(CancellationToken.None, "run", "client", "sh", "-c",
+            "for i in $(seq 60); do curl -s -m 1 192.168.2.254 || echo nobody; done | sed 's/.* //' | sort -u | xargs"),
+        seen => seen.Trim() == servers, $"the answers come from {servers}");
 
     private async Task ImportAsync(BrowserSession session)
     {

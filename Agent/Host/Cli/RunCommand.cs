@@ -14,7 +14,6 @@ using ClusterPortal.Agent.Host.Settings;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Linux;
-using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
@@ -87,11 +86,10 @@ internal static partial class RunCommand
         FeedSystemd(); // after a restart in place, systemd has been counting since the previous program's last beat
         var settings = Prepare(read(), log);
         using var kernel = new LinuxKernel();
-        var simulated = IpvsSupport.SimulationRequested ? new MemoryIpvs() : null;
         PortalLink? link = null;
         MetricsServer? metrics = null;
         await using var daemon = new AgentDaemon(new DaemonParts(state, identity, AgentStart.NewIncarnation(),
-            kernel, simulated, PingAsker.Ask, loggers)
+            kernel, IpvsSupport.StandInTable(kernel), PingAsker.Ask, loggers)
         {
             Watchdog = settings.Watchdog is { } device ? (device, TimeSpan.FromSeconds(settings.WatchdogSeconds)) : null,
             SettingsProblems = () => metrics?.Problem is { } problem ? [.. settings.Problems, problem] : settings.Problems,

@@ -54,5 +54,5 @@ internal sealed class ControlRequests(
     public ControlResponse ListTable() => director.Unusable is { } unusable
         ? new ControlResponse(false, Error: unusable.ToString())
         : new ControlResponse(true, IpvsadmListing.Print(director.Read(), new IpvsInfo("1.2.1", 4096)),
-            Note: director.Kind == TableKind.Memory ? IpvsSupport.Simulated.ToString() : null);
+            Note: director.Kind == TableKind.Memory ? (director.NotForwarding ?? IpvsSupport.Forwarded).ToString() : null);
 }

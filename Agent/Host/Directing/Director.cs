@@ -108,7 +108,11 @@ public sealed partial class Director : IAsyncDisposable
         [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
             .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, t))];
 
-    private string[] IpvsWarnings => _needsTable && (Kind == TableKind.Memory ? IpvsSupport.Simulated : Unusable) is { } reason
+    /// <summary>Why a simulated table balances nothing, or not every service; null: it does, or it is the kernel's.</summary>
+    internal Sentence? NotForwarding =>
+        Kind != TableKind.Memory ? null : _ipvs is DemoForwarder forwarder ? forwarder.Trouble : IpvsSupport.Simulated;
+
+    private string[] IpvsWarnings => _needsTable && (NotForwarding ?? Unusable) is { } reason
         ? [NodeWarning.NoIpvs, NodeWarning.Of(NodeWarning.Forwarding, reason)]
         : [];
 
@@ -369,6 +373,7 @@ public sealed partial class Director : IAsyncDisposable
         Remember();
         var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf, TimeProvider.System.GetUtcNow()) with
         {
+            Forwarded = Active && Kind == TableKind.Memory && NotForwarding is null ? true : null,
             Drift = [.. findings.Drift.Select(Sentence.Text)],
             SyncDaemons = _memory.Notes.SyncDaemons.Count == 0 ? [] : IpvsadmTools.Daemons(_ipvs.SyncDaemons()).Split('\n', StringSplitOptions.RemoveEmptyEntries),
         };

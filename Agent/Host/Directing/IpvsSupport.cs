@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Directing;
@@ -11,6 +13,14 @@ public static class IpvsSupport
     public static Sentence Simulated { get; } =
         $"nothing is balanced: the kernel has no ip_vs, and CLUSTERPORTAL_SIMULATE_IPVS=1 keeps the table in memory";
 
-    /// <value>For demonstrations. It has no effect where the kernel has ip_vs.</value>
-    public static bool SimulationRequested => Environment.GetEnvironmentVariable("CLUSTERPORTAL_SIMULATE_IPVS") == "1";
+    public static Sentence Forwarded { get; } = $"the kernel has no ip_vs, so the demo's forwarder balances with nftables";
+
+    /// <value>What stands in for ip_vs where the kernel has none; null: nothing does. For demonstrations.</value>
+    public static Sentence? StandInNote => Requested switch { "1" => Simulated, "forward" => Forwarded, _ => null };
+
+    private static string? Requested => Environment.GetEnvironmentVariable("CLUSTERPORTAL_SIMULATE_IPVS");
+
+    /// <summary>The table that <see cref="StandInNote"/> describes.</summary>
+    public static IIpvs? StandInTable(IKernel kernel) =>
+        Requested switch { "1" => new MemoryIpvs(), "forward" => new DemoForwarder(kernel), _ => null };
 }

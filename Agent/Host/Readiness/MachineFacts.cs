@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Readiness;
 
@@ -13,8 +14,8 @@ public sealed record MachineFacts(string Name, string Release, bool ClockIsSynch
     /// <summary>Their names as the kernel has them, at most 15 characters (proc_pid_comm(5)).</summary>
     private static readonly HashSet<string> KnownRivals = new(["heartbeat", "ldirectord", "keepalived", "corosync", "pacemakerd", "pacemaker-contr", "ucarp"], StringComparer.Ordinal);
 
-    /// <value>The agent was told to simulate IPVS where the kernel has none.</value>
-    public bool SimulatesIpvs { get; init; }
+    /// <value>How the agent was told to simulate IPVS where the kernel has none; null: it was not.</value>
+    public Sentence? IpvsStandIn { get; init; }
 
     /// <value>Why the VIP filter is without its eBPF layer, on some interface or on all; null when it is complete.</value>
     public string? GateLimitation { get; init; }
@@ -30,7 +31,7 @@ public sealed record MachineFacts(string Name, string Release, bool ClockIsSynch
             kernel.Ipvs.Available,
             [.. Processes().Where(KnownRivals.Contains).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)])
         {
-            SimulatesIpvs = IpvsSupport.SimulationRequested,
+            IpvsStandIn = IpvsSupport.StandInNote,
             GateLimitation = kernel.Gate.Limitation,
         };
     }

@@ -24,7 +24,7 @@ public static class Preflight
         {
             findings.Add(machine.HasIpvs
                 ? Good(PreflightCheck.Modules, $"ip_vs is available")
-                : machine.SimulatesIpvs ? Warn(PreflightCheck.Modules, IpvsSupport.Simulated)
+                : machine.IpvsStandIn is { } standIn ? Warn(PreflightCheck.Modules, standIn)
                 : new(PreflightCheck.Modules, "bad", Sentence.Text(IpvsSupport.Missing)));
         }
 

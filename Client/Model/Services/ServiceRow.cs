@@ -25,6 +25,9 @@ public sealed record ServiceRow(
     ServiceReport? Report,
     IReadOnlyList<ServerRow> Servers)
 {
+    /// <value>The demo's forwarder carries out that table.</value>
+    public bool Forwarded { get; init; }
+
     /// <value>How old <see cref="At"/> may be before it is greyed.</value>
     public TimeSpan Bound => Fresh ? Freshness.CountersBound : Freshness.ReportBound;
 }

@@ -80,7 +80,8 @@ public static class ServiceRows
             director is null ? null : ReadAt(director.Node, report),
             fresh,
             report,
-            servers);
+            servers)
+        { Forwarded = director?.Node.Report!.Table.Forwarded == true };
     }
 
     /// <summary>By the portal's clock, whatever the node's shows.</summary>
