@@ -15,6 +15,7 @@ public static class ApiRoutes
         RevisionsApi.Map(api);
         WatchApi.Map(api);
         StatusApi.Map(api);
+        ReportApi.Map(api);
         TrafficApi.Map(api);
         EventsApi.Map(api);
         AlertsApi.Map(api);

@@ -13,6 +13,7 @@ using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Pages;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Replication;
+using ClusterPortal.Server.Support;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Server.WhatIf;
@@ -55,6 +56,7 @@ public static class PortalServices
         services.AddSingleton<TopologyService>();
         services.AddSingleton<ImportService>();
         services.AddSingleton<ExportService>();
+        services.AddSingleton<SupportReport>();
         services.AddSingleton<DemonstrationService>();
         AddOperations(services);
         AddAlerts(services);

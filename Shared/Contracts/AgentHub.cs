@@ -100,6 +100,10 @@ public sealed record CommandResult(bool Ok, string? Error = null, IReadOnlyList<
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DraftAnswer? Draft { get; init; }
 
+    /// <value>For support-files.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SupportFile>? Files { get; init; }
+
     public KeyedMessage? KeyedError { get => KeyedText.Of(Error); init => Error = KeyedText.Link(Error, value); }
 
     public IReadOnlyList<KeyedMessage?>? KeyedFindings

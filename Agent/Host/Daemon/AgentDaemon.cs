@@ -15,6 +15,7 @@ using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.Support;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -103,7 +104,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var cutOver = ComposeCutOver(parts, commands);
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
         Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
-            new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips });
+            new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips },
+            () => NodeFiles.Collect(state.Path, Memory.Topology));
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys) };
 

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Every verb of the agent, with its handler for each sender: the portal, the control socket and other members.</summary>
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
-    Replacement replacement, DraftChecker drafts) : ICommandExecutor
+    Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -28,6 +28,8 @@ internal sealed class CommandTable(
         new("self-test", Portal: here.SelfTestAsync),
         new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync),
         new(DraftCheck.Verb, Portal: command => drafts.CheckAsync(command.Draft, cutOver.Observing)),
+        new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command)),
         new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),
         new(SoleCopy.UnverifiedVerb, Socket: call => replicas.WriteAlone(call.Request)),

@@ -35,6 +35,18 @@ internal sealed class PortalClient : IDisposable
         return new PortalAnswer(json ?? throw NotThePortal(response), response.Headers.ETag?.Tag, response.Headers.Date);
     }
 
+    /// <param name="type">The media type that the portal answers with.</param>
+    public async Task<(string Name, byte[] Content)> DownloadAsync(string path, string type)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_cancel);
+        limit.CancelAfter(LongestRequest);
+        using var response = await ExchangeAsync(new(HttpMethod.Get, path), HttpCompletionOption.ResponseContentRead, limit.Token);
+        var headers = response.Content.Headers;
+        return headers.ContentType?.MediaType == type && headers.ContentDisposition?.FileNameStar is { } name
+            ? (Path.GetFileName(name), await response.Content.ReadAsByteArrayAsync(_cancel))
+            : throw NotThePortal(response);
+    }
+
     /// <summary>Without a time limit: an older portal sends the headers of a stream only with its first event.</summary>
     public async Task<HttpResponseMessage> OpenStreamAsync(string path, string lastEventId)
     {

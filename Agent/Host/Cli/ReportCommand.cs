@@ -1,0 +1,47 @@
+using System.CommandLine;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Support;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary><c>report</c>: this node's archive for a support request. It needs neither the portal nor a running agent.</summary>
+internal static class ReportCommand
+{
+    public static Command Build(TimeProvider time)
+    {
+        var file = new Option<string>("--file") { Description = "The new archive. Default: a dated name in the current directory." };
+        var directory = AgentCommandLine.StateDirOption();
+        var command = new Command("report", "Write an archive of this node for a support request, without secrets.") { file, directory };
+        command.SetAction(parsed => Run(parsed.GetRequiredValue(directory), parsed.GetValue(file), time.GetUtcNow()));
+        return command;
+    }
+
+    private static int Run(string directory, string? path, DateTimeOffset now)
+    {
+        var state = StateDirectory.Open(directory);
+        var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
+        var topology = state.ReadRevision() is { } revision ? CanonicalJson.Parse(revision.Document).Topology : null;
+        var files = NodeFiles.Collect(directory, topology).ToList();
+        if (topology is not null)
+            files.Add(new("topology.json", CanonicalJson.WriteIndented(Secrets.Hide(topology))));
+        var name = SupportArchive.NameOf(identity.Node, now);
+        path ??= name + SupportArchive.Extension;
+        try
+        {
+            const UnixFileMode owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = owner };
+            using var archive = new FileStream(path, options);
+            archive.Write(SupportArchive.Pack(name, files, now));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new AgentException($"Cannot create {path}: {e.Message} Choose a new file in a writable directory with --file.");
+        }
+
+        Console.WriteLine(path);
+        return ExitCodes.Ok;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Support;
+
+/// <summary>A node's part of a support report, without the topology's secrets. A file that cannot be had says why.</summary>
+internal static class NodeFiles
+{
+    /// <summary>In characters. All files together must fit into one message to the portal.</summary>
+    private const int Longest = 1_000_000;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private static readonly (string File, string Command)[] Listings =
+    [
+        ("journal.txt", "journalctl --unit clusterportal-agent --lines 1000 --output short-iso-precise --no-pager"),
+        ("addresses.txt", "ip address show"),
+        ("routes.txt", "ip -4 route show table all"),
+        ("routes-ipv6.txt", "ip -6 route show table all"),
+        ("rules.txt", "ip rule show"),
+    ];
+
+    /// <summary>Blocks while programs run. It asks the agent through its control socket, so it also works beside a dead one.</summary>
+    /// <param name="topology">Null: this node has none yet.</param>
+    public static IReadOnlyList<SupportFile> Collect(string stateDirectory, ClusterTopology? topology)
+    {
+        var secrets = Redactor.Of(topology ?? new ClusterTopology { Name = "" });
+        SupportFile[] files =
+        [
+            new("status.txt", Ask(stateDirectory, "status", text => secrets.Clean(text))),
+            new("status.json", Ask(stateDirectory, "report", json => JsonSerializer.Serialize(
+                secrets.Clean(JsonSerializer.Deserialize(json, ContractJson.Default.NodeReport)!), ContractJson.Default.NodeReport))),
+            new("ipvs.txt", Ask(stateDirectory, "ipvs-list", text => text)),
+            .. Listings.Select(listing => new SupportFile(listing.File, InlineSecrets.Hide(secrets.Clean(Run(listing.Command))))),
+        ];
+        return [.. files.Select(Bounded)];
+    }
+
+    private static SupportFile Bounded(SupportFile file) => file.Text.Length <= Longest ? file
+        : file with { Text = file.Text[..(char.IsHighSurrogate(file.Text[Longest - 1]) ? Longest - 1 : Longest)] + "\n(cut here)\n" };
+
+    private static string Ask(string stateDirectory, string verb, Func<string, string> clean)
+    {
+        try
+        {
+            return clean(ControlClient.Ask(stateDirectory, new ControlRequest(verb)).Text ?? "");
+        }
+        catch (AgentException e)
+        {
+            return $"Not available: {e.Message}\n";
+        }
+    }
+
+    private static string Run(string command)
+    {
+        var end = ProgramRun.Run(new ProgramCall(command.Split(' ')), Patience);
+        return $"$ {command}\n{end.Output}{end.Errors}{end.Trouble}";
+    }
+}
