@@ -89,7 +89,7 @@ package_for_oldest_glibc() {
 }
 
 stage() { # tree
-  local doc=$1/usr/share/doc/$name command=$1/usr/sbin/$name section=8 run elf
+  local doc=$1/usr/share/doc/$name command=$1/usr/sbin/$name section=8 run elf library
   [ "$program" != cli ] || command=$1/usr/bin/$name section=1
   mkdir -p "$doc" "$(dirname "$command")" "$1/usr/share/man/man$section" "$1/usr/share/bash-completion/completions"
   "stage_$program" "$1"
@@ -111,8 +111,10 @@ stage() { # tree
   gzip -9n <"$root/CHANGELOG.md" >"$doc/CHANGELOG.md.gz"
   # The portal's published list leaves out design-time packages. A native program has only the list that it was compiled from.
   notices "$(compgen -G "$built/*.deps.json" || say "$built.deps.json")" >"$doc/THIRD-PARTY-NOTICES"
-  [ "$program" != server ] || { printf '\n\n======== uPlot, in the dashboard ========\n\n'
-    cat "$root/Client/wwwroot/lib/uplot/LICENSE.txt"; } >>"$doc/THIRD-PARTY-NOTICES"
+  [ "$program" != server ] || for library in "$root"/Client/wwwroot/lib/*; do
+    printf '\n\n======== %s, in the dashboard ========\n\n' "${library##*/}"
+    cat "$library/LICENSE.txt"
+  done >>"$doc/THIRD-PARTY-NOTICES"
   say "Copyright $(date -u -d "@$SOURCE_DATE_EPOCH" +%Y) the ClusterPortal authors. The project has not published a licence.
 THIRD-PARTY-NOTICES in this folder covers the software of others that this package contains." >"$doc/copyright"
 }

@@ -1,13 +1,14 @@
+using System.Text;
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Where in a text the value of a pointer begins.</summary>
-internal static class JsonPositions
+public static class JsonPositions
 {
     /// <summary>Puts line and column before each problem's message.</summary>
-    public static IReadOnlyList<ValidationProblem> Place(IReadOnlyList<ValidationProblem> problems, ReadOnlySpan<byte> utf8)
+    internal static IReadOnlyList<ValidationProblem> Place(IReadOnlyList<ValidationProblem> problems, ReadOnlySpan<byte> utf8)
     {
         var starts = Starts(utf8, problems.SelectMany(p => WithParents(p.Pointer)).ToHashSet(StringComparer.Ordinal));
         var placed = new List<ValidationProblem>(problems.Count);
@@ -24,6 +25,14 @@ internal static class JsonPositions
             placed.Add(ValidationProblem.Of(problem.Pointer, problem.Code, $"Line {line}, column {column}: {problem.Said}"));
         }
         return placed;
+    }
+
+    /// <summary>The line of each pointer, from 1. A field that the text leaves out is on the line of its nearest parent.</summary>
+    public static IReadOnlyList<int> Lines(string json, IReadOnlyList<string> pointers)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(json);
+        var starts = Starts(utf8, pointers.SelectMany(WithParents).ToHashSet(StringComparer.Ordinal));
+        return [.. pointers.Select(pointer => utf8.AsSpan(0, WithParents(pointer).Max(starts.GetValueOrDefault)).Count((byte)'\n') + 1)];
     }
 
     private static IEnumerable<string> WithParents(string pointer) =>

@@ -1,5 +1,6 @@
 using Bunit;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
@@ -20,7 +21,7 @@ public sealed class EditingPageTests : Circuit
     {
         var page = Page();
         page.FindAll("[role=group] button[aria-pressed]")[1].Click();
-        page.Find("textarea.document").Input(text);
+        page.Type(text);
         page.Find(".unsaved button.primary").Click();
         return page;
     }
@@ -33,7 +34,7 @@ public sealed class EditingPageTests : Circuit
         Assert.True(page.Find(".actions.end button.primary").HasAttribute("disabled"));
         page.Find(".reason input").Input("more for web1");
         page.Find(".actions.end button.primary").Click();
-        Assert.Equal(["plan web-pair", $"apply web-pair \"12\" more for web1 {Other}"], Portal.Calls);
+        Assert.Equal(["plan web-pair", $"apply web-pair \"12\" more for web1 {YamlDocument.Read(Other).Json}"], Portal.Calls);
         Assert.Contains("Revision 13 is being rolled out", page.Markup);
         Assert.Empty(page.FindAll(".unsaved"));
 
@@ -56,7 +57,7 @@ public sealed class EditingPageTests : Circuit
     {
         var page = Planned(Other);
         page.Find(".reason input").Input("why");
-        page.Find("textarea.document").Input(Other + " ");
+        page.Type("name: web-pair");
         Assert.True(page.Find(".actions.end button.primary").HasAttribute("disabled"));
     }
 
@@ -74,7 +75,7 @@ public sealed class EditingPageTests : Circuit
         Assert.Equal(["/safety", "/description"], page.FindAll(".conflict th[title]").Select(c => c.GetAttribute("title")));
         Portal.Refusal = null;
         page.Find(".conflict button.primary").Click();
-        var merged = CanonicalJson.Read(page.Find("textarea.document").GetAttribute("value")!);
+        var merged = CanonicalJson.Read(Yaml.ToJson(page.Editor().Draft.Yaml.Text));
         Assert.Equal(("mine", Safety.Fast), (merged.Description, merged.Safety));
         Assert.Empty(page.FindAll(".conflict"));
     }
@@ -86,7 +87,16 @@ public sealed class EditingPageTests : Circuit
         page.FindAll(".outline .list button").First(b => b.TextContent == "web1").Click();
         page.FindAll(".part label.field").First(l => l.TextContent.StartsWith("priority", StringComparison.Ordinal)).QuerySelector("input")!.Change("60");
         page.FindAll("[role=group] button[aria-pressed]")[1].Click();
-        Assert.Equal(60, CanonicalJson.Read(page.Find("textarea.document").GetAttribute("value")!).Nodes.Single(n => n.Name == "web1").Priority);
+        Assert.Equal(60, CanonicalJson.Read(Yaml.ToJson(page.Editor().Draft.Yaml.Text)).Nodes.Single(n => n.Name == "web1").Priority);
+    }
+
+    [Fact]
+    public void A_syntax_error_is_shown_at_its_line_and_cannot_be_planned()
+    {
+        var page = Planned("name: web-pair");
+        page.Type("name: web-pair\nnodes:\n  - name: a\n   priority: 1\n");
+        Assert.Equal("Line 4", page.Find(".yaml ~ .problems .state").TextContent);
+        Assert.True(page.Find(".unsaved button.primary").HasAttribute("disabled"));
     }
 
     [Fact]
@@ -95,7 +105,8 @@ public sealed class EditingPageTests : Circuit
         Portal.User = new PortalUser("li", Roles.Viewer);
         var page = Page();
         page.FindAll("[role=group] button[aria-pressed]")[1].Click();
-        Assert.True(page.Find("textarea.document").HasAttribute("readonly"));
+        Assert.True(page.Editor().ReadOnly);
+        page.Type("name: other");
         Assert.Empty(page.FindAll(".unsaved"));
     }
 

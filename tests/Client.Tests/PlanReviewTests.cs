@@ -25,7 +25,7 @@ public sealed class PlanReviewTests : Circuit
         Portal.PlanToGive = Stopping with { Refusal = "The voters have just changed." };
         var page = Render<TopologyPage>(p => p.Add(t => t.Cluster, "web-pair"));
         page.FindAll("[role=group] button[aria-pressed]")[1].Click();
-        page.Find("textarea.document").Input("""{ "name": "web-pair" }""");
+        page.Type("""{ "name": "web-pair" }""");
         page.Find(".unsaved button.primary").Click();
         page.Find(".reason input").Input("tidy up");
         Assert.Contains("The voters have just changed.", page.Find(".refusal").TextContent, StringComparison.Ordinal);

@@ -22,7 +22,13 @@ public sealed class DraftBrowserTests
         await browser.OpenAsync(Topology);
         await page.EvaluateAsync("localStorage.setItem('draft:web-pair', 'left by 0.2.0')");
         await page.Locator("main [role=group] button[aria-pressed]").Last.ClickAsync();
-        var editor = page.Locator("textarea.document");
+        var editor = page.Locator(".cm-content");
+        await Assertions.Expect(editor).ToContainTextAsync("name: web-pair");
+        await editor.FillAsync("name: web-pair\nsafty: fast");
+        await Assertions.Expect(page.Locator(".cm-lintRange-error")).ToContainTextAsync("fast");
+        await editor.PressSequentiallyAsync("\nfailb");
+        await page.GetByRole(AriaRole.Option, new() { Name = "failback" }).ClickAsync();
+        await Assertions.Expect(editor).ToContainTextAsync("failback:");
         await editor.FillAsync("""{ "name": "web-pair", "alerts": { "webhooks": ["https://chat.example/hunter2"] } }""");
         await editor.BlurAsync();
         await page.WaitForFunctionAsync("JSON.stringify(sessionStorage).includes('chat.example')");

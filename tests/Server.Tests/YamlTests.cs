@@ -1,4 +1,3 @@
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests;

@@ -9,9 +9,19 @@ namespace ClusterPortal.Client.Model.Editing;
 public sealed class TopologyDraft(TopologyDocument start)
 {
     private string? _discarded;
+    private YamlDocument? _typed;
 
-    /// <summary>What the editor shows.</summary>
+    /// <summary>The document as JSON, unless it has a syntax error.</summary>
     public string Text { get; set; } = start.Json;
+
+    /// <summary>The same as YAML. What the user has typed stays as it is, with its comments, until the text changes otherwise.</summary>
+    public YamlDocument Yaml
+    {
+        get => _typed?.Json == Text ? _typed : _typed = YamlDocument.OfDraft(Text);
+        set => (_typed, Text) = (value, value.Json);
+    }
+
+    public bool HasSyntaxError => _typed is { HasSyntaxError: true } && _typed.Json == Text;
 
     /// <summary>What the text was made from, and what a save replaces.</summary>
     public TopologyDocument Base { get; private set; } = start;

@@ -44,6 +44,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("topology", Pair + "topology", ChooseNodeAsync),
         new("topology-many", "/clusters/shops/topology", ChooseServiceAsync),
         new("topology-plan", Pair + "topology", PlanAsync),
+        new("yaml", Pair + "topology", TypeYamlAsync),
         new("settings", Pair + "settings"),
         new("revisions", Pair + "revisions"),
         new("revision", Pair + "revisions/11", page => page.Locator("#document + .actions button").Last.ClickAsync()),
@@ -116,6 +117,15 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         await page.Locator(".outline input").FillAsync("shop-42");
         await page.Locator(".outline .list button", new() { HasText = "shop-421" }).ClickAsync();
         await page.Locator(".editor h3").WaitForAsync();
+    }
+
+    private static async Task TypeYamlAsync(IPage page)
+    {
+        await page.Locator("main [role=group] button[aria-pressed]").Last.ClickAsync();
+        await page.Locator(".cm-line", new() { HasText = "name: web-pair" }).ClickAsync();
+        await page.Keyboard.PressAsync("End");
+        await page.Keyboard.TypeAsync("\nsafety: quick");
+        await page.Locator(".cm-lintRange-error", new() { HasText = "quick" }).WaitForAsync();
     }
 
     private static async Task PlanAsync(IPage page)

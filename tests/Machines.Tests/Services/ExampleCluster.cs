@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Routing;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Manual;

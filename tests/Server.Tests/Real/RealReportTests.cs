@@ -14,7 +14,7 @@ public sealed class RealReportTests(ITestOutputHelper output)
     public Task A_report_has_each_node_or_says_why_not_and_holds_no_secret() => RealCluster.TellAsync(output, async cluster =>
     {
         using var user = new CliUser();
-        await user.OkAsync("login", cluster.Address.ToString(), "--token-file", cluster.TokenFile);
+        await user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
         // A failing program prints its command line.
         var leaks = new ScriptCondition { Name = "leaks", Command = ["/bin/sh", "-c", "echo said $2; exit 1", "sh", "--password", Secret] };
         var groups = cluster.Topology.Groups;

@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Shared.Topology;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace ClusterPortal.Server.Topologies;
+namespace ClusterPortal.Shared.Topology;
 
 /// <summary>JSON documents as YAML 1.2 and back; only at the edge, everything inside is JSON.</summary>
 public static class Yaml

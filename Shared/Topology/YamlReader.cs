@@ -2,11 +2,10 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Shared.Topology;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace ClusterPortal.Server.Topologies;
+namespace ClusterPortal.Shared.Topology;
 
 /// <summary>Turns YAML into JSON text event by event, so that every limit applies before more is read.</summary>
 internal sealed class YamlReader(string yaml, bool keepLines)

@@ -1,0 +1,44 @@
+using System.Globalization;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Model.Editing;
+
+/// <summary>A topology as the editor shows it, with what is wrong in it.</summary>
+/// <param name="Text">YAML, as the user typed it.</param>
+/// <param name="Json">The draft's text: canonical for a topology, other JSON on the same lines, or the text itself if it is no YAML.</param>
+public sealed record YamlDocument(string Text, string Json, IReadOnlyList<(int Line, ValidationProblem Problem)> Problems)
+{
+    private const int MostProblems = 100;
+
+    public bool HasSyntaxError => Problems is [{ Problem.Code: "not-yaml" }];
+
+    /// <summary>Shows a draft's text with only the fields that differ from their defaults.</summary>
+    public static YamlDocument OfDraft(string json)
+    {
+        var text = CanonicalJson.Parse(json).Topology is { } topology ? Yaml.FromJson(SparseJson.Write(topology))
+            : DocumentEditor.Read(json) is null ? json : Yaml.FromJson(json);
+        return Read(text) with { Json = json };
+    }
+
+    public static YamlDocument Read(string text)
+    {
+        string json;
+        try
+        {
+            json = Yaml.ToJsonOnSameLines(text);
+        }
+        catch (FormatException e)
+        {
+            return new(text, text, [(LineIn(e.Message), new("", "not-yaml", e.Message))]);
+        }
+
+        var (topology, misshapen) = CanonicalJson.Parse(json);
+        List<ValidationProblem> problems = [.. (topology is null ? misshapen : TopologyRules.Check(topology)).Take(MostProblems)];
+        var lines = problems is [{ Pointer: "" }] ? [1] : JsonPositions.Lines(json, problems.ConvertAll(problem => problem.Pointer));
+        return new(text, topology is null ? json : CanonicalJson.WriteIndented(topology), [.. lines.Zip(problems)]);
+    }
+
+    private static int LineIn(string message) =>
+        message.Split(' ', ',') is ["Line", var number, ..] && int.TryParse(number, CultureInfo.InvariantCulture, out var line) ? line : 1;
+}

@@ -1,0 +1,49 @@
+using System.Collections;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace ClusterPortal.Shared.Topology;
+
+/// <summary>A topology's document without the fields that have their default. It reads back as the same topology.</summary>
+public static class SparseJson
+{
+    public static string Write(ClusterTopology topology)
+    {
+        var root = JsonNode.Parse(CanonicalJson.Write(topology))!;
+        Prune(root, topology, []);
+        return root.ToJsonString();
+    }
+
+    private static void Prune(JsonNode? node, object? value, Dictionary<Type, JsonObject> defaults)
+    {
+        if (node is JsonArray items && value is IEnumerable values)
+        {
+            foreach (var (item, of) in items.Zip(values.Cast<object?>()))
+                Prune(item, of, defaults);
+        }
+        else if (node is JsonObject members && value is not (null or IEnumerable))
+        {
+            var type = CanonicalJson.Model.Options.GetTypeInfo(value.GetType());
+            if (!defaults.TryGetValue(type.Type, out var unset))
+                defaults[type.Type] = unset = Unset(type, members);
+            foreach (var field in type.Properties.Where(field => members.ContainsKey(field.Name)))
+            {
+                if (!IsRequired(field) && JsonNode.DeepEquals(members[field.Name], unset[field.Name]))
+                    members.Remove(field.Name);
+                else
+                    Prune(members[field.Name], field.Get?.Invoke(value), defaults);
+            }
+        }
+    }
+
+    /// <summary>What the reader makes of an object that has only its required fields.</summary>
+    private static JsonObject Unset(JsonTypeInfo type, JsonObject example)
+    {
+        var required = type.Properties.Where(IsRequired).Select(field => KeyValuePair.Create(field.Name, example[field.Name]?.DeepClone()));
+        return JsonSerializer.SerializeToNode(new JsonObject(required).Deserialize(type), type)!.AsObject();
+    }
+
+    private static bool IsRequired(JsonPropertyInfo field) =>
+        field.IsRequired || field.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false };
+}
