@@ -3,7 +3,8 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Checks.Tests;
 
-public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postgreSql) : IClassFixture<MariaDb>, IClassFixture<MySql>, IClassFixture<PostgreSql>
+public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postgreSql, PgBouncer pgBouncer)
+    : IClassFixture<MariaDb>, IClassFixture<MySql>, IClassFixture<PostgreSql>, IClassFixture<PgBouncer>
 {
     private static readonly HealthCheck Probe = new() { Login = "probe", Password = "geheim", Request = "SELECT 1" };
 
@@ -31,6 +32,22 @@ public sealed class DatabaseTests(MariaDb mariaDb, MySql mySql, PostgreSql postg
         await mySql.PassesAsync(probe, "row returned"); // the server asks for the password itself
         await mySql.PassesAsync(probe, "row returned"); // it knows the proof from before
         await mySql.FailsAsync(probe with { Password = "falsch" }, "Access denied");
+    }
+
+    [ServerFact("postgres")]
+    public async Task Pgsql_reaches_a_server_that_demands_TLS_and_one_that_refuses_it()
+    {
+        var probe = Probe with { Service = "pgsql", Database = "postgres" };
+        await postgreSql.PassesAsync(probe with { Login = "encrypted" }, "row returned");
+        await postgreSql.PassesAsync(probe with { Login = "plain" }, "row returned");
+        await postgreSql.FailsAsync(probe with { Login = "plain", VerifyCertificate = true, VirtualHost = Authority.Name }, "pg_hba.conf");
+    }
+
+    [ServerFact("pgbouncer")]
+    public async Task Pgsql_without_a_login_takes_PgBouncers_request_for_a_password_as_an_answer()
+    {
+        await pgBouncer.PassesAsync(new() { Service = "pgsql" }, "answered");
+        await pgBouncer.FailsAsync(Probe with { Service = "pgsql", Password = "falsch" }, "authentication failed");
     }
 
     [ServerFact("postgres")]

@@ -23,7 +23,7 @@ public sealed class HostileTests
         ["ldap"] = "\x30\x84\x7f\xff\xff\xff\x02\x01\x01",
         ["ldaps"] = "\x16\x03\x01\xff\xff",
         ["mysql"] = "\x4a\x00\x00\x00\x0a5.5.5\x00",
-        ["pgsql"] = "R\x7f\xff\xff\xff\x00\x00\x00\x05",
+        ["pgsql"] = "NR\x7f\xff\xff\xff\x00\x00\x00\x05",
         ["simpletcp"] = "hello\n",
         ["dns"] = "",
         ["radius"] = "",
@@ -83,6 +83,8 @@ public sealed class HostileTests
                     "pgsql" => ((byte)'R', (byte)0, (byte)0, (byte)0, (byte)(answer.Length - 1)),
                     _ => ((byte)0x30, (byte)Math.Min(127, answer.Length - 2), (byte)2, (byte)1, (byte)1),
                 };
+            if (service is "pgsql" && answer is [(byte)'R', ..])
+                answer = [(byte)'N', .. answer]; // no TLS
             await using var server = new HostileServer(Behaviour.Whole, answer);
             await FailsInWordsAsync(service, server, timeoutMs: 60_000, IpvsProtocol.Tcp);
         }

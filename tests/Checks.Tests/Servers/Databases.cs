@@ -45,10 +45,19 @@ public sealed class PostgreSql() : ServerProcess("postgres", 5432)
         var home = Writable("home");
         var data = Path.Combine(home, "data");
         Run([.. AsOwner, Path.Combine(Path.GetDirectoryName(Program)!, "initdb"), "-D", data, "-U", "postgres", "-A", "trust", "--no-sync", "-E", "UTF8", "--locale=C"]);
-        File.WriteAllText(Path.Combine(data, "pg_hba.conf"), "host all old all md5\nhost all clear all password\nhost all all all scram-sha-256\n");
+        File.WriteAllText(Path.Combine(data, "pg_hba.conf"), """
+            host all old all md5
+            host all clear all password
+            hostnossl all encrypted all reject
+            hostssl all plain all reject
+            host all all all scram-sha-256
+
+            """);
         Run([.. AsOwner, Program, "--single", "-D", data, "postgres"], """
             CREATE ROLE probe LOGIN PASSWORD 'geheim'
             CREATE ROLE clear LOGIN PASSWORD 'geheim'
+            CREATE ROLE encrypted LOGIN PASSWORD 'geheim'
+            CREATE ROLE plain LOGIN PASSWORD 'geheim'
             SET password_encryption = 'md5'
             CREATE ROLE old LOGIN PASSWORD 'geheim'
 

@@ -14,23 +14,57 @@ internal static class PgSqlCheck
     private const int Protocol30 = 3 << 16;
     private const int SslRequest = 80877103;
     private const string InvalidAuthorization = "28";
+    private const string NoEntry = "28000";
 
+    /// <summary>Like libpq's default, sslmode=prefer: TLS first, and without it if the handshake fails or pg_hba.conf refuses it.</summary>
     public static async Task<Sentence> RunAsync(Attempt attempt)
     {
-        var check = attempt.Check;
-        await using var server = await Conversation.OpenAsync(attempt);
-        if (check.VerifyCertificate)
-        {
-            await server.SendAsync(Message(null, Number(SslRequest)));
-            if ((await server.ReadAsync(1)).Span[0] != 'S')
-                throw new CheckFailedException($"the server has no TLS");
-            await server.StartTlsAsync();
-        }
-        var user = check.Login ?? "clusterportal";
-        await server.SendAsync(Message(null, [.. Number(Protocol30), .. Text("user"), .. Text(user), .. Text("database"), .. Text(check.Database ?? user), 0]));
+        var (mayFallBack, encrypted) = (!attempt.Check.VerifyCertificate, false);
+        var handshaking = false;
         try
         {
-            await SignInAsync(server, user, check.Password ?? "");
+            await using var server = await Conversation.OpenAsync(attempt);
+            if (await OffersTlsAsync(server))
+            {
+                handshaking = true;
+                await server.StartTlsAsync();
+                (handshaking, encrypted) = (false, true);
+            }
+
+            return encrypted || mayFallBack
+                ? await ConverseAsync(attempt, server)
+                : throw new CheckFailedException($"the server has no TLS");
+        }
+        catch (Exception e) when (mayFallBack
+            && (handshaking ? e is CheckFailedException or IOException : encrypted && e is RefusedException { Code: NoEntry }))
+        {
+            await using var plain = await Conversation.OpenAsync(attempt);
+            return await ConverseAsync(attempt, plain);
+        }
+    }
+
+    private static async Task<bool> OffersTlsAsync(Conversation server)
+    {
+        await server.SendAsync(Message(null, Number(SslRequest)));
+        return (await server.ReadAsync(1)).Span[0] switch
+        {
+            (byte)'S' => true,
+            (byte)'N' => false,
+            _ => throw new CheckFailedException($"not a PostgreSQL response"),
+        };
+    }
+
+    private static async Task<Sentence> ConverseAsync(Attempt attempt, Conversation server)
+    {
+        var check = attempt.Check;
+        var user = check.Login ?? "clusterportal";
+        await server.SendAsync(
+            Message(null, [.. Number(Protocol30), .. Text("user"), .. Text(user), .. Text("database"), .. Text(check.Database ?? user), 0]));
+        try
+        {
+            // PgBouncer's refusals have other codes, so without credentials the request for them is the answer.
+            if (!await SignInAsync(server, user, check.Password ?? (check.Login is null ? null : "")))
+                return $"answered";
         }
         catch (RefusedException e) when (check.Login is null && e.Code.StartsWith(InvalidAuthorization, StringComparison.Ordinal))
         {
@@ -50,14 +84,20 @@ internal static class PgSqlCheck
     }
 
     /// <summary>Until the server is ready for a query.</summary>
-    private static async Task SignInAsync(Conversation server, string user, string password)
+    /// <returns>False: it wants a password, and there is none.</returns>
+    private static async Task<bool> SignInAsync(Conversation server, string user, string? password)
     {
-        var scram = new ScramExchange(password);
+        var scram = new ScramExchange(password ?? "");
         while (await NextAsync(server) is var (type, body) && type != 'Z')
         {
-            if (type == 'R' && Answer(body, user, password, scram) is { } answer)
-                await server.SendAsync(Message('p', answer));
+            if (type != 'R' || Answer(body, user, password ?? "", scram) is not { } answer)
+                continue;
+            if (password is null)
+                return false;
+            await server.SendAsync(Message('p', answer));
         }
+
+        return true;
     }
 
     /// <summary>What the server's request for authentication wants; null: nothing.</summary>
