@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Npgsql;
 
 namespace ClusterPortal.Server.Data;
@@ -10,13 +9,23 @@ public static class DatabaseDump
     /// <summary>Writes beside the file first: one that is there is replaced by a whole one, or not at all.</summary>
     public static async Task<int> WriteAsync(string connectionString, string file, CancellationToken cancellationToken)
     {
+        await using var connection = new NpgsqlConnection(connectionString);
+        await connection.OpenAsync(cancellationToken);
+        var server = connection.PostgreSqlVersion.Major;
+        var (tool, major) = (await PostgresTools.ForAsync("pg_dump", server, PostgresTools.Folders, cancellationToken))[0];
+        if (major != server)
+        {
+            await Console.Error.WriteLineAsync($"Warning: the database is PostgreSQL {server}, but pg_dump is {major}. You may need "
+                + $"PostgreSQL {major} to restore this backup. Install the client of PostgreSQL {server}, and back up again.");
+        }
+
         var written = Path.GetFullPath(file) + ".new";
         await using (new FileStream(written, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite }))
         {
             // It holds who may do what: for its owner alone from the first byte.
         }
 
-        var exit = await RunAsync(connectionString, "pg_dump", ["--format=custom", "--file=" + written], cancellationToken);
+        var exit = await RunAsync(connectionString, tool, ["--format=custom", "--file=" + written], cancellationToken);
         if (exit == 0)
             File.Move(written, file, overwrite: true);
         else
@@ -35,12 +44,27 @@ public static class DatabaseDump
             new NpgsqlCommand("SELECT coalesce(to_regclass('clusters'), to_regclass('public.clusters')) IS NOT NULL", connection);
         if ((bool)(await holds.ExecuteScalarAsync(cancellationToken))!)
             throw new InvalidOperationException("This database already contains a portal's data. Restore into an empty one: another DataDirectory, or a new database.");
-        return await RunAsync(connectionString, "pg_restore", ["--exit-on-error", "--single-transaction", "--no-owner", "--dbname=" + connection.Database, Path.GetFullPath(file)], cancellationToken);
+        var archive = Path.GetFullPath(file);
+        return await RunAsync(connectionString, await ReaderOfAsync(archive, connection.PostgreSqlVersion.Major, cancellationToken),
+            ["--exit-on-error", "--single-transaction", "--no-owner", "--dbname=" + connection.Database, archive], cancellationToken);
+    }
+
+    /// <summary>A newer pg_dump may have written the archive. If no tool reads it, the newest one says why.</summary>
+    private static async Task<string> ReaderOfAsync(string archive, int server, CancellationToken cancellationToken)
+    {
+        var tools = await PostgresTools.ForAsync("pg_restore", server, PostgresTools.Folders, cancellationToken);
+        foreach (var (tool, _) in tools)
+        {
+            if (await PostgresTools.OutputAsync(tool, ["--list", archive], cancellationToken) is not null)
+                return tool;
+        }
+
+        return tools[^1].Path;
     }
 
     private static async Task<int> RunAsync(string connectionString, string program, string[] arguments, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(Find(program), arguments) { UseShellExecute = false };
+        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false };
         var scratch = Directory.CreateTempSubdirectory("clusterportal-");
         try
         {
@@ -54,22 +78,5 @@ public static class DatabaseDump
         {
             scratch.Delete(recursive: true);
         }
-    }
-
-    /// <summary>The newest version first: pg_dump refuses a newer server.</summary>
-    private static string Find(string program)
-    {
-        const string Debian = "/usr/lib/postgresql";
-        var versions = (Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [])
-            .OrderByDescending(d => double.TryParse(Path.GetFileName(d), CultureInfo.InvariantCulture, out var version) ? version : 0);
-        string?[] folders =
-        [
-            Environment.GetEnvironmentVariable("PG_BIN"),
-            .. versions.Select(d => Path.Combine(d, "bin")),
-            .. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [],
-        ];
-        return folders.Where(f => !string.IsNullOrEmpty(f)).Select(f => Path.Combine(f!, program)).FirstOrDefault(File.Exists)
-            ?? throw new InvalidOperationException(
-            $"{program} is not installed. Install PostgreSQL's client, or set PG_BIN to its directory.");
     }
 }
