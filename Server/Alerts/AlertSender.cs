@@ -12,7 +12,7 @@ public sealed partial class AlertSender(
 {
     private const int MostAtOnce = 100;
 
-    /// <summary>They span a minute, after which the chat services' rate limits start again.</summary>
+    /// <summary>They span a minute, in case the refusal is a rate limit that the portal does not recognise.</summary>
     private const int AttemptsWhenRefused = 6;
 
     private const int LongestPauseSeconds = 300;

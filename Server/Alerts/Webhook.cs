@@ -35,6 +35,9 @@ public sealed class Webhook
             throw new AlertException("#secret is only for dingtalk and feishu") { Refused = true };
     }
 
+    /// <value>Identifies a chat robot, and holds its token; null for the plain format, which has no rate limit.</value>
+    public string? Robot => _format == Json ? null : _url.GetLeftPart(UriPartial.Query);
+
     /// <summary>DingTalk's signature: HMAC-SHA-256 of the milliseconds and the secret, keyed with the secret.</summary>
     public Uri Url(DateTimeOffset now)
     {
@@ -75,7 +78,7 @@ public sealed class Webhook
     {
         ArgumentNullException.ThrowIfNull(body);
         var answer = Parse(body);
-        var code = (_format == Feishu ? answer?["code"] ?? answer?["StatusCode"] : answer?["errcode"])?.ToString();
+        var code = CodeOf(answer);
         var http = string.Create(CultureInfo.InvariantCulture, $"HTTP {status}");
         if (code is not (null or "0"))
             return WithoutSecrets($"{http}, code {code}: {answer!["errmsg"] ?? answer["msg"] ?? answer["StatusMessage"]}");
@@ -83,6 +86,13 @@ public sealed class Webhook
             return _format == Slack && body.Length is > 0 and < 64 ? WithoutSecrets($"{http}: {body}") : http;
         return code is null && _format is DingTalk or WeCom or Feishu ? $"{http} without the result code of {_format}" : null;
     }
+
+    /// <summary>These services report their rate limit in the body, with HTTP 200.</summary>
+    public bool IsRateLimit(string body) =>
+        (_format, CodeOf(Parse(body))) is (DingTalk, "130101") or (WeCom, "45009") or (Feishu, "11232");
+
+    private string? CodeOf(JsonObject? answer) =>
+        (_format == Feishu ? answer?["code"] ?? answer?["StatusCode"] : answer?["errcode"])?.ToString();
 
     private static string FormatOf(Uri url) => url.AbsolutePath.TrimEnd('/') switch
     {

@@ -9,6 +9,7 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    private readonly RobotPace _pace = new();
     private readonly HttpClient _client =
         new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) });
 
@@ -22,14 +23,17 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         try
         {
             var (webhook, now) = (new Webhook(url), time.GetUtcNow());
+            if (webhook.Robot is { } robot && !_pace.TryTake(robot, now))
+                throw new AlertException($"held back: a chat robot gets at most {RobotPace.MostInAMinute} messages a minute");
             using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url(now));
             request.Content = new StringContent(webhook.Body(alert, now).ToJsonString(), Encoding.UTF8, "application/json");
             using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
             await using var body = await answer.Content.ReadAsStreamAsync(patience.Token);
             var (start, status) = (new byte[LongestAnswer], (int)answer.StatusCode);
             var length = await body.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, patience.Token);
-            if (webhook.Refusal(status, Encoding.UTF8.GetString(start, 0, length)) is { } refusal)
-                throw new AlertException(refusal) { Refused = status is < 500 and not (408 or 429) };
+            var said = Encoding.UTF8.GetString(start, 0, length);
+            if (webhook.Refusal(status, said) is { } refusal)
+                throw new AlertException(refusal) { Refused = status is < 500 and not (408 or 429) && !webhook.IsRateLimit(said) };
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -41,6 +41,32 @@ public sealed class WebhookTests(PortalFixture portal)
         Assert.Equal((reason, true), (refusal.Message, refusal.Refused));
     }
 
+    [Theory]
+    [InlineData(DingTalk, """{"errcode":130101}""")]
+    [InlineData(WeCom, """{"errcode":45009}""")]
+    [InlineData(Feishu, """{"code":11232}""")]
+    public async Task A_rate_limit_is_no_reason_to_give_up(string path, string answer) =>
+        Assert.False((await Assert.ThrowsAsync<AlertException>(() => SendAsync(path, (200, answer), "a line"))).Refused);
+
+    [Fact]
+    public async Task Many_clusters_stay_below_one_robots_rate_limit()
+    {
+        await using var receiver = await Receiver.StartAsync();
+        receiver.Answer = (200, """{"errcode":0}""");
+        var clock = new FakeTimeProvider(Pictures.Now);
+        using var sender = new WebhookSender(clock);
+        for (var cluster = 0; cluster < 25; cluster++)
+            Assert.False(await Record.ExceptionAsync(() => ToAsync(DingTalk, $"c{cluster}")) is AlertException { Refused: true });
+        Assert.InRange(receiver.Requests.Count, 10, 19);
+
+        await ToAsync(WeCom, "another-robot");
+        clock.Advance(TimeSpan.FromMinutes(1));
+        await ToAsync(DingTalk, "later");
+
+        Task ToAsync(string path, string cluster) =>
+            sender.SendAsync(receiver.Url + path, new Alert(cluster, Pictures.Now, ["a line"]), CancellationToken.None);
+    }
+
     /// <summary>The expected signatures were computed with Python's hmac module.</summary>
     [Fact]
     public async Task Robots_with_a_secret_get_a_signature()
