@@ -40,18 +40,20 @@ services:
     depends_on:
       portal: { condition: service_healthy }
 
-  node1: &node
+  node1:
+    <<: &node
+      image: clusterportal-agent
+      environment:
+        PORTAL: http://portal:5080
+        CLUSTERPORTAL_SIMULATE_IPVS: "1" # only where the host has not loaded ip_vs: failover works, nothing is balanced
+      cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE]
+      depends_on:
+        setup: { condition: service_completed_successfully }
+    # Only here: Compose builds in parallel, and a second export of the same tag fails.
     build: { context: ., dockerfile: build/compose/agent.Dockerfile }
-    image: clusterportal-agent
     hostname: node1
-    environment:
-      PORTAL: http://portal:5080
-      CLUSTERPORTAL_SIMULATE_IPVS: "1" # only where the host has not loaded ip_vs: failover works, nothing is balanced
-    cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE]
     volumes: [node1:/var/lib/clusterportal-agent, bootstrap:/bootstrap:ro]
     networks: { cluster: { ipv4_address: 172.28.0.11 } }
-    depends_on:
-      setup: { condition: service_completed_successfully }
 
   node2:
     <<: *node

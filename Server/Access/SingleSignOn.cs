@@ -85,7 +85,9 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
             string.Concat(name.Take(MaxName).Select(c => char.IsLetterOrDigit(c) || c is '.' or '-' or '@' ? c : '_')),
             settings.RightsOf(user.FindAll(settings.GroupsClaim).Select(group => group.Value)),
             time.GetUtcNow() + settings.SessionLifetime);
-        if (!signedIn)
+        if (!signedIn && user.HasClaim(claim => claim.Type is "_claim_names" or "hasgroups"))
+            TooManyGroups(log);
+        else if (!signedIn)
             NoRole(log, settings.GroupsClaim, user.FindAll(settings.GroupsClaim).Count());
         context.Response.Redirect(signedIn ? context.ReturnUri ?? "/" : "/sign-in?error=sso-no-role");
     }
@@ -106,4 +108,9 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
     [LoggerMessage(LogLevel.Warning,
         "A single sign-on user has no role: the claim {Claim} has {Count} groups, none of them in Oidc:Roles. Check Oidc:Scopes too.")]
     private static partial void NoRole(ILogger log, string claim, int count);
+
+    [LoggerMessage(LogLevel.Warning,
+        "A single sign-on user has no role: the provider sent a pointer instead of their groups, as Entra ID does above 200 groups. "
+        + "Have it send only the groups that are assigned to the application, or use app roles with Oidc:GroupsClaim=roles.")]
+    private static partial void TooManyGroups(ILogger log);
 }

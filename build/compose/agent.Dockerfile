@@ -1,7 +1,7 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /src
 COPY . .
-RUN dotnet publish Agent/Host/Agent.Host.csproj -c Release -r linux-x64 -o /out
+RUN dotnet publish Agent/Host/Agent.Host.csproj -c Release --use-current-runtime -o /out
 
 FROM debian:13-slim
 RUN apt-get update && apt-get install -y --no-install-recommends busybox ca-certificates curl && rm -rf /var/lib/apt/lists/*
