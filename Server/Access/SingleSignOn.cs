@@ -85,7 +85,7 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
             string.Concat(name.Take(MaxName).Select(c => char.IsLetterOrDigit(c) || c is '.' or '-' or '@' ? c : '_')),
             settings.RightsOf(user.FindAll(settings.GroupsClaim).Select(group => group.Value)),
             time.GetUtcNow() + settings.SessionLifetime);
-        if (!signedIn && user.HasClaim(claim => claim.Type is "_claim_names" or "hasgroups"))
+        if (!signedIn && user.HasClaim(claim => claim.Type == "_claim_names"))
             TooManyGroups(log);
         else if (!signedIn)
             NoRole(log, settings.GroupsClaim, user.FindAll(settings.GroupsClaim).Count());

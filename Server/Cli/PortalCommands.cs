@@ -39,7 +39,8 @@ public static class PortalCommands
                 _ => await SayAsync($"{args[0]} requires a file name."),
             };
         }
-        catch (Exception e) when (e is InvalidOperationException or IOException or CryptographicException || Database.IsAway(e))
+        catch (Exception e) when (e is InvalidOperationException or IOException or CryptographicException or Npgsql.NpgsqlException
+            || Database.IsAway(e))
         {
             return await SayAsync(e.Message);
         }
