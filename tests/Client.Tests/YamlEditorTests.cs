@@ -36,7 +36,7 @@ public sealed class YamlEditorTests
     [Theory]
     [InlineData("name: a\nnodes:\n- name: n\n  prority: 1", 4, "/nodes/0/prority")]
     [InlineData("name: a\n# 两个\nnodes:\n- name: n\n\n- name: n", 6, "/nodes/1/name")]
-    [InlineData("name: a\nnodes: [a", 1, "")]
+    [InlineData("name: a\nname: b", 2, "")]
     [InlineData("", 1, "")]
     [InlineData("just words", 1, "")]
     public void A_problem_has_its_line(string yaml, int line, string place) =>
