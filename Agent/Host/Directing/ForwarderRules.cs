@@ -86,11 +86,12 @@ internal static class ForwarderRules
 
     private static IEnumerable<string> Server(string name, IPAddress? remote) =>
     [
-        $"add set {Table} {name} {{ type ipv4_addr . inet_service; flags dynamic, timeout; timeout 15m; size 65535; }}",
+        $"add set {Table} {name} {{ type ipv4_addr . inet_service; flags dynamic, timeout; size 65535; }}",
         $"add counter {Table} {name}", $"add counter {Table} {name}_new",
         .. Chain(name,
         [
-            $"{Opens} counter name {name}_new update @{name} {{ {Client} }}",
+            $"{Opens} counter name {name}_new update @{name} {{ {Client} timeout 1m }}", // it may never be established
+            $"tcp flags & psh != 0 update @{name} {{ {Client} timeout 15m }}",
             $"tcp flags & (fin|rst) != 0 update @{name} {{ {Client} timeout {ClosingSeconds}s }}",
             $"counter name {name} {(remote is null ? "accept" : $"dup to {remote} drop")}",
         ]),
