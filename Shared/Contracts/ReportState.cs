@@ -40,7 +40,7 @@ public static class ReportState
 
     private static bool SameLists(NodeReport a, NodeReport b) =>
         All(a.Peers, b.Peers, Same)
-        && All(a.Groups, b.Groups)
+        && All(a.Groups, b.Groups, Same)
         && All(a.Placement, b.Placement, Same)
         && All(a.Addresses, b.Addresses, static (x, y) => y == x with { GateRemainingMs = y.GateRemainingMs })
         && All(a.Checks, b.Checks, static (x, y) => y == x with { At = y.At, DurationMs = y.DurationMs, FailuresInARow = y.FailuresInARow })
@@ -67,6 +67,10 @@ public static class ReportState
             Removed = b.Removed,
             LeaseRemainingMs = b.LeaseRemainingMs,
         };
+
+    private static bool Same(GroupReport a, GroupReport b) =>
+        a.DeferredEdit?.Unchanged == b.DeferredEdit?.Unchanged && All(a.DeferredEdit?.Previous, b.DeferredEdit?.Previous)
+        && b == a with { DeferredEdit = b.DeferredEdit };
 
     private static bool Same(PeerReport a, PeerReport b) =>
         All(a.Paths, b.Paths, Same) && b == a with { Paths = b.Paths, LastHeardMs = b.LastHeardMs, Missed = b.Missed };
