@@ -7,7 +7,7 @@ usage: ./portal test [extended | all] [NAME [FILTER]]
 
   ./portal test             analyzers, format check and the standard suite: every layer, in about ten minutes
   ./portal test extended    the long suite, with the released agent
-  ./portal test all         both in one pass, with the released agent, as CI runs them
+  ./portal test all         both in one pass, with the released agent and CLI, as CI runs them
   ./portal test NAME        one project, without analyzers; "extended" or "all" before NAME selects its suite
   ./portal test NAME FILTER the tests of that project, in any suite, whose full name contains FILTER
 
@@ -118,14 +118,22 @@ has_suite() { # project
 
 run_computing() {
   local beside
-  run_lane "${computing[@]}" &
-  beside=$!
-  if ((whole)) && [[ $suite == standard || $suite == all ]]; then static_checks; fi
   if is_chosen EndToEnd.Tests; then
-    build_programs
+    # With the analyzers switched off, what they have just built would be compiled again.
+    (if ((whole)); then quick_build=(-c Release -nologo --no-restore); fi; build_programs)
     export PORTAL_SKIP_BUILD=1 # "up" in the end-to-end tests takes these
   fi
+  (
+    run_lane "${computing[@]}"
+    if ((whole)) && [[ $suite == standard || $suite == all ]]; then static_checks; fi
+  ) &
+  beside=$!
   if needs_released_agent; then publish_agent; fi
+  if ((whole)) && [ "$suite" = all ]; then
+    # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
+    (package --arch "$host_arch" agent cli)
+    export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
+  fi
   wait "$beside"
 }
 
@@ -140,14 +148,13 @@ needs_released_agent() {
 
 run_real() {
   local project second=() beside
+  export DOTNET_TieredPGO=0 # these processes end before a profile would pay for itself
   for project in "${projects[@]}"; do
     [[ " ${computing[*]} ${first_lane[*]} $guests " == *" $project "* ]] || second+=("$project")
   done
   run_lane "${first_lane[@]}" &
   beside=$!
   run_lane "${second[@]}"
-  # This lane is the shorter one. The NativeAOT compiler is also the check that the CLI survives trimming.
-  if ((whole)) && [ "$suite" = all ]; then (renice -n 19 -p "$BASHPID" >/dev/null; package --arch x64 agent cli); fi
   wait "$beside"
 }
 

@@ -8,14 +8,21 @@ namespace ClusterPortal.EndToEnd.Tests;
 [Trait("Retry", "allowed")]
 public sealed class LookTests
 {
+    private static readonly View Phone = new(ColorScheme.Dark, "zh-Hans", 390);
+
     [Fact]
     [Trait("Suite", "soak")]
     public Task Every_page_is_whole_and_accessible() => LookAsync(new View(ColorScheme.Light, "en", 1440), Stop.All);
 
     /// <summary>Each page once: what it shows in other states has been seen on the desk.</summary>
     [Fact]
+    [Trait("Suite", "soak")]
+    public Task So_it_is_in_the_dark_in_Chinese_and_on_a_phone() => LookAsync(Phone, Stop.All.DistinctBy(stop => stop.Name.Split('-')[0]));
+
+    [Fact]
     [Trait("Suite", "extended")]
-    public Task So_it_is_in_the_dark_in_Chinese_and_on_a_phone() => LookAsync(new View(ColorScheme.Dark, "zh-Hans", 390), Stop.All.DistinctBy(stop => stop.Name.Split('-')[0]));
+    public Task The_main_pages_are_whole_and_accessible() =>
+        LookAsync(Phone, Stop.All.Where(stop => stop.Name is "overview" or "map" or "groups" or "service" or "topology-plan" or "yaml"));
 
     private static async Task LookAsync(View view, IEnumerable<Stop> stops)
     {

@@ -52,6 +52,7 @@ public sealed class LiveMigrationTests : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public void A_guest_boots_on_the_target_after_a_timeout_and_after_the_loss_of_the_source()
     {
         StartCluster(migrateTimeoutMs: 2_000);

@@ -49,6 +49,7 @@ public sealed class UnorderedCopyTests : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "soak")]
     public void A_removed_node_reports_the_end_of_its_slow_stop()
     {
         var topology = Topology();

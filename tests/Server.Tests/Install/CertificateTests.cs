@@ -69,6 +69,7 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     }
 
     [FoundFact("/usr/bin/tinyproxy")]
+    [Trait("Suite", "soak")]
     public async Task A_private_ca_and_a_proxy_are_settings_and_renewal_needs_no_restart()
     {
         using var issuer = await StartWithOwnCertificateAsync();

@@ -9,7 +9,7 @@ namespace ClusterPortal.Server.Tests.Real;
 /// The portal is killed before each commit of a staged rollout, which is also after the one before. Real agents run the cluster, and a
 /// client asks for its VIP all the time. The extended suite runs one case; <c>./portal soak rollouts</c> runs all.
 /// </summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class KilledRolloutTests(ITestOutputHelper output)
 {
     private const string Rollback = "INSERT ON revisions FOR EACH ROW WHEN (NEW.by = 'portal')";

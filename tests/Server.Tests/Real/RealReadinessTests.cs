@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>Each simulated failure then happens to real agents, and must stop exactly the groups it named.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class RealReadinessTests(ITestOutputHelper output)
 {
     private const int ServiceNetwork = 0;

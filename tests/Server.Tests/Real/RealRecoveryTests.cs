@@ -14,7 +14,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>The runbooks of docs/guides/backup.md, with real agents and a client that asks for the VIPs all the time.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
 {
     private readonly CliUser _user = new();

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>The steps of docs/security.md that exclude a node, with real agents.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class RealRevocationTests(ITestOutputHelper output)
 {
     [RootFact]
