@@ -29,8 +29,8 @@ publish_agent() {
 sources_fingerprint() (
   cd "$root"
   dotnet --list-sdks
-  find Server Client Agent Shared docs examples CHANGELOG.md build/programs.* Directory.* global.json -name bin -prune -o -name obj -prune -o \
-    -type f -printf '%p %s %T@\n' | LC_ALL=C sort | sha256sum
+  find Server Client Agent Shared docs examples CHANGELOG.md build/programs.* Directory.* global.json \
+    -name bin -prune -o -name obj -prune -o -type f -printf '%p %s %T@\n' | LC_ALL=C sort | sha256sum
 )
 
 build_programs() {

@@ -41,8 +41,12 @@ internal static class PostgresTools
     /// <summary>Null: it failed.</summary>
     public static async Task<string?> OutputAsync(string path, string[] arguments, CancellationToken cancellationToken)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(path, arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using var process = Process.Start(new ProcessStartInfo(path, arguments)
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
         var streams = await Task.WhenAll(
             process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
         await process.WaitForExitAsync(cancellationToken);

@@ -29,7 +29,8 @@ public sealed class PlanService(
         return Answers.Ok(await CompleteAsync(plan, there, topology, action: null, askNodes, cancellationToken));
     }
 
-    public async Task<Answer<TopologyPlan>> PlanRollbackAsync(string cluster, long number, bool askNodes, CancellationToken cancellationToken)
+    public async Task<Answer<TopologyPlan>> PlanRollbackAsync(
+        string cluster, long number, bool askNodes, CancellationToken cancellationToken)
     {
         var target = await topologies.RollbackTargetAsync(cluster, number, cancellationToken);
         if (target.Error is { } error)
@@ -82,7 +83,8 @@ public sealed class PlanService(
 
     /// <summary>The topology after the action: the one in force, unless the action is a change of it.</summary>
     private static Answer<ClusterTopology> DraftOf(LiveCluster cluster, OperationRequest request) =>
-        new ActionPlanner(request, cluster.Snapshots.Now).Plan().As(plan => plan.Change?.Invoke(cluster.Head.Topology) ?? cluster.Head.Topology);
+        new ActionPlanner(request, cluster.Snapshots.Now).Plan()
+            .As(plan => plan.Change?.Invoke(cluster.Head.Topology) ?? cluster.Head.Topology);
 
     private async Task<Outlook> OutlookAsync(
         LiveCluster cluster, ClusterTopology topology, OperationRequest? action, bool askNodes, CancellationToken cancellationToken)
@@ -92,7 +94,8 @@ public sealed class PlanService(
         return forecast.WithoutPrediction() ?? (await whatIf.AloneAsync(forecast.Predict, cancellationToken)).Outlook;
     }
 
-    private async Task<TopologyPlan> CompleteAsync(TopologyPlan plan, LiveCluster cluster, ClusterTopology topology, OperationRequest? action,
+    private async Task<TopologyPlan> CompleteAsync(
+        TopologyPlan plan, LiveCluster cluster, ClusterTopology topology, OperationRequest? action,
         bool askNodes, CancellationToken cancellationToken)
     {
         var review = askNodes ? await agents.ReviewAsync(cluster, topology, cancellationToken) : DraftReview.None;

@@ -122,7 +122,8 @@ internal sealed class TrialJudge
                 };
             if (!counts)
                 continue;
-            var waits = problem.Data.GetValueOrDefault("waiting") is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration;
+            var waits = problem.Data.GetValueOrDefault("waiting")
+            is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration;
             yield return new(problem.SubjectKind == SubjectKind.Group && (waits || IsBusy()) ? FindingKind.Pending : FindingKind.Suspect,
                 isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }

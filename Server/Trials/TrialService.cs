@@ -196,7 +196,8 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
             if (step is RolloutStep.Release or RolloutStep.Await)
                 run.Step(node, OperationState.Done);
             else if (finding is null && step is RolloutStep.Watch watch)
-                run.Step(node, OperationState.Running, watch.Without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health");
+                run.Step(node, OperationState.Running,
+                    watch.Without.Contains(node, StringComparer.Ordinal) ? (Sentence)$"applying the revision" : $"checking health");
             else if (StateOf(node) != OperationState.Done || step is not RolloutStep.Watch { Finding.Kind: FindingKind.Pending })
                 run.Step(node, OperationState.Running, finding);
         }

@@ -23,7 +23,7 @@ public sealed record PlacementReport
     /// <value>While the group moves or waits: why, as an <see cref="OrderCause"/>. Agents before 0.3.0 give none.</value>
     public string? Cause { get; init; }
 
-    /// <value>What would let the group run, the least first: any one of them is enough. Empty where nothing is needed, or only time.</value>
+    /// <value>What would let the group run, the least first: any one is enough. Empty where nothing is needed, or only time.</value>
     public IReadOnlyList<RemedyReport> Remedies { get; init; } = [];
 
     public IReadOnlyList<CandidateReport> Candidates { get; init; } = [];

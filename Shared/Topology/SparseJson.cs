@@ -40,7 +40,8 @@ public static class SparseJson
     /// <summary>What the reader makes of an object that has only its required fields.</summary>
     private static JsonObject Unset(JsonTypeInfo type, JsonObject example)
     {
-        var required = type.Properties.Where(IsRequired).Select(field => KeyValuePair.Create(field.Name, example[field.Name]?.DeepClone()));
+        var required = type.Properties.Where(IsRequired)
+            .Select(field => KeyValuePair.Create(field.Name, example[field.Name]?.DeepClone()));
         return JsonSerializer.SerializeToNode(new JsonObject(required).Deserialize(type), type)!.AsObject();
     }
 

@@ -5,7 +5,7 @@ using Microsoft.JSInterop;
 
 namespace ClusterPortal.Client.Components.Editing;
 
-/// <summary>The draft in CodeMirror. The browser edits the text; parsing, checking and completion happen here, by the portal's rules.</summary>
+/// <summary>The draft in CodeMirror. The browser edits the text; parsing, checking and completion happen here.</summary>
 public sealed partial class YamlEditor : IAsyncDisposable
 {
     private ElementReference _element;

@@ -6,7 +6,7 @@ namespace ClusterPortal.Client.Model.Editing;
 
 /// <summary>A topology as the editor shows it, with what is wrong in it.</summary>
 /// <param name="Text">YAML, as the user typed it.</param>
-/// <param name="Json">The draft's text: canonical for a topology, other JSON on the same lines, or the text itself if it is no YAML.</param>
+/// <param name="Json">The draft's text: canonical for a topology, other JSON on the same lines, or else the text itself.</param>
 public sealed record YamlDocument(string Text, string Json, IReadOnlyList<(int Line, ValidationProblem Problem)> Problems)
 {
     private const int MostProblems = 100;

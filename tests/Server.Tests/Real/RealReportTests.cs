@@ -16,11 +16,12 @@ public sealed class RealReportTests(ITestOutputHelper output)
         using var user = new CliUser();
         await user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
         // A failing program prints its command line.
-        var leaks = new ScriptCondition { Name = "leaks", Command = ["/bin/sh", "-c", "echo said $2; exit 1", "sh", "--password", Secret] };
+        string[] command = ["/bin/sh", "-c", "echo said $2; exit 1", "sh", "--password", Secret];
+        var leaks = new ScriptCondition { Name = "leaks", Command = command, Weight = -1 };
         var groups = cluster.Topology.Groups;
         using var saved = await cluster.PutAsync(cluster.Topology with
         {
-            Groups = [groups[0], groups[1] with { Conditions = [leaks with { Weight = -1 }] }],
+            Groups = [groups[0], groups[1] with { Conditions = [leaks] }],
             Alerts = new() { Webhooks = ["http://127.0.0.1:9/" + Secret] },
         });
         saved.EnsureSuccessStatusCode();

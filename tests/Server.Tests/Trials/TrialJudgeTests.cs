@@ -74,7 +74,8 @@ public sealed class TrialJudgeTests
         var without = Before.Topology with { Groups = [], VirtualServices = [], Nodes = [.. Before.Topology.Nodes.SkipLast(1)] };
         var baseline = TrialBaseline.Of(Before, Before.Topology, without, revision: 2);
         Assert.Empty(baseline.Running);
-        Assert.Null(Judge(baseline, Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node != "web2")], Groups = [] }), "lb2"));
+        Assert.Null(Judge(baseline,
+            Before.With("lb2", r => r with { Peers = [.. r.Peers.Where(p => p.Node != "web2")], Groups = [] }), "lb2"));
     }
 
     [Fact]

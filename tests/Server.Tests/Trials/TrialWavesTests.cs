@@ -33,7 +33,8 @@ public sealed class TrialWavesTests
 
     [Fact]
     public void Nobody_is_taken_for_idle_who_has_not_said_so() =>
-        Assert.Equal(["web1"], Next(Pictures.Healthy(Samples.Topology("c"), "lb1").WithNode("lb2", n => n with { Report = null }), new HashSet<string>()));
+        Assert.Equal(["web1"],
+            Next(Pictures.Healthy(Samples.Topology("c"), "lb1").WithNode("lb2", n => n with { Report = null }), new HashSet<string>()));
 
     [Fact]
     public void Who_is_away_waits_and_who_returns_has_its_turn()

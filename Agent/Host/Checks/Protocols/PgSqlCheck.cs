@@ -16,11 +16,10 @@ internal static class PgSqlCheck
     private const string InvalidAuthorization = "28";
     private const string NoEntry = "28000";
 
-    /// <summary>Like libpq's default, sslmode=prefer: TLS first, and without it if the handshake fails or pg_hba.conf refuses it.</summary>
+    /// <summary>Like libpq's sslmode=prefer: TLS first, and without it if the handshake fails or pg_hba.conf refuses it.</summary>
     public static async Task<Sentence> RunAsync(Attempt attempt)
     {
-        var (mayFallBack, encrypted) = (!attempt.Check.VerifyCertificate, false);
-        var handshaking = false;
+        var (mayFallBack, handshaking, encrypted) = (!attempt.Check.VerifyCertificate, false, false);
         try
         {
             await using var server = await Conversation.OpenAsync(attempt);
@@ -58,8 +57,8 @@ internal static class PgSqlCheck
     {
         var check = attempt.Check;
         var user = check.Login ?? "clusterportal";
-        await server.SendAsync(
-            Message(null, [.. Number(Protocol30), .. Text("user"), .. Text(user), .. Text("database"), .. Text(check.Database ?? user), 0]));
+        byte[] startup = [.. Number(Protocol30), .. Text("user"), .. Text(user), .. Text("database"), .. Text(check.Database ?? user), 0];
+        await server.SendAsync(Message(null, startup));
         try
         {
             // PgBouncer's refusals have other codes, so without credentials the request for them is the answer.
