@@ -68,6 +68,8 @@ internal sealed class GroupDecisions(
 
     private Wait Evict(GroupInView group, GroupDependencies dependencies)
     {
+        if (group.StartedOn.Contains(group.Owner) && dependencies.UnreportedBelow(group) is { IsEmpty: false } late)
+            return For(WaitReason.Reports, cluster.Best(late));
         if (dependencies.StopsFirst(group) is { } dependent)
             return new Wait(WaitReason.Dependents, dependent);
         if (WaitsWhileServing(group) is { } outside)

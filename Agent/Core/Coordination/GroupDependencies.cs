@@ -38,6 +38,28 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
         return needed;
     }
 
+    /// <summary>
+    /// The members that owe a report of a group which this one's constraints lead to. Without it that group is planned as if it ran
+    /// nowhere, so this one's target means nothing yet.
+    /// </summary>
+    public NodeSet UnreportedBelow(GroupInView group)
+    {
+        var below = new List<GroupInView> { group };
+        for (var i = 0; i < below.Count; i++)
+        {
+            foreach (var constraint in below[i].Declared.Constraints)
+            {
+                if (!_groups.TryGetValue(constraint.Group, out var other) || other.Declared.OnEveryMember || below.Contains(other))
+                    continue;
+                if (!other.Unreported.IsEmpty)
+                    return other.Unreported;
+                below.Add(other);
+            }
+        }
+
+        return NodeSet.None;
+    }
+
     /// <summary>A group that must stop before this one. Never a clone: its own node stops that.</summary>
     public string? StopsFirst(GroupInView group) => cluster.Related(group.Name).FirstOrDefault(declared =>
         !declared.OnEveryMember && _groups[declared.Name] is { Running.IsEmpty: false } other
