@@ -167,6 +167,8 @@ public sealed class RealChangeSoak(ITestOutputHelper output) : IAsyncLifetime, I
         return await _cluster.UntilAsync(status =>
         {
             if (!status.Nodes.All(n => n.Report is { Membership.ViewMembers.Count: 3 } r && r.RevisionNumber == status.Cluster.Revision
+                && r.Membership is { ViewInstalled: true, Coordinator: not null }
+                && r.Membership.Coordinator == status.Nodes[0].Report?.Membership.Coordinator
                 && r.Groups.All(g => g.State is not (GroupState.Starting or GroupState.Stopping))
                 && r.Conditions.All(c => c.State is not (ConditionState.Pending or ConditionState.Settling))
                 && r.Placement.All(p => p.WaitingFor is null or "no-candidate")))
