@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -11,7 +12,7 @@ namespace ClusterPortal.Server.Planning;
 internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview review)
 {
     /// <param name="isWhole">The prediction ran until the cluster had come to rest.</param>
-    public IReadOnlyList<string> All(bool isWhole)
+    public IReadOnlyList<string> All(bool isWhole, IReadOnlyList<Impact> impacts)
     {
         var running = from before in delta.Before.Groups
                       where delta.Groups.Contains(before.Name)
@@ -25,6 +26,7 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
             review.Problems.Any(problem => problem.Code == DraftFinding.RouteShadowed)
                 ? (Sentence)$"A new network replaces part of a route. Clients behind that route would get no replies from any VIP." : null,
             .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
+            .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
         ];
         return [.. caveats.OfType<Sentence>().Take(ProblemLimits.Most).Select(Sentence.Text)];
     }
@@ -35,6 +37,19 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
         var untried = string.Join(", ", GroupConditions.Of(after).Where(c => !known.Contains(Text(c))).Select(c => c.Name));
         return untried.Length == 0 ? null
             : (Sentence)$"These conditions of {after.Name} have not run yet: {untried}. If one fails, the group may move or stop.";
+    }
+
+    /// <summary>An owner stops an altered group at once, while the coordinator may still go by the old constraints.</summary>
+    private IEnumerable<Sentence> OfFormerDependents(HashSet<string> interrupted)
+    {
+        var altered = interrupted.Where(delta.Groups.Contains).Order(StringComparer.Ordinal).ToList();
+        return from dependent in delta.Before.Groups.Where(g => g.Constraints.Count > 0).Select(g => g.Name)
+               where !interrupted.Contains(dependent) && view.OwnerOf(dependent) is not null
+               let needed = altered.Find(name =>
+                   Planner.Follows(delta.Before, dependent, name) && !Planner.Follows(delta.After, dependent, name))
+               where needed is not null
+               select (Sentence)($"{dependent} may restart, because this change both interrupts {needed} and ends the dependency on it. "
+                   + $"To avoid that, remove the constraint in an earlier change.");
     }
 
     /// <summary>The prediction runs the code of this release.</summary>

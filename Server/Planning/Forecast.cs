@@ -22,13 +22,28 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
 
     public (WhatIfAnswer Predicted, Outlook Outlook) Predict()
     {
-        var (view, hosts) = (ClusterView.Of(status), Hosts(untimed: TimeSpan.Zero));
-        var fast = Play(hosts);
-        var slow = hosts.HasGuessed ? Play(Hosts(Slow)) : fast;
-        var impacts = new ImpactList(view, delta, fast, slow);
+        var view = ClusterView.Of(status);
+        var (fast, impacts) = Interruptions(view, joining: []);
         var groups = fast.Answer.Groups.Select(group => impacts.IsTimed(Served.Group(group.Group)) ? group : group with { GapMs = null });
-        return (fast.Answer with { Groups = [.. groups], Notes = [.. fast.Answer.Notes, .. DelayedFailbacks(fast.Answer)] },
-            new(impacts.All(), new Caveats(view, delta, review).All(fast.IsWhole)));
+        var (all, notes) = (impacts.All(), fast.Answer.Notes.Concat(DelayedFailbacks(fast.Answer)));
+        List<string> added = [.. delta.After.Nodes.Select(n => n.Name).Where(name => delta.Before.Nodes.All(old => old.Name != name))];
+        if (added.Count > 0 && Interruptions(view, added).Impacts.All() is var joined && joined.Any(impact => added.Contains(impact.To!)))
+        {
+            // A new node may get its agent much later, so what stops without it stays a stop.
+            var stops = all.Where(impact => impact.Effect == ImpactEffect.Stop);
+            all = [.. stops.Concat(joined).Concat(all).DistinctBy(impact => (impact.Kind, impact.Subject))];
+            notes = notes.Append(Sentence.Text($"A move to a new node is listed even if it happens only when that node's agent joins."));
+        }
+
+        return (fast.Answer with { Groups = [.. groups], Notes = [.. notes] },
+            new(all, new Caveats(view, delta, review).All(fast.IsWhole, all)));
+    }
+
+    private (ChangeOutcome Fast, ImpactList Impacts) Interruptions(ClusterView view, IReadOnlyList<string> joining)
+    {
+        var hosts = Hosts(untimed: TimeSpan.Zero);
+        var fast = Play(hosts, joining);
+        return (fast, new ImpactList(view, delta, fast, hosts.HasGuessed ? Play(Hosts(Slow), joining) : fast));
     }
 
     private static bool IsForAgents(OperationRequest? request) =>
@@ -57,6 +72,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     private KnownHosts Hosts(TimeSpan untimed) =>
         new(status, delta.Before) { Lacking = review.Lacking, Isolated = review.Isolated, Untimed = untimed };
 
-    private ChangeOutcome Play(KnownHosts hosts) => new Prediction(status, WithoutDelays(delta.Before))
-        .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
+    private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
+        new Prediction(status, WithoutDelays(delta.Before)) { Joining = joining }
+            .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
 }

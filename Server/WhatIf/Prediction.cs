@@ -65,6 +65,9 @@ public sealed class Prediction
         PutBack();
     }
 
+    /// <value>Nodes that the draft adds, and whose agents start with it. Other new nodes stay away.</value>
+    internal IReadOnlyList<string> Joining { get; init; } = [];
+
     /// <summary>What would happen. To be asked once.</summary>
     /// <param name="draft">The topology that takes the place of the newest; null: none.</param>
     public WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft) =>
@@ -93,6 +96,13 @@ public sealed class Prediction
             TellConditions(draft);
             TellPings(draft, []);
             _cluster.Follow(draft);
+            if (Joining.Count > 0)
+            {
+                foreach (var node in Joining)
+                    _cluster.Add(node, report: null);
+                TellConditions(draft);
+                TellPings(draft, []);
+            }
         }
 
         if (question.PingsLost.Count > 0)

@@ -15,6 +15,7 @@ internal sealed class VirtualCluster
 
     private readonly HashSet<(string From, string To)> _cuts = [];
     private readonly Dictionary<string, (bool Answers, long Since, long Silent)> _answering = new(StringComparer.Ordinal);
+    private readonly List<VirtualNode> _nodes = [];
     private readonly List<PredictedEvent> _told = [];
     private readonly HashSet<(string Node, string Device)> _brokenDevices;
     private readonly long _longestWatchdogMs;
@@ -30,22 +31,13 @@ internal sealed class VirtualCluster
         (_topology, Serving, Hosts) = (topology, new(Time), hosts);
         _brokenDevices = [.. nodes.SelectMany(n => (n.Report?.FenceDevices ?? []).Where(f => !f.Ok).Select(f => (n.Name, f.Device)))];
         _longestWatchdogMs = nodes.Max(n => n.Report?.WatchdogMs) ?? 0;
-        Nodes = [.. nodes.Select((node, index) => new VirtualNode(this, new NodeStart
-        {
-            Name = node.Name,
-            Incarnation = (ulong)index + 1,
-            Topology = topology,
-            Revision = 1,
-            RevisionHash = 1,
-            Persisted = new StatePersisted(0, TimeSpan.Zero),
-            Standby = node.Report is { Membership.Standby: true } report && report.Groups.All(group => group.State.IsIdle()),
-            Watchdog = TimeSpan.FromMilliseconds(node.Report?.WatchdogMs ?? 0),
-        }))];
+        foreach (var (name, report) in nodes)
+            Add(name, report);
     }
 
     public VirtualTime Time { get; } = new();
 
-    public IReadOnlyList<VirtualNode> Nodes { get; }
+    public IReadOnlyList<VirtualNode> Nodes => _nodes;
 
     public ServingLog Serving { get; }
 
@@ -61,6 +53,19 @@ internal sealed class VirtualCluster
     public VirtualNode? this[string name] => Nodes.FirstOrDefault(n => n.Name == name);
 
     public string? OwnerOf(string group) => Nodes.FirstOrDefault(n => n.Answers(group))?.Name;
+
+    /// <summary>Starts an agent with the newest revision.</summary>
+    public void Add(string name, NodeReport? report) => _nodes.Add(new VirtualNode(this, new NodeStart
+    {
+        Name = name,
+        Incarnation = (ulong)_nodes.Count + 1,
+        Topology = _topology,
+        Revision = _revision,
+        RevisionHash = (ulong)_revision,
+        Persisted = new StatePersisted(0, TimeSpan.Zero),
+        Standby = report is { Membership.Standby: true } && report.Groups.All(group => group.State.IsIdle()),
+        Watchdog = TimeSpan.FromMilliseconds(report?.WatchdogMs ?? 0),
+    }));
 
     /// <summary>From here on events are told, and gaps counted.</summary>
     public void Begin(KnownHosts hosts)

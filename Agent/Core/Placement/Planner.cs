@@ -11,6 +11,10 @@ public static class Planner
     private const int DampingMarginMs = 500;
     private const int LongestDampingMs = 3_000;
 
+    /// <inheritdoc cref="GroupOrder.Follows"/>
+    public static bool Follows(ClusterTopology topology, string group, string other) =>
+        GroupOrder.Follows(group, other, name => topology.Groups.FirstOrDefault(declared => declared.Name == name));
+
     /// <inheritdoc cref="RevisionHistory.SameRun"/>
     public static bool SameRun(Resource a, Resource b) => RevisionHistory.SameRun([a], [b]);
 

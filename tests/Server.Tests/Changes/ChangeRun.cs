@@ -87,8 +87,8 @@ internal sealed class ChangeRun
             return;
         var (isStaged, before) = (_random.OneIn(2), _portal.Topology);
         var (plan, guarantees) = Begin(edit.What + (isStaged ? ", staged" : ""), edit.Draft, action: null);
-        // Nothing starts on a node in maintenance, so a rollback cannot undo an announced stop there.
-        var restorable = _clients.FindAll(client => !before.Nodes.Any(node => node.Name == client.Node && node.Maintenance)
+        // Nothing starts on a node in maintenance, so a rollback may be unable to undo an announced stop.
+        var restorable = _clients.FindAll(client => !before.Nodes.Any(node => node.Maintenance)
             || !plan.Any(impact => client.IsSubjectOf(impact) && impact.Effect == ImpactEffect.Stop));
         var (harm, began) = (Make(edit.Draft, isStaged), _cluster.Elapsed);
         Require(guarantees.NothingUnannounced());
@@ -239,7 +239,7 @@ internal sealed class ChangeRun
 
     private (IReadOnlyList<Impact> Plan, Guarantees Guarantees) Begin(string what, ClusterTopology draft, OperationRequest? action)
     {
-        var plan = _portal.Plan(draft, action);
+        var (plan, caveats) = _portal.Plan(draft, action);
         // While an edit waits, clients still use what an earlier revision declared.
         var mayWait = _portal.Topology.Groups.Any(g => g.Unmanaged == true) || _portal.Topology.Nodes.Any(n => n.Maintenance);
         var earlier = _portal.Revisions.Where(_ => mayWait).Reverse().SelectMany(old => Client.For(_cluster, old))
@@ -248,7 +248,8 @@ internal sealed class ChangeRun
             .Where(client => client.Node is not null)];
         _story.Add($"{_cluster.Elapsed.TotalSeconds:0} s: {what}: {string.Join(' ', plan.Select(impact => impact.Message))}");
         _cluster.Trace.Write("operator", $"{_story[^1]}");
-        return (plan, new(plan, _clients));
+        var warned = _portal.Topology.Groups.Where(g => caveats.Any(c => c.StartsWith($"{g.Name} may restart", StringComparison.Ordinal)));
+        return (plan, new(plan, _clients) { MayRestart = Client.For(_cluster, _portal.Topology with { Groups = [.. warned] }) });
     }
 
     /// <summary>Returns why it was rolled back; null if it was not.</summary>

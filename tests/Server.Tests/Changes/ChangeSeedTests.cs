@@ -27,6 +27,15 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [InlineData(3794)] // a rollback restarts a group and removes a dependency on it
+    [InlineData(4147)] // a node is added, and a group moves to it
+    [InlineData(6570)]
+    [InlineData(7416)] // the rollback of a failed append below a dependent group
+    [InlineData(8079)]
+    [InlineData(9493)] // the end of a maintenance beside a dependent group
+    public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None));
+
+    [Theory]
     [MemberData(nameof(Mutants))]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
     {

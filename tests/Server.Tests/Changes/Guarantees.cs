@@ -14,8 +14,12 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     /// <summary>A plan counts a program's stop as downtime, while a simulated client is served until its end.</summary>
     private const double LongestStopMs = 2_000;
 
-    public IEnumerable<string> NothingUnannounced() =>
-        clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null).Select(client => $"not announced: {client}");
+    /// <value>The clients of groups that a caveat names.</value>
+    public IReadOnlyList<Client> MayRestart { get; init; } = [];
+
+    public IEnumerable<string> NothingUnannounced() => clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null)
+        .Where(client => client.Node is null || MayRestart.All(warned => warned.Key != client.Key))
+        .Select(client => $"not announced: {client}");
 
     public IEnumerable<string> NothingInterrupted() => clients.Where(client => client.Gaps > 0).Select(client => $"interrupted: {client}");
 

@@ -47,12 +47,12 @@ internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Pr
     /// <summary>Null: the portal would not accept the action.</summary>
     public ActionPlan? Prepare(OperationRequest action) => new ActionPlanner(action, Status()).Plan().Value;
 
-    public IReadOnlyList<Impact> Plan(ClusterTopology draft, OperationRequest? action)
+    public Outlook Plan(ClusterTopology draft, OperationRequest? action)
     {
         var delta = new TopologyDelta(Topology, draft);
         var review = new DraftReview { Lacking = [.. SimulatedHosts.Lacking(draft, delta.Resources)] };
         var forecast = new Forecast(mutant.Status(Status()), delta, action, review);
-        return (forecast.WithoutPrediction() ?? forecast.Predict().Outlook).Impacts;
+        return forecast.WithoutPrediction() ?? forecast.Predict().Outlook;
     }
 
     public void Apply(ClusterTopology draft)
