@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Components.Editing;
 using ClusterPortal.Client.Components.Operations;
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
@@ -53,6 +54,9 @@ public abstract class ClusterPage : LiveComponentBase, IDisposable
 
     /// <summary>Asks, where it has to be asked, and begins an action. Set by the page's frame.</summary>
     internal ActionDialog? Actions { get; set; }
+
+    /// <summary>The same for changes to a part of the topology.</summary>
+    internal PartDialog? Parts { get; set; }
 
     private Rights? Person { get; set; }
 

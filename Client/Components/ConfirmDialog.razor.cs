@@ -34,6 +34,10 @@ public sealed partial class ConfirmDialog
     [Parameter]
     public bool Blocked { get; set; }
 
+    /// <summary>The equivalent command line. It is asked for only while the dialog is open.</summary>
+    [Parameter]
+    public Func<string?>? Command { get; set; }
+
     [Parameter]
     public bool Wide { get; set; }
 

@@ -9,13 +9,9 @@ namespace ClusterPortal.Client.Layout;
 public sealed partial class NavMenu
 {
     /// <summary>Pages of a cluster by what they are for: address, text and the letter after g.</summary>
-    public static readonly IReadOnlyList<(string Heading, IReadOnlyList<(string Section, string Key, string Letter)> Pages)> Sections =
+    public static readonly IReadOnlyList<(string? Heading, IReadOnlyList<(string Section, string Key, string Letter)> Pages)> Sections =
     [
-        ("Nav_Now",
-        [
-            ("map", "Nav_Map", "m"), ("groups", "Nav_Groups", "g"), ("nodes", "Nav_Nodes", "n"), ("services", "Nav_Services", "v"),
-            ("connectivity", "Nav_Connectivity", "c"), ("drift", "Nav_Drift", "d"),
-        ]),
+        (null, [("map", "Nav_Map", "m")]),
         ("Nav_History", [("failover", "Nav_Failover", "f"), ("events", "Nav_Events", "e"), ("operations", "Nav_Operations", "p")]),
         ("Nav_Change", [("what-if", "Nav_WhatIf", "w"), ("topology", "Nav_Topology", "t"), ("settings", "Nav_Settings", "s"), ("revisions", "Nav_Revisions", "r")]),
     ];
@@ -49,12 +45,20 @@ public sealed partial class NavMenu
 
     protected override void OnParametersSet() => (_open, _shown) = (_open && _shown == Place.ReturnTo, Place.ReturnTo);
 
+    /// <summary>An admin of some clusters enrols their nodes and reads their audit log, but creates no cluster.</summary>
+    private bool Offers(string section) => section switch
+    {
+        "new" => User?.ToRights().Everywhere == Roles.Admin,
+        "access" or "audit" => User?.ToRights().Highest.Role == Roles.Admin,
+        _ => true,
+    };
+
     private RenderFragment Link(string href, string section, string key, string letter) => builder =>
     {
         builder.OpenElement(0, "a");
         builder.AddAttribute(1, "href", href);
         builder.AddAttribute(2, "data-key", letter);
-        builder.AddAttribute(3, "aria-current", Place.Section == section ? "page" : null);
+        builder.AddAttribute(3, "aria-current", Place.MenuEntry == section ? "page" : null);
         builder.AddContent(4, L.Say(key));
         builder.OpenElement(5, "kbd");
         builder.AddAttribute(6, "aria-hidden", "true");

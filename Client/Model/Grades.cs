@@ -71,10 +71,12 @@ public static class Grades
         _ => "stopped",
     };
 
-    public static string OfCandidate(string verdict) => verdict switch
+    public static string OfCandidate(CandidateReport candidate) => (candidate.Verdict, candidate.Reason) switch
     {
-        "chosen" => "good",
-        "ruled-out" => "bad",
+        ("chosen", _) => "good",
+        (_, "no-role" or "not-preferred" or "disabled" or "unmanaged" or "constraint" or "apart" or "with") => "plain", // as configured
+        ("ruled-out", "standby" or "maintenance" or "not-ready") => "warn",
+        ("ruled-out", _) => "bad",
         _ => "waiting",
     };
 

@@ -15,6 +15,9 @@ public sealed record GroupRow(Group Declared, string? Node, GroupState State, st
 {
     /// <value>Where it runs, or starts, stops or is blocked. A node on which it has failed runs nothing of it.</value>
     public IReadOnlyList<string> Nodes { get; init; } = [];
+
+    /// <value>No node reports it, but one that does not reach the portal may run it.</value>
+    public bool IsUnknown { get; init; }
 }
 
 public static class GroupRows
@@ -26,6 +29,7 @@ public static class GroupRows
             group.Reports.Sum(r => r.Report.FailCount), group.Plan, group.PlannedBy,
             status.Nodes.FirstOrDefault(n => n.Name == group.PlannedBy)?.ReportedAt)
         {
+            IsUnknown = group.Foremost is null && !SeesAll(ClusterView.Of(status, now)),
             Nodes = group.Foremost switch
             {
                 null or (_, { State: GroupState.Failed }) => [],
@@ -34,4 +38,6 @@ public static class GroupRows
             },
         }),
     ];
+
+    internal static bool SeesAll(ClusterView view) => view.Reports.Count > 0 && view.Members.All(view.IsReporting);
 }

@@ -18,6 +18,7 @@ public sealed partial class Overview
     private IReadOnlyList<ClusterSummary>? _clusters;
     private IDisposable? _beat;
     private DateTimeOffset? _past;
+    private bool _mayCreate;
 
     [SupplyParameterFromQuery(Name = Moment.Parameter)]
     public string? At { get; set; }
@@ -36,6 +37,8 @@ public sealed partial class Overview
         _watch.Dispose();
         _beat?.Dispose();
     }
+
+    protected override async Task OnInitializedAsync() => _mayCreate = (await Portal.WhoAmI())?.ToRights().Everywhere == Roles.Admin;
 
     protected override async Task OnParametersSetAsync()
     {

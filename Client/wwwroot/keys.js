@@ -59,6 +59,7 @@
     answer: () => {},
     paths: input => [...input.files].map(file => file.webkitRelativePath || file.name),
     open: dialog => { if (!dialog.open) dialog.showModal(); },
+    reveal: id => requestAnimationFrame(() => document.getElementById(id)?.scrollIntoView()),
     save: (name, text) => {
       const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(new Blob([text])), download: name });
       link.click();

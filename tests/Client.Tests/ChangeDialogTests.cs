@@ -62,7 +62,7 @@ public sealed class ChangeDialogTests : Circuit
     public void A_resource_is_added_at_the_chosen_place_in_its_group()
     {
         var group = Samples.Topology().Groups[0];
-        var page = Open(Render<Groups>(p => p.Add(g => g.Cluster, "web-pair")), "Add a resource…");
+        var page = Open(Render<Map>(p => p.Add(g => g.Cluster, "web-pair")), "Add a resource…");
         Field(page, "name").Change("cache");
         Field(page, "unit").Change("varnish");
         page.Find("select[name=before]").Change(group.Resources[0].Name);
@@ -98,7 +98,7 @@ public sealed class ChangeDialogTests : Circuit
     {
         var pair = Samples.Topology() with { Quorum = new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } };
         Portal.Document = new TopologyDocument(CanonicalJson.WriteIndented(pair), "\"12\"", 12);
-        var page = Open(Render<Nodes>(p => p.Add(n => n.Cluster, "web-pair")), "Add a node…");
+        var page = Open(Render<Map>(p => p.Add(n => n.Cluster, "web-pair")), "Add a node…");
         Field(page, "Host name").Input("third");
         page.Find(Primary).Click();
         page.Find(Primary).Click();
@@ -110,7 +110,7 @@ public sealed class ChangeDialogTests : Circuit
     public void An_operator_is_offered_no_change()
     {
         Portal.User = new PortalUser("li", Roles.Operator);
-        Assert.Empty(Render<Groups>(p => p.Add(g => g.Cluster, "web-pair")).FindAll("dialog.wide"));
+        Assert.Empty(Render<Map>(p => p.Add(g => g.Cluster, "web-pair")).FindAll("dialog.wide"));
         Assert.Empty(Render<ServicePage>(p => p.Add(s => s.Cluster, "web-pair").Add(s => s.Service, "http")).FindAll("dialog.wide"));
     }
 

@@ -1,5 +1,4 @@
 using Bunit;
-using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
 
@@ -14,7 +13,7 @@ public sealed class CutOverPanelTests : Circuit
         var healthy = Samples.Healthy();
         Portal.Status =
             healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Groups = [], CutOver = found } })] };
-        var page = Render<Nodes>(p => p.Add(n => n.Cluster, "web-pair"));
+        var page = Visit("nodes");
         Assert.Contains("ClusterPortal does not fail over", page.Markup);
         Assert.Contains("Running or enabled: keepalived", page.Markup);
         Assert.Contains("a weight differs", page.Markup);
@@ -24,7 +23,7 @@ public sealed class CutOverPanelTests : Circuit
         Assert.True(Assert.Single(Portal.Collections).DryRun);
         Assert.Contains("The advert interval differs.", page.Markup);
 
-        page.FindAll("button").Single(b => b.TextContent == "Take over…").Click();
+        page.FindAll("[aria-labelledby=cut-over] button").Single(b => b.TextContent == "Take over…").Click();
         Assert.Empty(Portal.Calls);
         page.FindAll("dialog button.primary").Single(b => b.TextContent == "Take over").Click();
         Assert.StartsWith("start take-over web-pair", Assert.Single(Portal.Calls));

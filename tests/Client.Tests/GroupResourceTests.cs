@@ -1,6 +1,5 @@
 using Bunit;
 using ClusterPortal.Client.Model;
-using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -52,13 +51,13 @@ public sealed class GroupResourceTests : Circuit
             })],
         };
 
-        var rows = Render<Groups>(p => p.Add(m => m.Cluster, "web-pair")).FindAll("[aria-label^='Resources'] tbody tr")
+        var rows = Visit("groups").FindAll("[aria-label^='Resources'] tbody tr")
             .Select(row => row.Children.Select(cell => cell.TextContent.Trim()).ToArray()).ToList();
 
-        Assert.Equal([resources[0].Name, "lvs-master", "started", "–", "–"], rows[0]);
+        Assert.Equal([resources[0].Name, "lvs-master", "started", "–", "–"], rows[0][..5]);
         Assert.Equal(["apache", "lvs-master", "started", "active (running)"], rows[1][..4]);
         Assert.StartsWith("lvs-backup", rows[1][4], StringComparison.Ordinal);
         Assert.EndsWith(failure.Detail, rows[1][4], StringComparison.Ordinal);
-        Assert.Equal(["spare", "–", "stopped", "–", "–"], rows[2]);
+        Assert.Equal(["spare", "–", "stopped", "–", "–"], rows[2][..5]);
     }
 }

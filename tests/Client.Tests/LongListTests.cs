@@ -23,7 +23,8 @@ public sealed class LongListTests : Circuit
         Portal.Document = new TopologyDocument(Document, Large.Cluster.ETag, Large.Cluster.Revision);
     }
 
-    public static TheoryData<Type> Pages => [.. typeof(Services).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(ClusterPage)) && !t.IsAbstract)];
+    public static TheoryData<Type> Pages =>
+        [.. typeof(Map).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(ClusterPage)) && !t.IsAbstract)];
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -40,17 +41,17 @@ public sealed class LongListTests : Circuit
     [Fact]
     public void The_list_says_which_of_how_many_rows_are_drawn()
     {
-        var page = Render<Services>(p => p.Add(s => s.Cluster, "large"));
-        Assert.Equal("1001", page.Find("table").GetAttribute("aria-rowcount"));
-        Assert.Equal(["2", "3"], page.FindAll("tbody tr[aria-rowindex]").Take(2).Select(r => r.GetAttribute("aria-rowindex")));
+        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
+        Assert.Equal("1001", page.Find("#services table").GetAttribute("aria-rowcount"));
+        Assert.Equal(["2", "3"], page.FindAll("#services tbody tr[aria-rowindex]").Take(2).Select(r => r.GetAttribute("aria-rowindex")));
     }
 
     [Fact]
     public void Who_needs_a_look_comes_first()
     {
-        var page = Render<Services>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
         Assert.Equal(["shop-666", "shop-042", "shop-000"], First(page, 3));
-        Assert.Contains("9 of 10 up", page.FindAll("tbody tr[aria-rowindex]")[1].TextContent);
+        Assert.Contains("9 of 10 up", page.FindAll("#services tbody tr[aria-rowindex]")[1].TextContent);
         page.Find("button[aria-pressed]").Click();
         Assert.Equal(["shop-666", "shop-042"], First(page, 3));
     }
@@ -61,15 +62,15 @@ public sealed class LongListTests : Circuit
     [InlineData("nobody", 0)]
     public void A_service_is_found_among_all_by_its_name_or_a_real_server(string wanted, int found)
     {
-        var page = Render<Services>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
         page.Find("input[type=search]").Input(wanted);
-        Assert.Equal(found, page.FindAll("tbody tr[aria-rowindex]").Count);
+        Assert.Equal(found, page.FindAll("#services tbody tr[aria-rowindex]").Count);
     }
 
     [Fact]
     public void All_rows_are_sorted_not_only_those_in_view()
     {
-        var page = Render<Services>(p => p.Add(s => s.Cluster, "large"));
+        var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
         page.FindAll("thead button").Single(b => b.TextContent == "ActiveConn").Click();
         Assert.Equal("descending", page.FindAll("th[aria-sort]").Single().GetAttribute("aria-sort"));
         Assert.Equal("shop-066", First(page, 1).Single()); // port 1066: the first with 96 connections for each place
@@ -95,7 +96,8 @@ public sealed class LongListTests : Circuit
         Assert.Contains("shop-999/10.3.249.10:1999", page.FindAll("fieldset")[1].QuerySelector("label")!.TextContent);
     }
 
-    private static IEnumerable<string> First(IRenderedComponent<Services> page, int rows) => page.FindAll("tbody tr[aria-rowindex] a").Take(rows).Select(a => a.TextContent);
+    private static IEnumerable<string> First(IRenderedComponent<Map> page, int rows) =>
+        page.FindAll("#services tbody tr[aria-rowindex] a").Take(rows).Select(a => a.TextContent);
 
     private IRenderedComponent<DynamicComponent> Open(Type page)
     {

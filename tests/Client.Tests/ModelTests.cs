@@ -1,4 +1,5 @@
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Model.Actions;
 using ClusterPortal.Client.Model.Links;
 using ClusterPortal.Client.Model.Prediction;
@@ -108,9 +109,9 @@ public sealed class ModelTests
     [Fact]
     public void A_weight_is_set_where_the_table_names_the_server()
     {
-        var changed = Weights.With(CanonicalJson.WriteIndented(Samples.Topology()), "http", "192.168.2.253:80", 7)!;
+        var changed = TopologyPart.Server("http", "192.168.2.253:80").With(Samples.Topology(), "weight", 7)!;
         Assert.Equal([1, 7, 1], CanonicalJson.Read(changed).VirtualServices[0].RealServers.Select(s => s.Weight));
-        Assert.Null(Weights.With(changed, "http", "192.168.2.9:80", 7));
+        Assert.Null(TopologyPart.Server("http", "192.168.2.9:80").With(Samples.Topology(), "weight", 7));
     }
 
     [Fact]

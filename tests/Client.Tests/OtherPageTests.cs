@@ -15,7 +15,8 @@ public sealed class OtherPageTests : Circuit
     {
         Portal.Status = Samples.Split();
         var page = Render<NodePage>(p => p.Add(n => n.Cluster, "web-pair").Add(n => n.Node, "web2"));
-        var first = page.Find("table tbody tr");
+        page.FindAll("summary").Single(s => s.TextContent.StartsWith("Membership", StringComparison.Ordinal)).Click();
+        var first = page.Find("details tbody tr");
         Assert.Contains("web2", first.QuerySelector("th.this")!.TextContent);
         Assert.Contains("WITHOUT: 1 of 4, 3 needed", first.TextContent);
         Assert.Equal(6, page.FindAll("td").Count(c => c.TextContent is "eth0" or "eth1"));
@@ -68,11 +69,11 @@ public sealed class OtherPageTests : Circuit
     [Fact]
     public void Old_counters_are_not_shown_as_if_they_were_new()
     {
-        var page = Render<Services>(p => p.Add(s => s.Cluster, "web-pair"));
+        var page = Render<Map>(p => p.Add(s => s.Cluster, "web-pair"));
         Assert.Contains("1\u202f204", page.Markup);
         Clock.Advance(TimeSpan.FromSeconds(9));
         page.WaitForAssertion(() => Assert.DoesNotContain("1\u202f204", page.Markup));
-        Assert.Contains("stale", page.Find("table").ClassName);
+        Assert.Contains("stale", page.Find("#services table").ClassName);
     }
 
     [Fact]
@@ -191,7 +192,7 @@ public sealed class OtherPageTests : Circuit
     [Fact]
     public void A_node_is_added_by_name_and_address()
     {
-        var page = Render<Nodes>(p => p.Add(n => n.Cluster, "web-pair"));
+        var page = Render<Map>(p => p.Add(n => n.Cluster, "web-pair"));
         page.FindAll("button").Single(b => b.TextContent == "Add a node…").Click();
         var fields = page.FindAll("dialog input");
         fields[0].Input("web3");
@@ -233,9 +234,9 @@ public sealed class OtherPageTests : Circuit
     [Fact]
     public void Every_letter_of_the_keyboard_leads_to_one_page()
     {
-        var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.Clusters, ["web-pair"]));
+        var menu = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("clusters/web-pair/map")).Add(n => n.User, Portal.User));
         var letters = menu.FindAll("[data-key]").Select(a => a.GetAttribute("data-key")).ToList();
-        Assert.Equal(18, letters.Count);
+        Assert.Equal(13, letters.Count);
         Assert.Equal(letters.Count, letters.Distinct().Count());
     }
 

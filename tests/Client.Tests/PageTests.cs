@@ -47,7 +47,7 @@ public sealed class PageTests : Circuit
     {
         var healthy = Samples.Healthy();
         PlacementReport[] plan = [new() { Group = "lvs", Risk = new FailoverRisk(FailoverRisk.NoFencing, ["lvs-master"]) }];
-        var page = Render<Groups>(p => p.Add(m => m.Cluster, "web-pair"));
+        var page = Render<Map>(p => p.Add(m => m.Cluster, "web-pair"));
 
         Portal.Push(healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Placement = plan } })] });
 

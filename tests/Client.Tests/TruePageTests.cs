@@ -36,9 +36,9 @@ public sealed class TruePageTests : Circuit
     {
         Portal.Status = Edits.RunningOn(owner)
             .With("lvs-master", r => r with { Groups = [new() { Group = "lvs", State = GroupState.Failed, FailCount = 1 }] });
-        var page = Render<Groups>(p => p.Add(m => m.Cluster, "web-pair"));
-        Assert.Equal(state, page.Find("h2 .state").TextContent);
-        Assert.Contains(place, page.Find("p.row").TextContent, StringComparison.Ordinal);
+        var page = Visit("groups");
+        Assert.Equal(state, page.Find(".group .state").TextContent);
+        Assert.Contains(place, page.Find(".group .owner").TextContent, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class EverydayTests(Demonstration demo)
         foreach (var block in blocks)
         {
             await RunAsync(block);
-            var served = !block.Contains("disabled = true", StringComparison.Ordinal);
+            var served = !block.Contains("clusterportal stop ", StringComparison.Ordinal);
             await Demonstration.UntilAsync(demo.AskServiceAsync, answer => answer.Length > 0 == served, $"served={served} after {block}");
         }
     }

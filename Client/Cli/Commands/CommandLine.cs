@@ -39,7 +39,7 @@ internal static class CommandLine
         [
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
             ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(),
-            ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), RollbackCommand.Build(),
+            ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), .. EditCommands.All(), RollbackCommand.Build(),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),
             AccessCommands.Create(), AccessCommands.Delete(),
         ];

@@ -49,7 +49,7 @@ internal static class TopologyCommands
             var change = await PrepareAsync(session);
             if (change.Current is { } current && change.Forecast.Plan.Changes.Count > 0)
             {
-                await ChangeAsync(session, change, current);
+                await ChangeAsync(session, change, Session.BasesOf(current));
                 return;
             }
 
@@ -58,6 +58,23 @@ internal static class TopologyCommands
             Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
             Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
         });
+    }
+
+    /// <summary>Plans and applies the newest topology with these edits.</summary>
+    public static async Task EditAsync(Session session, TopologyEdits edits)
+    {
+        var path = await session.ClusterAsync();
+        var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
+        var topology = await session.Portal.GetAsync(path + "/topology");
+        edits.ApplyTo(topology);
+        var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(topology.ToJsonString()));
+        var forecast = await ForecastAsync(session, cluster, file, current);
+        if (session.Args.GetValue(Consent.DryRunOption))
+            Show(session, forecast, $"No changes: {cluster} has these settings already.");
+        else if (forecast.Plan.Changes.Count == 0)
+            Report(session, cluster, "unchanged", current.Json["revision"]);
+        else
+            await ChangeAsync(session, new Change(file, cluster, current, forecast), bases: null);
     }
 
     /// <summary>Prints a plan that is not carried out.</summary>
@@ -85,7 +102,8 @@ internal static class TopologyCommands
         new JsonObject { ["cluster"] = cluster, ["result"] = result, ["revision"] = revision?.DeepClone() },
         () => [$"Cluster {cluster} {result}: revision {revision}."]);
 
-    private static async Task ChangeAsync(Session session, Change change, PortalAnswer current)
+    /// <param name="bases">Null: the change is in none of the user's files, so those are outdated afterwards.</param>
+    private static async Task ChangeAsync(Session session, Change change, FileBases? bases)
     {
         await AnnounceAsync(session, change.Forecast, Terminal.Line, change.File);
         var (path, isTrial) = (Session.PathOf(change.Cluster), session.Args.GetValue(TrialOption));
@@ -96,11 +114,11 @@ internal static class TopologyCommands
             // A rollout that is rolled back leaves the file with the base that it had.
             var stamp = await LaterChanges.TryStampOfAsync(session, path, (long?)saved.Json["revision"] ?? 0);
             await Operations.FollowAsync(session, path, saved.Json);
-            Session.BasesOf(current).Applied(change.File, stamp);
+            bases?.Applied(change.File, stamp);
             return;
         }
 
-        Session.BasesOf(current).Applied(change.File, ExportStamp.Parse(saved.ETag));
+        bases?.Applied(change.File, ExportStamp.Parse(saved.ETag));
         await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, change.Forecast.Plan.Changes);
         Report(session, change.Cluster, "changed", saved.Json["number"]);
     }
@@ -130,6 +148,18 @@ internal static class TopologyCommands
         // A file without a usable name is still sent: the portal says what is wrong with it.
         var cluster = file.Name is { } name && name.Any(char.IsAsciiLetterOrDigit) && !name.Any(char.IsControl) ? name : "-";
         var current = await FindAsync(session, cluster);
+        var forecast = await ForecastAsync(session, cluster, file, current);
+        if (current is not null && Session.BasesOf(current).Of(file) is { } basis)
+        {
+            var (path, newest) = (Session.PathOf(cluster), (long?)current.Json["revision"] ?? 0);
+            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, path, basis, newest, forecast.Plan.Changes) };
+        }
+
+        return new Change(file, cluster, current, forecast);
+    }
+
+    private static async Task<Forecast> ForecastAsync(Session session, string cluster, TopologyFile file, PortalAnswer? current)
+    {
         var answer = await session.Portal.SendAsync(new(HttpMethod.Put, Session.PathOf(cluster) + "/topology?dryRun=true")
         {
             File = file,
@@ -144,13 +174,7 @@ internal static class TopologyCommands
             };
         }
 
-        if (current is not null && Session.BasesOf(current).Of(file) is { } basis)
-        {
-            var (path, newest) = (Session.PathOf(cluster), (long?)current.Json["revision"] ?? 0);
-            forecast = forecast with { Objections = await LaterChanges.UndoneAsync(session, path, basis, newest, forecast.Plan.Changes) };
-        }
-
-        return new Change(file, cluster, current, forecast);
+        return forecast;
     }
 
     private static async Task<PortalAnswer?> FindAsync(Session session, string cluster)

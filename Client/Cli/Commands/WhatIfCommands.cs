@@ -15,13 +15,19 @@ internal static class WhatIfCommands
         HelpName = "node,node",
     };
 
+    private static readonly Option<string[]> OneWayOption = new("--cut-one-way")
+    {
+        Description = "Drop the heartbeats from the first node to the second. Can be repeated.",
+        HelpName = "from,to",
+    };
+
     public static Command Drill()
     {
         var preset = new Argument<string?>("preset") { Description = "A drill from \"get drills\".", Arity = ArgumentArity.ZeroOrOne };
         var seconds = Session.Number("--seconds", "seconds", 300, "How long each step lasts. Default: the preset's time, or 15.");
         var command = new Command(OperationKind.Drill, "Drop real heartbeats for a limited time, and compare the outcome with the prediction.")
         {
-            preset, CutOption, seconds, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,
+            preset, CutOption, OneWayOption, seconds, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,
         };
         return Session.Run(command, async session =>
         {
@@ -52,7 +58,10 @@ internal static class WhatIfCommands
             Description = "A real server that stops answering. Can be repeated.",
             HelpName = "service/address:port",
         };
-        var command = new Command("preview", "Predict what a fault would do, without changing anything.") { nodes, CutOption, servers };
+        var command = new Command("preview", "Predict what a fault would do, without changing anything.")
+        {
+            nodes, CutOption, OneWayOption, servers,
+        };
         return Session.Run(command, async session =>
         {
             var question = new WhatIfQuestion
@@ -77,9 +86,10 @@ internal static class WhatIfCommands
         .. answer.Notes.Select(note => "Note: " + note),
     ];
 
-    private static List<LinkCut> Cuts(Session session) =>
-    [
-        .. (session.Args.GetValue(CutOption) ?? []).Select(cut => cut.Split(',') is [var from, var to] ? new LinkCut(from, to)
-            : throw new CliException(ExitCode.Usage, $"--cut takes two nodes, such as lb1,lb2, not \"{cut}\".")),
-    ];
+    private static List<LinkCut> Cuts(Session session) => [.. Cuts(session, CutOption), .. Cuts(session, OneWayOption)];
+
+    private static IEnumerable<LinkCut> Cuts(Session session, Option<string[]> option) =>
+        (session.Args.GetValue(option) ?? []).Select(cut => cut.Split(',') is [var from, var to]
+            ? new LinkCut(from, to, BothWays: option == CutOption)
+            : throw new CliException(ExitCode.Usage, $"{option.Name} takes two nodes, such as lb1,lb2, not \"{cut}\"."));
 }

@@ -50,6 +50,14 @@ internal sealed partial class TopologyFile
     /// <value>Null: the file names no cluster, or cannot be parsed.</value>
     public string? Name { get; private set; }
 
+    /// <summary>A topology that the user has not seen as text, so its problems have no line numbers.</summary>
+    public static TopologyFile Edited(string json)
+    {
+        var file = new TopologyFile("The result", json);
+        file._places.Clear();
+        return file;
+    }
+
     public static TopologyFile Read(string path)
     {
         var bytes = LocalFiles.Read(path, CanonicalJson.MaxLength);

@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Model.Actions;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
 
@@ -25,6 +26,9 @@ public sealed partial class DrillPanel
         _chosen = plan;
         _dialog?.Show();
     }
+
+    private string Command() =>
+        _presets.Contains(_chosen) ? CliCommand.Drill(Page.Cluster, _chosen!.Name) : CliCommand.Drill(Page.Cluster, _chosen!.Steps[0]);
 
     private async Task<PortalError?> StartAsync() => (await Page.Portal.Drill(Page.Cluster, _chosen!)).Error;
 }

@@ -6,6 +6,7 @@ public static class ManualLinks
     /// <param name="section">The page's name in its address.</param>
     public static string OfPage(string section) => ManualFiles.Root + section switch
     {
+        "map" => "/dashboard#run-a-cluster",
         "groups" => "/placement",
         "nodes" => "/agent",
         "services" or "drift" => "/load-balancing",

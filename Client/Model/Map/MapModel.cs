@@ -40,8 +40,17 @@ public sealed record MapNode(Box Box, string Name, string Grade, string State, b
 public sealed record MapLink(string From, string To, string Path, string Grade, string State, string Shape, string? Label, double LabelX, double LabelY);
 
 /// <param name="Rest">Servers that are not drawn one by one; null: all are.</param>
-public sealed record MapService(Box Box, string Name, string Local, string Scheduler, IReadOnlyList<MapServer> Servers, MapRest? Rest);
+public sealed record MapService(Box Box, string Name, string Local, string Scheduler, IReadOnlyList<MapServer> Servers, MapRest? Rest)
+{
+    public MapRate? Rate { get; init; }
+}
 
 public sealed record MapRest(Box Box, int Count);
 
-public sealed record MapServer(Box Box, string Remote, string Grade, string State, int Weight);
+public sealed record MapServer(Box Box, string Remote, string Grade, string State, int Weight)
+{
+    public MapRate? Rate { get; init; }
+}
+
+/// <summary>New connections and incoming bytes a second, from a current report.</summary>
+public sealed record MapRate(ulong Connections, ulong Bytes);

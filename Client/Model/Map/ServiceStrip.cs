@@ -6,8 +6,8 @@ namespace ClusterPortal.Client.Model.Map;
 public static class ServiceStrip
 {
     private const double ServiceWidth = 212;
-    private const double ServerWidth = 158;
-    private const double Height = 46;
+    private const double ServerWidth = 178;
+    private const double Height = 62;
     private const double Gap = 14;
     private const double Between = 28;
 
@@ -28,12 +28,24 @@ public static class ServiceStrip
             var y = top;
             Box Place(int i) => new(ServiceWidth + Between + (i % perLine * (ServerWidth + Gap)), y + (i / perLine * (Height + Gap)), ServerWidth, Height);
             var shown = row.Servers.Count <= Most ? row.Servers : [.. row.Servers.Where(s => s.Grade != "good").Take(Most)];
-            var servers = shown.Select((server, i) => new MapServer(Place(i), server.Remote, server.Grade, server.State, server.Weight)).ToList();
+            var servers = shown.Select((server, i) => new MapServer(Place(i), server.Remote, server.Grade, server.State, server.Weight)
+            {
+                Rate = RateOf(row, [server]),
+            }).ToList();
             var rest = row.Servers.Count - shown.Count;
-            placed.Add(new MapService(new Box(0, y, ServiceWidth, Height), row.Name, row.Local, row.Scheduler, servers, rest == 0 ? null : new MapRest(Place(shown.Count), rest)));
+            var others = rest == 0 ? null : new MapRest(Place(shown.Count), rest);
+            placed.Add(new MapService(new Box(0, y, ServiceWidth, Height), row.Name, row.Local, row.Scheduler, servers, others)
+            {
+                Rate = RateOf(row, row.Servers),
+            });
             top = Place(Math.Max(0, shown.Count - (rest == 0 ? 1 : 0))).Bottom + Gap;
         }
 
         return (placed, all.Count == rows.Count ? null : new MapRest(new Box(0, top, ServiceWidth, Height), all.Count - rows.Count));
     }
+
+    private static MapRate? RateOf(ServiceRow row, IReadOnlyList<ServerRow> servers) =>
+        row.Fresh && servers.Any(server => server.Report?.Statistics is not null) && ServiceLoad.Of(servers) is var load
+            ? new(load.Cps, load.InBps)
+            : null;
 }

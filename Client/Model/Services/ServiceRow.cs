@@ -51,4 +51,7 @@ public sealed record ServerRow(
 {
     /// <value>The topology drains it, whatever its state.</value>
     public bool Drain { get; init; }
+
+    /// <value>Its own name, or else that of the node with its address.</value>
+    public string? Name { get; init; }
 }

@@ -36,15 +36,17 @@ public static class ServiceRows
     {
         var view = ClusterView.Of(status, now);
         // While every member reports, an old table says nothing: a service that is in no current one has no director.
-        var seesAll = view.Reports.Count > 0 && view.Members.All(view.IsReporting);
+        var seesAll = GroupRows.SeesAll(view);
         var directors = status.Nodes
             .Where(n => n.Report is not null && n.Report.Table.Kind != TableKind.None && (!seesAll || view.IsReporting(n.Name)))
             .Select(n => new DirectorWord(n, view.IsReporting(n.Name)))
             .OrderByDescending(d => d.Fresh)
             .ThenByDescending(d => d.Node.ReportedAt)
             .ToList();
+        var nodes = status.Topology.Nodes.SelectMany(node => node.Addresses, (node, at) => (at.Address, node.Name))
+            .ToLookup(node => node.Address, node => node.Name, StringComparer.Ordinal);
         var rows = status.Topology.VirtualServices
-            .Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null), seesAll))
+            .Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null), seesAll, nodes))
             .ToList();
         foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
             rows.AddRange(node.Report!.Table.Services.Where(s => s.Name is null).Select(s => Foreign(node, s)));
@@ -52,14 +54,15 @@ public static class ServiceRows
     }
 
     /// <param name="director">Who holds the service's address; else whoever has the service in a table, the newest word first.</param>
-    private static ServiceRow Declared(VirtualService service, DirectorWord? director, bool seesAll)
+    private static ServiceRow Declared(VirtualService service, DirectorWord? director, bool seesAll, ILookup<string, string> nodes)
     {
         var fresh = director?.Fresh ?? seesAll;
         var report = director?.Service(service);
         var checks = (director?.Checks(service) ?? []).ToLookup(c => c.RealServer, StringComparer.Ordinal);
         var lines = (report?.Destinations ?? []).ToLookup(d => d.Remote, StringComparer.Ordinal);
         var local = service.Fwmark?.ToString(CultureInfo.InvariantCulture) ?? Endpoint(service.Address ?? "", service.Port);
-        var servers = service.RealServers.Select(s => Server(service, s, lines, checks, fresh)).ToList();
+        var servers = service.RealServers
+            .Select(s => Server(service, s, lines, checks, fresh) with { Name = s.Name ?? nodes[s.Address].FirstOrDefault() }).ToList();
         if (director is null && seesAll)
             servers = servers.ConvertAll(server => server with { State = "out", Grade = "warn", Why = "no-director" });
         if (report is not null)

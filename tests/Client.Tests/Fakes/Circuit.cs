@@ -30,6 +30,13 @@ public abstract class Circuit : BunitContext
 
     protected static void Use(string culture) => CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = CultureInfo.GetCultureInfo(culture);
 
+    /// <summary>The cluster's page, by the address of one of its parts.</summary>
+    protected IRenderedComponent<Pages.Map> Visit(string section = "map")
+    {
+        Services.GetRequiredService<Microsoft.AspNetCore.Components.NavigationManager>().NavigateTo("clusters/web-pair/" + section);
+        return Render<Pages.Map>(p => p.Add(m => m.Cluster, "web-pair"));
+    }
+
     private sealed class NoForgery : AntiforgeryStateProvider
     {
         public override AntiforgeryRequestToken? GetAntiforgeryToken() => new("token", "__RequestVerificationToken");

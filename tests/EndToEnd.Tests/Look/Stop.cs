@@ -27,7 +27,6 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("node-services", "/clusters/guarded/nodes/lvs-master"),
         new("node", Pair + "nodes/lvs-backup"),
         new("node-silent", Pair + "nodes/lvs-master"),
-        new("services", Pair + "services"),
         new("services-many", "/clusters/shops/services", WalkAsync),
         new("menu", "/clusters/split/groups", GoByMenuAsync),
         new("service", Pair + "services/http"),
@@ -51,6 +50,8 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("standby", "/clusters/split/nodes/lvs-master", page => page.Locator("main header .actions button").First.ClickAsync()),
         new("add-server", Pair + "services/http", page => OpenDialogAsync(page, plan: true)),
         new("add-resource", Pair + "groups", page => OpenDialogAsync(page, plan: false)),
+        new("edit-node", Pair + "map", page => PressAsync(page, "#nodes td button:nth-last-child(2)", ".part")),
+        new("stop-group", Pair + "map", page => PressAsync(page, ".group header button:nth-last-child(3)", ".cli")),
         new("new", "/new"),
         new("troubleshooting", "/help/troubleshooting/duplicate-address"),
         new("import", "/import"),
@@ -65,9 +66,15 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("not-found", "/clusters/nowhere/map"),
     ];
 
+    private static async Task PressAsync(IPage page, string button, string awaited)
+    {
+        await page.Locator(button).First.ClickAsync();
+        await page.Locator("dialog[open] " + awaited).First.WaitForAsync();
+    }
+
     private static async Task OpenDialogAsync(IPage page, bool plan)
     {
-        await page.Locator("button:has(+ dialog.wide)").First.ClickAsync();
+        await page.Locator("button.add").First.ClickAsync();
         await page.Locator("dialog[open] .part").First.WaitForAsync();
         if (!plan)
             return;
@@ -94,9 +101,9 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         if (!await menu.IsVisibleAsync())
             return;
         await menu.ClickAsync();
-        await page.Locator("nav [data-key=d]").ClickAsync();
+        await page.Locator("nav [data-key=p]").ClickAsync();
         await page.Locator("button.menu[aria-expanded=false]").ClickAsync();
-        await page.Locator("nav [data-key=d][aria-current]").WaitForAsync();
+        await page.Locator("nav [data-key=p][aria-current]").WaitForAsync();
     }
 
     /// <summary>The keyboard goes on into rows that were not drawn before.</summary>

@@ -1,0 +1,41 @@
+using ClusterPortal.Client.Model.Map;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Client.Model.Actions;
+
+/// <summary>The actions that make sense for a node or a group in its present state.</summary>
+internal static class Offers
+{
+    public static IEnumerable<OperationRequest> ForNode(ClusterStatus status, NodeStatus node, DateTimeOffset now)
+    {
+        var declared = status.Topology.Nodes.FirstOrDefault(n => n.Name == node.Name);
+        var isStandby = declared?.Standby == true || node.Report?.Membership.Standby == true;
+        yield return new(isStandby ? OperationKind.Online : OperationKind.Standby, Node: node.Name);
+        yield return new(declared?.Maintenance == true ? OperationKind.EndMaintenance : OperationKind.Maintenance, Node: node.Name);
+        if (NodeStanding.Of(status, node, now).Word != "silent")
+            yield break;
+        if (status.Topology.FenceDevices.Any(device => device.Nodes.Contains(node.Name, StringComparer.Ordinal)))
+            yield return new(OperationKind.Fence, Target: node.Name);
+        yield return new(OperationKind.ConfirmFenced, Target: node.Name);
+    }
+
+    /// <summary>With a move to the two best other nodes. The table of candidates offers the rest.</summary>
+    public static IEnumerable<OperationRequest> ForGroup(ClusterView view, GroupRow row)
+    {
+        var name = row.Declared.Name;
+        foreach (var move in (row.Plan?.Candidates ?? []).Select(candidate => Move(row, candidate)).OfType<OperationRequest>().Take(2))
+            yield return move;
+        if (view.Group(name)?.PinnedTo is not null)
+            yield return new(OperationKind.Move, Group: name);
+        if (row.Failures > 0 || row.State == GroupState.Blocked)
+            yield return new(OperationKind.Cleanup, Group: name);
+        if (row.Nodes.Count > 0)
+            yield return new(OperationKind.Restart, Group: name);
+    }
+
+    public static OperationRequest? Move(GroupRow row, CandidateReport to) =>
+        to.Verdict == "possible" && !row.Nodes.Contains(to.Node, StringComparer.Ordinal)
+            ? new(OperationKind.Move, Group: row.Declared.Name, Target: to.Node)
+            : null;
+}

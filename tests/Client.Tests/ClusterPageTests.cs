@@ -1,0 +1,133 @@
+using Bunit;
+using ClusterPortal.Client.Layout;
+using ClusterPortal.Client.Model.Editing;
+using ClusterPortal.Client.Pages;
+using ClusterPortal.Client.Tests.Fakes;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Tests;
+
+/// <summary>One page shows a cluster and acts on it.</summary>
+public sealed class ClusterPageTests : Circuit
+{
+    private const string Primary = "dialog button.primary";
+    private const string SecondServer = "#services tbody tr:nth-child(2)";
+
+    private ClusterTopology Sent => CanonicalJson.Read(Portal.Calls[^1][Portal.Calls[^1].IndexOf('{', StringComparison.Ordinal)..]);
+
+    [Theory]
+    [InlineData(false, "Stop…", "stop")]
+    [InlineData(true, "Start…", "start")]
+    public void A_group_is_stopped_or_started_after_its_plan(bool disabled, string button, string verb)
+    {
+        Store(Samples.Topology() with { Groups = [Samples.Topology().Groups[0] with { Disabled = disabled }] });
+        var page = Press(Visit(), "#groups", button);
+        Assert.Equal(["plan web-pair"], Portal.Calls);
+        Assert.StartsWith($"clusterportal {verb} lvs -c web-pair --reason=", page.Find(".cli pre").TextContent);
+        page.Find(Primary).Click();
+        Assert.StartsWith("save", Portal.Calls[^1]);
+        Assert.Equal(!disabled, Sent.Groups[0].Disabled);
+    }
+
+    [Fact]
+    public void An_edit_keeps_what_somebody_else_changed_while_its_form_was_open()
+    {
+        var page = Press(Visit(), SecondServer, "Edit…");
+        page.FindAll("dialog label.field").First(l => l.TextContent.StartsWith("weight", StringComparison.Ordinal))
+            .QuerySelector("input")!.Change("7");
+        Store(CanonicalJson.Read(TopologyPart.Server("http", "192.168.2.253:80").With(Samples.Topology(), "drain", true)!));
+        page.Find(Primary).Click();
+        page.Find(Primary).Click();
+        Assert.StartsWith("apply", Portal.Calls[^1]);
+        Assert.True(Sent.VirtualServices[0].RealServers[1] is { Address: "192.168.2.253", Weight: 7, Drain: true });
+    }
+
+    [Fact]
+    public void A_removed_node_takes_its_preferences_and_its_fence_device_along()
+    {
+        FenceDevice own = new() { Name = "own", Agent = "fence_ipmilan", Nodes = ["lvs-master"] };
+        Store(Samples.Topology() with { FenceDevices = [own, own with { Name = "shared", Nodes = ["lvs-master", "web1"] }] });
+        Press(Visit(), "#nodes tbody tr:first-child", "Remove…").Find(Primary).Click();
+        Assert.DoesNotContain("lvs-master", CanonicalJson.Write(Sent));
+        Assert.Equal(["web1"], Assert.Single(Sent.FenceDevices).Nodes);
+    }
+
+    [Theory]
+    [InlineData("Edit…")]
+    [InlineData("Remove…")]
+    public void A_part_that_is_gone_changes_nothing(string button)
+    {
+        var page = Visit();
+        Store(Samples.Topology() with { VirtualServices = [] });
+        Assert.NotEmpty(Press(page, SecondServer, button).FindAll("dialog [role=alert]"));
+        Assert.Empty(Portal.Calls);
+    }
+
+    [Fact]
+    public void An_operator_acts_in_place_and_sees_the_command()
+    {
+        Portal.User = new PortalUser("li", Roles.Operator);
+        var page = Press(Visit(), "#nodes tbody tr:first-child", "Standby…");
+        Assert.Equal("clusterportal standby lvs-master -c web-pair", page.Find(".cli pre").TextContent);
+        Assert.Equal(["Drain"], page.FindAll(SecondServer + " button").Select(b => b.TextContent));
+    }
+
+    [Fact]
+    public void A_viewer_has_no_buttons()
+    {
+        (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });
+        Assert.Empty(Visit("groups").FindAll("button"));
+    }
+
+    [Theory]
+    [InlineData("connectivity")]
+    [InlineData("drift")]
+    public void Details_are_folded_unless_the_address_names_them(string section)
+    {
+        Assert.Empty(Visit().FindAll("details[open], details table"));
+        Assert.Equal(section, Assert.Single(Visit(section).FindAll("details[open]")).Id);
+    }
+
+    [Fact]
+    public void Without_reports_a_group_is_unknown_and_the_map_has_no_rates()
+    {
+        var page = Visit();
+        Assert.Contains("conn/s", page.Find("svg.map").TextContent);
+        Clock.Advance(TimeSpan.FromSeconds(9));
+        page.WaitForElement(".group .state.unknown");
+        Assert.DoesNotContain("Not running", page.Find("#groups").TextContent);
+        Assert.DoesNotContain("conn/s", page.Find("svg.map").TextContent);
+    }
+
+    [Fact]
+    public void A_real_server_shows_its_name()
+    {
+        Store(CanonicalJson.Read(TopologyPart.Server("http", "192.168.2.253:80").With(Samples.Topology(), "name", "blue")!));
+        Assert.Contains("192.168.2.253:80 blue", Visit().FindAll("#services tbody th").Select(cell => cell.TextContent));
+    }
+
+    [Theory]
+    [InlineData(Roles.Operator, true, "")]
+    [InlineData(Roles.Admin, true, "access audit")]
+    [InlineData(Roles.Admin, false, "new access audit")]
+    public void Only_pages_that_the_user_may_use_are_offered(string role, bool limited, string offered)
+    {
+        Portal.User = new PortalUser("li", role) { Clusters = limited ? ["web-pair"] : null };
+        var links = Render<NavMenu>(p => p.Add(n => n.Place, Place.Of("")).Add(n => n.User, Portal.User)).FindAll("nav a");
+        Assert.Equal(offered, string.Join(' ', links.Select(a => a.GetAttribute("href")).Intersect(["new", "access", "audit"])));
+        Assert.Equal(limited, Render<Overview>().FindAll("a[href=new]").Count == 0);
+    }
+
+    private static IRenderedComponent<Map> Press(IRenderedComponent<Map> page, string where, string button)
+    {
+        page.FindAll(where + " button").Single(b => b.TextContent == button).Click();
+        return page;
+    }
+
+    private void Store(ClusterTopology topology)
+    {
+        Portal.Status = Portal.Status with { Topology = topology };
+        Portal.Document = new TopologyDocument(CanonicalJson.WriteIndented(topology), "\"12\"", 12);
+    }
+}
