@@ -1,5 +1,5 @@
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Recovery;
+using ClusterPortal.Server.Data.Recovery;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

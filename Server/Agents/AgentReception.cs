@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Data.Recovery;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Server.Recovery;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.SignalR;

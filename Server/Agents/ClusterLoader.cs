@@ -1,6 +1,6 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Data.Recovery;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Server.Recovery;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Agents;

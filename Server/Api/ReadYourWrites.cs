@@ -1,7 +1,6 @@
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using Microsoft.EntityFrameworkCore;
 
 namespace ClusterPortal.Server.Api;
 
@@ -10,7 +9,7 @@ namespace ClusterPortal.Server.Api;
 /// So a request about a cluster first compares the version in memory with the stored one.
 /// </summary>
 public sealed class ReadYourWrites(
-    IDbContextFactory<PortalDb> databases, Database database, LiveClusters live, ClusterLoader loader, TimeProvider time) : IMiddleware
+    RevisionStore revisions, Database database, LiveClusters live, ClusterLoader loader, TimeProvider time) : IMiddleware
 {
     /// <summary>Reads must keep working from memory while the database hangs.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
@@ -42,13 +41,11 @@ public sealed class ReadYourWrites(
     // Not cancelled with the request: a cluster must not be left half loaded.
     private async Task ReadAsync(string cluster)
     {
-        await using var db = await databases.CreateDbContextAsync(CancellationToken.None);
-        var stored = await db.Clusters.Where(c => c.Name == cluster && c.DeletedAt == null).Select(c => new { c.Id, c.Version })
-            .FirstOrDefaultAsync(CancellationToken.None);
+        var stored = await revisions.VersionAsync(cluster, CancellationToken.None);
         var held = live.Find(cluster)?.Head;
         if (held is not null && held.Id != stored?.Id)
             await loader.ReadClustersAsync(held.Id, CancellationToken.None);
-        if (stored is not null && (held?.Id != stored.Id || held.Version < stored.Version))
-            await loader.ReadClustersAsync(stored.Id, CancellationToken.None);
+        if (stored is var (id, version) && (held?.Id != id || held.Version < version))
+            await loader.ReadClustersAsync(id, CancellationToken.None);
     }
 }

@@ -44,6 +44,15 @@ public sealed record Commit(string Cluster, ClusterTopology Topology, string? ET
 public sealed partial class RevisionStore(
     IDbContextFactory<PortalDb> databases, ClusterRecords records, ClusterKeys keys, AuditLog audit, Replica replica, TimeProvider time)
 {
+    /// <summary>Reads no document, so it is cheap enough for every request. Null: there is no such cluster.</summary>
+    internal async Task<(Guid Id, long Version)?> VersionAsync(string cluster, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        var stored = await db.Clusters.Where(c => c.Name == cluster && c.DeletedAt == null).Select(c => new { c.Id, c.Version })
+            .FirstOrDefaultAsync(cancellationToken);
+        return stored is null ? null : (stored.Id, stored.Version);
+    }
+
     /// <summary>Revision 1 of a new cluster.</summary>
     public async Task<CommitResult> CreateAsync(Commit commit, CancellationToken cancellationToken)
     {

@@ -1,10 +1,9 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Recovery;
+using ClusterPortal.Server.Data.Recovery;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Identity;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Options;
 using Npgsql;
 
@@ -42,8 +41,7 @@ public static class DataServices
         services.AddSingleton(s =>
             DatabaseAddress.Of(connectionString, s.GetRequiredService<IConfiguration>().GetConnectionString("Direct"), connectSeconds));
         services.AddSingleton(s => new NpgsqlDataSourceBuilder(s.GetRequiredService<DatabaseAddress>().Pooled).Build());
-        services.AddDbContextFactory<PortalDb>((s, o) =>
-            o.UseNpgsql(s.GetRequiredService<NpgsqlDataSource>()).AddInterceptors(CommitWatch.Interceptor));
+        DatabaseSchema.AddTo(services);
         services.AddDataProtection().SetApplicationName("ClusterPortal");
         services.AddSingleton<SealingKey>();
         services.AddSingleton<DataProtectionKeys>();

@@ -3,14 +3,13 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Replication;
-using Microsoft.EntityFrameworkCore;
 using OpenTelemetry.Metrics;
 
 namespace ClusterPortal.Server.Hosting;
 
 /// <summary>Brings the database up to date, reads it, lets the first person in. With a database that is away it waits for it.</summary>
 public sealed partial class Startup(
-    IDbContextFactory<PortalDb> databases, DataProtectionKeys keys, LiveSync sync, LiveClusters live, Bootstrap bootstrap,
+    DatabaseSchema schema, DataProtectionKeys keys, LiveSync sync, LiveClusters live, Bootstrap bootstrap,
     MeterProvider metrics, PublicAddress address, IConfiguration configuration, ILogger<Startup> log)
 {
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -21,8 +20,7 @@ public sealed partial class Startup(
         {
             try
             {
-                await using (var db = await databases.CreateDbContextAsync(cancellationToken))
-                    await db.Database.MigrateAsync(cancellationToken);
+                await schema.MigrateAsync(cancellationToken);
                 await keys.PrepareAsync(cancellationToken);
                 await sync.ReadAllAsync(cancellationToken);
                 await bootstrap.WriteTokenAsync(cancellationToken);

@@ -27,6 +27,15 @@ public sealed class LayerTests
     public void Only_the_host_of_the_dashboard_imports_Client() =>
         Assert.Equal(["Pages"], Read("Server").Importing("Client").Select(f => f.Folder).Distinct());
 
+    [Fact]
+    public void Only_Data_queries_the_database()
+    {
+        var files = Read("Server").Naming(
+            "EntityFrameworkCore", "PortalDb", "NpgsqlConnection", "NpgsqlCommand", "CreateCommand", "CreateBatch", "OpenConnectionAsync");
+        Assert.Contains(files, file => file.Folder == "Data");
+        Assert.DoesNotContain(files, file => file.Folder != "Data");
+    }
+
     /// <summary>The drivers run it on their own side of the effects, so it may know nothing of the decisions.</summary>
     [Fact]
     public void Execution_uses_only_the_model() =>

@@ -51,6 +51,10 @@ internal sealed class SourceFolders
         .Where(f => Find(f.Code, $@"(?<name>ClusterPortal\.{project}\b|(?<![\w.]){project}\.(Model|Text|Components|Layout|Pages)\.)").Any())
         .Select(f => (f.Path, f.Folder));
 
+    /// <summary>The files whose code has one of these identifiers.</summary>
+    public IEnumerable<(string Path, string Folder)> Naming(params string[] identifiers) =>
+        _files.Where(f => Find(f.Code, $@"\b(?:{string.Join('|', identifiers)})\b").Any()).Select(f => (f.Path, f.Folder));
+
     private bool Fits(string name, string folder) =>
         folder == Root ? name == _namespace : $"{name}.".StartsWith($"{_namespace}.{folder}.", StringComparison.Ordinal);
 

@@ -1,9 +1,8 @@
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;
 
-namespace ClusterPortal.Server.Recovery;
+namespace ClusterPortal.Server.Data.Recovery;
 
 /// <summary>Brings a database that has lost writes back in line with what the nodes run.</summary>
 public sealed class RevisionRecovery(

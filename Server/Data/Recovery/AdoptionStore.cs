@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
-using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;
 
-namespace ClusterPortal.Server.Recovery;
+namespace ClusterPortal.Server.Data.Recovery;
 
 /// <summary>Takes over a running cluster from one of its nodes. Its id and keys stay, because heartbeats depend on them.</summary>
 public sealed class AdoptionStore(
