@@ -32,7 +32,7 @@ public sealed class DrillService(
         if (Mistake(there, plan) is { } mistake)
             return new(null, mistake);
         var predicted = await whatIf.PredictAsync(there, p => p.Answer(plan.Steps), cancellationToken);
-        var start = new OperationStart(there.Head.Id, OperationKind.Drill, plan.Name, actor.Name, plan.Why)
+        var start = new OperationStart(there.Head.Id, OperationKind.Drill, Sentence.Verbatim(plan.Name), actor.Name, plan.Why)
         {
             Drill = [.. plan.Steps.Zip(predicted, (s, p) => new DrillStepReport(s.Name, s.Cuts, p, Happened: null, AsPredicted: null))],
         };

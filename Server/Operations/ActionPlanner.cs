@@ -164,7 +164,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         now.RecentEvents.Where(e => e.Id > before && e.Kind is EventKind.NodeFenced or EventKind.FencingFailed && e.Data.GetValueOrDefault("target") == target).MaxBy(e => e.Id) switch
         {
             { Kind: EventKind.NodeFenced } => null,
-            { } failed => $"{KeyedText.OrLegacy(failed.Data.GetValueOrDefault("reason"))}; retrying",
+            { } failed => $"{Sentence.Reported(failed.Data.GetValueOrDefault("reason"))}; retrying",
             null => $"no device has confirmed yet that {target} is off",
         };
 

@@ -34,7 +34,10 @@ public sealed class ActionService(
         var plan = planned.Value!;
         events.Say(there.Head.Id, EventKind.OperatorAction, EventSeverity.Info,
             ("verb", request.Kind), ("target", request.Target ?? request.Node ?? plan.Subject), ("group", request.Group ?? ""), ("by", actor.Name));
-        var start = new OperationStart(there.Head.Id, request.Kind, plan.Subject, actor.Name, request.Why) { Nodes = plan.Nodes };
+        var start = new OperationStart(there.Head.Id, request.Kind, Sentence.Verbatim(plan.Subject), actor.Name, request.Why)
+        {
+            Nodes = plan.Nodes,
+        };
         var started = await runner.StartAsync(start, run => DoAsync(run, there, actor, plan), cancellationToken);
         return plan.Obstacle is { } obstacle ? started.As(first => first with { Findings = [Sentence.Text(obstacle)] }) : started;
     }
@@ -96,7 +99,7 @@ public sealed class ActionService(
             if (answer.Error is { } error)
                 errors.Add($"{error.Message}");
             if (answer.Value?.Findings is { Count: > 0 } findings)
-                run.Find(findings.Select(KeyedText.OrLegacy).Select(f => plan.Nodes.Count > 1 ? (Sentence)$"{node}: {f}" : $"{f}"));
+                run.Find(findings.Select(Sentence.Reported).Select(f => plan.Nodes.Count > 1 ? (Sentence)$"{node}: {f}" : f));
         }
 
         if (errors.Count > 0)

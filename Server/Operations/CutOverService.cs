@@ -34,7 +34,7 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
             return Answers.Not<ClusterOperation>(Codes.Forbidden, $"Only an admin may take over or hand back.");
         if (Absent(status) is { } absent)
             return Answers.Not<ClusterOperation>(Codes.Conflict, absent);
-        var start = new OperationStart(cluster.Head.Id, request.Kind, KeyedText.OrVerbatim(cluster.Head.Name), actor.Name, request.Why)
+        var start = new OperationStart(cluster.Head.Id, request.Kind, Sentence.Verbatim(cluster.Head.Name), actor.Name, request.Why)
         {
             MayCancel = false,
             Context = StoredJson.Write(new CutOverCheckpoint { Stage = CutOverStage.Preflight }),
@@ -47,8 +47,8 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
     internal CutOverNodes Nodes(Guid cluster, OperationRun? run, CancellationToken cancellation) => new(
         async (node, command) => (await agents.AskAsync(cluster, node, command, AnswerWithin, cancellation)).Value, time, cancellation)
     {
-        Progress = (phase, state) => run?.Step(Sentence.Text(phase), state),
-        Found = findings => run?.Find(findings.Where(f => !run.Now.Findings.Contains(Sentence.Text(f), StringComparer.Ordinal))),
+        Progress = (phase, state) => run?.Phase(phase, state),
+        Found = findings => run?.Find(findings.Where(f => !run.Now.Findings.Contains(f.ToString(), StringComparer.Ordinal))),
         Save = checkpoint => run?.CheckpointAsync(StoredJson.Write(checkpoint)) ?? Task.CompletedTask,
     };
 

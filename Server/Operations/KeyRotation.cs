@@ -29,7 +29,7 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
             return new(null, UnknownRevisions.Refusal(cluster.Head.Unknown.Values));
         var held = cluster.Head.Keys.Keys.Select(k => k.Id).ToHashSet();
         var fresh = Enumerable.Range(1, byte.MaxValue).Select(i => (byte)i).First(i => !held.Contains(i));
-        var start = new OperationStart(cluster.Head.Id, Kind, Sentence.Text($"heartbeat key {fresh}"), actor.Name, why)
+        var start = new OperationStart(cluster.Head.Id, Kind, $"heartbeat key {fresh}", actor.Name, why)
         {
             Context = fresh.ToString(CultureInfo.InvariantCulture),
         };
@@ -47,17 +47,17 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
         await WaitAsync(run, last, SendsWithIt, alsoForAway: true);
         await ChangeAsync(run, last, ring => ring.Keys.Count == 1 ? null : ring with { Keys = [.. ring.Keys.Where(k => k.Id == id)] });
         await WaitAsync(run, last, ids => ids is [var only] && only == id, alsoForAway: true);
-        run.Step(Sentence.Text(last), OperationState.Done);
+        run.Phase(last, OperationState.Done);
 
         bool SendsWithIt(IReadOnlyList<int> ids) => ids is [var first, ..] && first == id;
     }
 
     private async Task StepAsync(OperationRun run, Sentence phase, Func<KeyRing, KeyRing?> change, Func<IReadOnlyList<int>, bool> has)
     {
-        run.Step(Sentence.Text(phase), OperationState.Running);
+        run.Phase(phase, OperationState.Running);
         await ChangeAsync(run, phase, change);
         await WaitAsync(run, phase, has, alsoForAway: false);
-        run.Step(Sentence.Text(phase), OperationState.Done);
+        run.Phase(phase, OperationState.Done);
     }
 
     private async Task ChangeAsync(OperationRun run, Sentence phase, Func<KeyRing, KeyRing?> change)
@@ -75,7 +75,7 @@ public sealed class KeyRotation(RevisionStore revisions, OperationRunner runner,
                 .Select(n => n.Name).ToList();
             if (without.Count == 0)
                 return;
-            run.Step(Sentence.Text(phase), OperationState.Running, $"waits for {string.Join(", ", without)}");
+            run.Phase(phase, OperationState.Running, $"waits for {string.Join(", ", without)}");
             await run.PauseAsync(LookEvery);
         }
     }

@@ -3,7 +3,10 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Operations;
 
 /// <summary>An operation that cannot be done, in words for the person who asked for it.</summary>
-public sealed class OperationFailedException(Sentence message) : Exception(Sentence.Text(message));
+public sealed class OperationFailedException(Sentence reason) : Exception(reason.ToString())
+{
+    public Sentence Reason { get; } = reason;
+}
 
 /// <summary>One operation under way in this process: tells its progress, and hears when it is to end. Safe from any thread.</summary>
 public sealed class OperationRun : IDisposable
@@ -64,18 +67,23 @@ public sealed class OperationRun : IDisposable
         }
     }
 
+    /// <summary>Sets or adds a step whose name is never translated, such as a node's.</summary>
+    public void Step(string name, OperationState state, Sentence? detail = null) => Phase(Sentence.Verbatim(name), state, detail);
+
     /// <summary>Sets the step of that name, or adds it.</summary>
-    public void Step(string name, OperationState state, Sentence? detail = null) => Tell(now =>
+    public void Phase(Sentence name, OperationState state, Sentence? detail = null) => Tell(now =>
     {
-        var step = new OperationStep(KeyedText.OrVerbatim(name), state, detail is null ? "" : Sentence.Text(detail), _time.GetUtcNow());
+        var step = new OperationStep(Sentence.Text(name), state, detail is null ? "" : Sentence.Text(detail), _time.GetUtcNow());
         var steps = now.Steps.ToList();
-        var at = steps.FindIndex(s => s.Name == name);
+        var at = steps.FindIndex(s => s.Name == step.Name);
         if (at < 0)
             steps.Add(step);
         else if (steps[at].State != state || steps[at].Detail != step.Detail)
             steps[at] = step;
         return now with { Steps = steps };
     });
+
+    internal void End(OperationState state, Sentence error) => Tell(now => now with { State = state, Error = Sentence.Text(error) });
 
     public void Find(IEnumerable<Sentence> findings) => Tell(now => now with { Findings = [.. now.Findings, .. findings.Select(Sentence.Text)] });
 

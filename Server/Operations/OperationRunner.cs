@@ -109,14 +109,14 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
     {
         Id = Guid.NewGuid(),
         Kind = start.Kind,
-        Subject = start.Subject,
+        Subject = Sentence.Text(start.Subject),
         By = start.By,
-        Why = KeyedText.OrVerbatim(start.Why),
+        Why = Sentence.Text(Sentence.Verbatim(start.Why)),
         StartedAt = time.GetUtcNow(),
         State = OperationState.Running,
         MayCancel = start.MayCancel,
         Revision = start.Revision,
-        Steps = [.. start.Nodes.Select(node => new OperationStep(KeyedText.OrVerbatim(node), OperationState.Waiting))],
+        Steps = [.. start.Nodes.Select(Sentence.Verbatim).Select(node => new OperationStep(Sentence.Text(node), OperationState.Waiting))],
         Drill = start.Drill,
     };
 
@@ -182,17 +182,18 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         {
             goesOn = run.CancelledBy is null;
             if (!goesOn)
-                run.Tell(o => o with { State = OperationState.Cancelled, Error = Sentence.Text($"Cancelled by {run.CancelledBy}.") });
+                run.End(OperationState.Cancelled, $"Cancelled by {run.CancelledBy}.");
         }
         catch (OperationFailedException e)
         {
-            run.Tell(o => o with { State = OperationState.Failed, Error = e.Message });
+            run.End(OperationState.Failed, e.Reason);
         }
         catch (Exception e)
         {
             // Whatever went wrong, the person who waits is told, and the portal goes on.
             Broken(log, run.Now.Kind, e);
-            run.Tell(o => o with { State = OperationState.Failed, Error = Sentence.Text(Database.IsAway(e) ? (Sentence)$"The database became unreachable." : $"An internal error occurred. See the portal's log.") });
+            run.End(OperationState.Failed,
+                Database.IsAway(e) ? (Sentence)$"The database became unreachable." : $"An internal error occurred. See the portal's log.");
         }
 
         await over.CancelAsync();

@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Operations;
 
 /// <summary>What <see cref="OperationRunner.StartAsync"/> makes an operation from.</summary>
-internal sealed record OperationStart(Guid ClusterId, string Kind, string Subject, string By, string Why)
+internal sealed record OperationStart(Guid ClusterId, string Kind, Sentence Subject, string By, string Why)
 {
     public bool MayCancel { get; init; } = true;
 

@@ -85,8 +85,8 @@ internal sealed class Relocation
             .Select(r => (r.Node, Resource: r.Report.FailedResource, r.Report.Error));
         return logged.Concat(reported).Where(failure => node is null ? failure.Node != Leaving : failure.Node == node)
             .Select(f => string.IsNullOrEmpty(f.Resource)
-                ? (Sentence)$"{group.Name} failed to start on {f.Node}: {KeyedText.OrLegacy(f.Error)}"
-                : $"{group.Name} failed to start on {f.Node}, at resource {f.Resource}: {KeyedText.OrLegacy(f.Error)}")
+                ? (Sentence)$"{group.Name} failed to start on {f.Node}: {Sentence.Reported(f.Error)}"
+                : $"{group.Name} failed to start on {f.Node}, at resource {f.Resource}: {Sentence.Reported(f.Error)}")
             .FirstOrDefault();
     }
 
@@ -104,7 +104,7 @@ internal sealed class Relocation
 
     private static Sentence Because(Sentence wait, GroupView group, string? node) =>
         CandidateOf(group, node) is { Verdict: "ruled-out" } candidate ? (Sentence)$"{wait}: {Exclusions.Describe(candidate)}"
-        : group.Plan is { } plan && PlacementWords.Wait(plan) is { } reason ? $"{wait}: {reason}"
+        : group.Plan is { } plan && PlacementWords.WaitReason(plan) is { } reason ? $"{wait}: {reason}"
         : wait;
 
     private IEnumerable<GroupView> Followed(ClusterView view) =>

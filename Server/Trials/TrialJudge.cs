@@ -80,7 +80,7 @@ internal sealed class TrialJudge
     private TrialFinding? Refusal(string node) =>
         _view.Status.RecentEvents.FirstOrDefault(e => e.Node == node && e.Kind == EventKind.RevisionRefused
             && e.Data.GetValueOrDefault("revision") == _before.Revision.ToString(CultureInfo.InvariantCulture)) is { } refused
-            ? Certain($"{node} rejected the revision: {KeyedText.OrLegacy(refused.Data.GetValueOrDefault("reason"))}")
+            ? Certain($"{node} rejected the revision: {Sentence.Reported(refused.Data.GetValueOrDefault("reason"))}")
             : null;
 
     /// <param name="isCutOff">The node has other heartbeat paths than its peers, so it is expected to lose them.</param>
@@ -144,7 +144,7 @@ internal sealed class TrialJudge
         {
             var isNew = !_known.Contains(TrialBaseline.Fault("failed", report.Node, group.Group));
             if (group.State == GroupState.Blocked && isNew)
-                yield return Suspect($"{group.Group} cannot be stopped on {report.Node}: {KeyedText.OrLegacy(group.Error)}");
+                yield return Suspect($"{group.Group} cannot be stopped on {report.Node}: {Sentence.Reported(group.Error)}");
             else if ((group.Failures ?? group.FailCount) > 0 && group.State != GroupState.Blocked
                 && _altered.Contains(group.Group) && _running.Contains(group.Group)
                 && !(report.UptimeMs - group.FailedAtUptimeMs > _age.TotalMilliseconds)
@@ -165,7 +165,7 @@ internal sealed class TrialJudge
             ? new TrialFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
             : new TrialFinding(!isScore ? FindingKind.Certain : IsBusy() ? FindingKind.Pending : FindingKind.Suspect,
                 $"{report.Node} can no longer run {condition.Group}, because {condition.Name} fails "
-                + $"({KeyedText.OrLegacy(condition.Detail)})");
+                + $"({Sentence.Reported(condition.Detail)})");
 
     private IEnumerable<TrialFinding> Services(NodeReport report) =>
         from service in ServiceHealth.Doubtful(report, _view.Status.Topology.VirtualServices, _before.Staging.Services)
@@ -183,17 +183,17 @@ internal sealed class TrialJudge
         where code == NodeWarning.DuplicateAddress ? _altered.Count > 0
             : code == NodeWarning.PathUnusable && _before.Staging.Order is RolloutOrder.PathsFirst or RolloutOrder.Together
                 && !_view.Status.Topology.Paths.Skip(report.Warnings.Count(w => w.StartsWith(code, StringComparison.Ordinal))).Any()
-        select Certain($"{report.Node} warns: {KeyedText.OrLegacy(warning)}");
+        select Certain($"{report.Node} warns: {Sentence.Reported(warning)}");
 
     private Sentence NotRunning(string group) => Failure(group, _updated) is { } failure ? Failed(group, failure)
         : $"{group} is not running on any node";
 
-    private Sentence Failed(string group, (string Node, string Resource, string Error) failure) => _view.OwnerOf(group) is null
+    private Sentence Failed(string group, (string Node, string Resource, Sentence Error) failure) => _view.OwnerOf(group) is null
         ? (Sentence)$"{group} is not running on any node; its resource {failure.Resource} failed on {failure.Node} ({failure.Error})"
         : $"the resource {failure.Resource} of {group} failed on {failure.Node} ({failure.Error})";
 
     /// <summary>The newest since the rollout began. The rollback may remove the resource, and its error with it.</summary>
-    private (string Node, string Resource, string Error)? Failure(string name, IEnumerable<NodeReport> reports) => (
+    private (string Node, string Resource, Sentence Error)? Failure(string name, IEnumerable<NodeReport> reports) => (
         from report in reports
         from state in report.Groups
         where state.Group == name
@@ -204,5 +204,5 @@ internal sealed class TrialJudge
         let error = last?.Detail ?? state.Error
         where resource is not null && error is not null
         orderby last?.Since descending
-        select ((string, string, string)?)(report.Node, resource, KeyedText.OrLegacy(error))).FirstOrDefault();
+        select ((string, string, Sentence)?)(report.Node, resource, Sentence.Reported(error))).FirstOrDefault();
 }

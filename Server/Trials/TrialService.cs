@@ -48,7 +48,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         // After an unfinished rollout some nodes run another revision, so the change may mean more to them.
         if (head.Trial is not null && baseline.Staging.Order is RolloutOrder.Immediate or RolloutOrder.Services)
             baseline = baseline with { Staging = baseline.Staging with { Order = RolloutOrder.Gradual } };
-        var start = new OperationStart(head.Id, Kind, Sentence.Text($"revision {revision}"), edit.By.Name, edit.Why)
+        var start = new OperationStart(head.Id, Kind, $"revision {revision}", edit.By.Name, edit.Why)
         {
             Revision = revision,
             Nodes = baseline.Staging.Order == RolloutOrder.Immediate ? []
@@ -141,7 +141,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
     {
         foreach (var step in run.Now.Steps.Where(s => s.State == OperationState.Running))
             run.Step(step.Name, OperationState.RolledBack);
-        run.Step(Sentence.Text($"revision {number}"), OperationState.Done, $"as revision {baseline.RollbackTarget()}");
+        run.Phase($"revision {number}", OperationState.Done, $"as revision {baseline.RollbackTarget()}");
     }
 
     /// <summary>Null: everybody has it and is well. Else what harm it did.</summary>
@@ -220,8 +220,7 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
                     throw new OperationFailedException($"There is no revision {baseline.RollbackTarget()} to go back to.");
                 var saved = await topologies.SaveAsync(
                     new(new Actor(Portal, Roles.Admin), head.Name, before.Topology, head.ETag,
-                        Sentence.Text(
-                        $"revision {baseline.Revision} rolled back: {harm}"))
+                        Sentence.Text($"revision {baseline.Revision} rolled back: {harm}"))
                     { What = AuditAction.Rollback, EndsTrial = run.Now.Id, Restores = before.Info.Number },
                         CancellationToken.None);
                 if (saved.Error is { } error)

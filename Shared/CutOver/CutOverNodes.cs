@@ -83,7 +83,7 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
             if (result is { CutOver: { Report: not null } answer })
                 return answer;
             if (result is { Ok: false })
-                throw new CutOverException($"{node}: {KeyedText.OrLegacy(result.Error)}");
+                throw new CutOverException($"{node}: {Sentence.Reported(result.Error)}");
             if (result is not null)
                 heard = time.GetTimestamp();
             else if (time.GetElapsedTime(heard) > LongestAbsence)

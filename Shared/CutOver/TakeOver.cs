@@ -34,7 +34,7 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
     {
         ArgumentNullException.ThrowIfNull(checkpoint);
         if (checkpoint.Stage == CutOverStage.Undoing)
-            throw await UndoAsync($"{KeyedText.OrLegacy(checkpoint.Failure)}", handBack => handBack.ResumeUndoAsync(checkpoint));
+            throw await UndoAsync(Sentence.Reported(checkpoint.Failure), handBack => handBack.ResumeUndoAsync(checkpoint));
         if (checkpoint.Stage == CutOverStage.Preflight)
         {
             await RunAsync();

@@ -6,31 +6,34 @@ namespace ClusterPortal.Shared.Status;
 public static class PlacementWords
 {
     /// <summary>Null when the group waits for nothing.</summary>
-    public static string? Wait(PlacementReport plan)
+    public static string? Wait(PlacementReport plan) => Sentence.TextOrNull(WaitReason(plan));
+
+    /// <inheritdoc cref="Wait"/>
+    public static Sentence? WaitReason(PlacementReport plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
         var on = plan.WaitingOn;
         return plan.WaitingFor switch
         {
-            WaitReasons.Quorum => Sentence.Text($"there is no quorum"),
-            WaitReasons.NoCandidate => Sentence.Text($"no node may run it"),
-            WaitReasons.Cleanup => Sentence.Text($"it is blocked on {on} and may still run there"),
-            WaitReasons.Fencing => Sentence.Text($"it may still run on {on}, which is not fenced yet"),
-            WaitReasons.Copy => Sentence.Text($"a copy that the cluster did not start runs on {on}"),
-            WaitReasons.Watchdog => Sentence.Text($"the watchdog of {on} has not reset it yet"),
-            WaitReasons.LeaseGrants when plan.WaitRemainingMs is { } ms =>
-                Sentence.Text($"the lease of {on} has not expired yet ({ms / 1_000} s left)"),
-            WaitReasons.LeaseGrants => Sentence.Text($"the lease of {on} has not expired yet"),
-            WaitReasons.Maintenance => Sentence.Text($"{on} is in maintenance"),
-            WaitReasons.Reports => Sentence.Text($"{on} has not reported what it runs"),
-            WaitReasons.Revision => Sentence.Text($"{on} has another revision"),
-            WaitReasons.Conditions => Sentence.Text($"a condition on {on} has not passed yet"),
-            WaitReasons.Start => Sentence.Text($"it is starting on {on}"),
-            WaitReasons.StopElsewhere => Sentence.Text($"it is stopping on {on}"),
-            WaitReasons.Migration => Sentence.Text($"it is migrating to {on}"),
-            WaitReasons.Dependency => Sentence.Text($"{on} must start first"),
-            WaitReasons.Dependents or WaitReasons.Apart => Sentence.Text($"{on} must stop first"),
-            var other => other,
+            WaitReasons.Quorum => $"there is no quorum",
+            WaitReasons.NoCandidate => $"no node may run it",
+            WaitReasons.Cleanup => $"it is blocked on {on} and may still run there",
+            WaitReasons.Fencing => $"it may still run on {on}, which is not fenced yet",
+            WaitReasons.Copy => $"a copy that the cluster did not start runs on {on}",
+            WaitReasons.Watchdog => $"the watchdog of {on} has not reset it yet",
+            WaitReasons.LeaseGrants when plan.WaitRemainingMs is { } ms => $"the lease of {on} has not expired yet ({ms / 1_000} s left)",
+            WaitReasons.LeaseGrants => $"the lease of {on} has not expired yet",
+            WaitReasons.Maintenance => $"{on} is in maintenance",
+            WaitReasons.Reports => $"{on} has not reported what it runs",
+            WaitReasons.Revision => $"{on} has another revision",
+            WaitReasons.Conditions => $"a condition on {on} has not passed yet",
+            WaitReasons.Start => $"it is starting on {on}",
+            WaitReasons.StopElsewhere => $"it is stopping on {on}",
+            WaitReasons.Migration => $"it is migrating to {on}",
+            WaitReasons.Dependency => $"{on} must start first",
+            WaitReasons.Dependents or WaitReasons.Apart => $"{on} must stop first",
+            null => null,
+            var other => Sentence.Verbatim(other),
         };
     }
 

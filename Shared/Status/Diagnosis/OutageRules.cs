@@ -66,7 +66,7 @@ internal static class OutageRules
         var (remedy, action) = Remedy(view, group, plan);
         return new(WaitReasons.NeedsOperator(plan?.WaitingFor) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
             SubjectKind.Group, group.Name,
-            plan is not null && PlacementWords.Wait(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
+            plan is not null && PlacementWords.WaitReason(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
                 : $"Group {group.Name} is down.",
             remedy)
         {
