@@ -1,10 +1,23 @@
+using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Client.Model;
 
-/// <summary>Maps node warnings, alerts and verdicts to troubleshooting topics, whose texts are <c>Fix_</c> plus the topic.</summary>
+/// <summary>Maps node warnings, alerts and verdicts to troubleshooting topics, whose titles are <c>FixTitle_</c> plus the topic.</summary>
 public static class RemedyTopics
 {
+    private static readonly string[] Codes = [.. typeof(ProblemCode).GetFields().Select(code => (string)code.GetRawConstantValue()!)];
+
+    /// <summary>The remedies of the codes that lead to a topic, in the reader's language and with commands in backticks.</summary>
+    public static IReadOnlyList<(string Code, string Text)> Remedies(string topic) =>
+    [
+        .. Codes.Where(code => code != topic && OfCode(code) == topic).Prepend(CodeOf(topic))
+            .Select(code => (Code: code, Text: Sentence.TextOrNull(RemedyGuide.For(code)))).Where(remedy => remedy.Text is not null)
+            .GroupBy(remedy => Phrasebook.Tell(remedy.Text!), remedy => remedy.Code, StringComparer.Ordinal)
+            .Select(alike => (string.Join(", ", alike), alike.Key.Replace('"', '`'))),
+    ];
+
     public static string OfWarning(string warning) => (warning ?? "").Split(' ')[0];
 
     public static string OfVerdict(Verdict verdict)
@@ -29,4 +42,7 @@ public static class RemedyTopics
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,
         _ => code,
     };
+
+    /// <summary>The verdict on-standby follows from a standby as well as from a pin.</summary>
+    private static string CodeOf(string topic) => topic == "on-standby" ? ProblemCode.NodeStandby : topic;
 }

@@ -81,7 +81,7 @@ public sealed class ReadinessCheck
     {
         if (Simulate(node, [], cancellationToken) is not { } outcome)
             return false;
-        Judge(outcome, ReadinessRisk.Node, node, group => ReadinessRemedies.ForNode(_status, _topology, outcome, node, group));
+        Judge(outcome, ReadinessRisk.Node, node, group => ReadinessReasons.ForNode(_status, _topology, outcome, node, group));
         return true;
     }
 
@@ -93,8 +93,8 @@ public sealed class ReadinessCheck
         if (Simulate(node: null, cuts, cancellationToken) is not { } outcome)
             return false;
         Judge(outcome, ReadinessRisk.Path, path.Name, _ => QuorumChange.Pending(_status, _topology) is { RisksSplitBrain: true } change
-            ? ReadinessRemedies.ForPreviousRule(change)
-            : ReadinessRemedies.ForPath(_topology, path));
+            ? ReadinessReasons.ForPreviousRule(change)
+            : ReadinessReasons.ForPath(_topology, path));
         return true;
     }
 

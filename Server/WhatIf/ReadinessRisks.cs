@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Server.WhatIf;
 
@@ -23,13 +24,13 @@ internal static class ReadinessRisks
     public static ReadinessRisk OfLastServer(string node, IReadOnlyList<string> services) => new(
         ReadinessRisk.Node, node, ReadinessRisk.NoRealServer, services, "last-real-server",
         Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
-        Sentence.Text($"Add a real server on another machine, or bring back one that is down or drained."));
+        Sentence.Text(RiskRemedies.LastRealServer));
 
     /// <summary>A pin ends with the loss of its node, but it overrides the weights of conditions.</summary>
     public static ReadinessRisk OfPin(string group, string node, string condition) => new(
         ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], "pinned",
         Sentence.Text($"If condition {condition} fails on {node}, {group} would stay there, because a move has pinned it."),
-        Sentence.Text($"Release the group to let the cluster place it again."));
+        Sentence.Text(RiskRemedies.Pinned));
 
     private static string Names(IReadOnlyList<string> names) =>
         string.Join(", ", names.Take(MostNamed)) + (names.Count > MostNamed ? ", …" : "");

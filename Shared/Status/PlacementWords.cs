@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -57,12 +58,11 @@ public static class PlacementWords
         ArgumentNullException.ThrowIfNull(plan);
         if (plan.Risk is not { } risk)
             return null;
-        Sentence why = risk.Reason switch
+        var why = risk.Reason switch
         {
-            FailoverRisk.OneNode => $"no other node may run it. Allow another node in its preferences or roles.",
-            FailoverRisk.NoQuorum => $"the other nodes would have no quorum. Add a voting node or a witness.",
-            FailoverRisk.NoFencing => $"nothing can prove that the node is off. Add a fence device, use a watchdog (with three voters), "
-                + $"or set takeover to timeout if two copies do no harm.",
+            FailoverRisk.OneNode => RiskRemedies.NoOtherNode,
+            FailoverRisk.NoQuorum => RiskRemedies.NoQuorum,
+            FailoverRisk.NoFencing => RiskRemedies.NoFencing(string.Join('/', risk.Nodes)),
             var other => Sentence.Verbatim(other),
         };
         var nodes = risk.Nodes.DefaultIfEmpty("").Select(Sentence.Verbatim).Aggregate((some, next) => (Sentence)$"{some} or {next}");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Bunit;
 using ClusterPortal.Client.Components;
 using ClusterPortal.Client.Model;
@@ -25,6 +26,26 @@ public sealed class RemedyTests : Circuit
             var remedy = Assert.Single(Render<Troubleshooting>(p => p.Add(t => t.Topic, topic)).FindAll("section"));
             Assert.NotEqual(topic, remedy.QuerySelector("h2")!.FirstChild!.TextContent.Trim(), StringComparer.Ordinal);
         });
+    }
+
+    [Theory]
+    [InlineData("en", false)]
+    [InlineData("zh-Hans", true)]
+    public void Every_topic_has_remedies_in_the_readers_language(string culture, bool isChinese)
+    {
+        var before = CultureInfo.CurrentUICulture;
+        CultureInfo.CurrentUICulture = new(culture);
+        try
+        {
+            var page = Render<Troubleshooting>();
+            Assert.All(page.FindAll("section"), topic => Assert.NotNull(topic.QuerySelector("p")));
+            Assert.All(page.FindAll("section p"), remedy => Assert.Equal(isChinese, remedy.TextContent.TrimEnd().EndsWith('。')));
+            Assert.Contains(page.FindAll("code"), command => command.TextContent == "modprobe ip_vs");
+        }
+        finally
+        {
+            CultureInfo.CurrentUICulture = before;
+        }
     }
 
     [Theory]

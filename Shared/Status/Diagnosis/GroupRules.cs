@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -7,8 +8,6 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Groups and VIPs that are served twice, could not fail over, or have failed somewhere.</summary>
 internal static class GroupRules
 {
-    public static Sentence EndSplitBrain => $"Restore the link between the nodes, or put one of them in standby.";
-
     public static IEnumerable<Finding> Of(ClusterView view)
     {
         var deciding = view.Deciding.Select(r => r.Node).ToHashSet(StringComparer.Ordinal);
@@ -44,16 +43,12 @@ internal static class GroupRules
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
             string.IsNullOrEmpty(detail) ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}."
                 : $"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}: {KeyedText.OrLegacy(detail)}",
-            FixCondition(Names(nodes)))
+            ProblemRemedies.FixCondition(Names(nodes)))
         {
             Nodes = nodes,
             Since = alike.Min(f => view.OnPortalClock(f.Report, f.Condition.Since)),
             Data = [("group", @group.Name), ("condition", alike.Key)],
         };
-
-    public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
-
-    public static Sentence CleanUp(string group, string nodes) => $"Fix the cause on {nodes}, then clear the fail count of {group}.";
 
     /// <summary>A failure that a restart in place has mended excludes no node, and is only worth knowing.</summary>
     private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
@@ -74,7 +69,7 @@ internal static class GroupRules
             (first.Error ?? last?.Detail) is { Length: > 0 } error
                 ? (Sentence)$"Group {group.Name} has failed on {Names(nodes)}: {Detail(first, error)}"
                 : $"Group {group.Name} has failed on {Names(nodes)}.",
-            CleanUp(group.Name, Names(nodes)))
+            ProblemRemedies.CleanUp(group.Name, Names(nodes)))
         {
             Nodes = nodes,
             Since = FailedAt(view, node, first) ?? view.OnPortalClock(report, last?.Since),
@@ -93,8 +88,7 @@ internal static class GroupRules
         select new Finding(ProblemCode.GroupIncomplete, Warning, SubjectKind.Group, @group.Name,
             error is null ? (Sentence)$"Group {@group.Name} runs on {owner.Node} without {missing}, which has not started yet."
                 : $"Group {@group.Name} runs on {owner.Node} without {missing}, which does not start: {Detail(owner.Report, error)}",
-            error is null ? (Sentence)$"See what the group waits for, or roll the change back."
-                : $"Fix the cause, correct the resource or roll the change back. Until then the group may fail to start after a failover.")
+            error is null ? ProblemRemedies.AwaitAppended : ProblemRemedies.FixAppended)
         {
             Nodes = [owner.Node],
             Since = error is null ? null : FailedAt(view, owner.Node, owner.Report),
@@ -122,13 +116,13 @@ internal static class GroupRules
         if (group.Addresses.FirstOrDefault(address => view.HoldersOf(address).Skip(1).Any()) is { } shared)
         {
             return new(ProblemCode.AddressTwice, Critical, SubjectKind.Group, group.Name,
-                $"{shared} is held by {Names(view.HoldersOf(shared))} (split-brain).", EndSplitBrain)
+                $"{shared} is held by {Names(view.HoldersOf(shared))} (split-brain).", ProblemRemedies.EndSplitBrain)
             { Nodes = [.. view.HoldersOf(shared)], Data = [("address", shared)], Suspects = [ProblemCode.QuorumTwice] };
         }
 
         return group.Owners.Count > 1 && group.Declared.Resources.Any(resource => resource.Exclusive)
             ? new(ProblemCode.GroupTwice, Critical, SubjectKind.Group, group.Name,
-                $"Group {group.Name} runs on {Names(group.Owners)} at once (split-brain).", EndSplitBrain)
+                $"Group {group.Name} runs on {Names(group.Owners)} at once (split-brain).", ProblemRemedies.EndSplitBrain)
             { Nodes = group.Owners, Suspects = [ProblemCode.QuorumTwice, .. group.Owners.SelectMany(Absence)] }
             : null;
     }
@@ -138,7 +132,7 @@ internal static class GroupRules
         List<string> nodes = !group.Declared.OnEveryMember ? [] : [.. group.Reports.Where(r => r.Report.State != GroupState.Started
             && group.Plan?.Candidates.Any(c => c.Node == r.Node && c.Verdict == "chosen") == true).Select(r => r.Node)];
         return nodes.Count == 0 ? null : new(ProblemCode.CloneIncomplete, Warning, SubjectKind.Group, group.Name,
-            $"The clone {group.Name} is not running on {Names(nodes)}.", OutageRules.Wait)
+            $"The clone {group.Name} is not running on {Names(nodes)}.", ProblemRemedies.Wait)
         { Nodes = nodes, Suspects = faults.Select(fault => fault.Key) };
     }
 
@@ -150,7 +144,7 @@ internal static class GroupRules
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,
-            $"No other node can take over {group.Name}. Unavailable: {Names(nodes)}.", $"Make {Names(nodes)} available again.")
+            $"No other node can take over {group.Name}. Unavailable: {Names(nodes)}.", ProblemRemedies.MakeAvailable(Names(nodes)))
         { Nodes = nodes, Suspects = [.. Exclusions(group), .. faults.Select(fault => fault.Key)] };
     }
 
@@ -163,7 +157,7 @@ internal static class GroupRules
             : group.Plan.Candidates.Where(c => c.Verdict == "possible" && Rank(c).CompareTo(Rank(pin)) > 0).MaxBy(Rank);
         return new(ProblemCode.GroupPinned, better is null ? Info : Warning, SubjectKind.Group, group.Name,
             $"A move has pinned {group.Name} to {pin.Node}, so preferences and weights do not move it.",
-            $"Release the group to let the cluster place it again.")
+            ProblemRemedies.Release)
         { Nodes = [pin.Node], Data = [("preferred", better?.Node)], Action = new(OperationKind.Move, Group: group.Name) };
 
         (int, int) Rank(CandidateReport c) =>

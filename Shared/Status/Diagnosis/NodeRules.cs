@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -34,20 +35,20 @@ internal static class NodeRules
         {
             return partition.Contains(node) ? null : new(ProblemCode.NodeObserving, Warning, SubjectKind.Node, node,
                 $"The agent on {node} only observes, so the node is not a member of the cluster.",
-                $"Stop the previous software on {node}, then bring the node online.");
+                ProblemRemedies.EndObserving(node));
         }
 
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
             : new(ProblemCode.NodePartitioned, Critical, SubjectKind.Node, node,
                 $"{node} is up, but is partitioned from {Some(partition.Where(other => other != node))} and has no quorum.",
-                $"Restore the heartbeats: check the cables, and allow the heartbeat port in both directions.")
+                ProblemRemedies.RestoreHeartbeats)
             { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
     }
 
     private static Finding Lost(ClusterView view, string node) =>
         new(ProblemCode.NodeLost, Warning, SubjectKind.Node, node,
             $"{node} is lost: it is not a member of the cluster.",
-            $"Check that {node} and its agent are running. The node rejoins by itself.")
+            ProblemRemedies.CheckNode(node))
         { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.StateUnwritable) };
 
     private static DateTimeOffset? LastHeartbeat(ClusterView view, string node) => view.Deciding.Max(report =>
@@ -65,14 +66,15 @@ internal static class NodeRules
         {
             yield return new(ProblemCode.NodeStandby, !isDeclared && excluded.Contains((node, "standby")) ? Warning : Info,
                 SubjectKind.Node, node, $"{node} is in standby and runs no groups.",
-                isDeclared ? (Sentence)$"To let it run groups, turn its standby off in the topology." : BringOnline(node))
+                isDeclared ? ProblemRemedies.EndDeclaredStandby : ProblemRemedies.BringOnline(node))
             { Action = isDeclared ? null : new(OperationKind.Online, Node: node) };
         }
 
         if (membership?.Maintenance ?? excluded.Contains((node, "maintenance")))
         {
             yield return new(ProblemCode.NodeMaintenance, excluded.Contains((node, "maintenance")) ? Warning : Info,
-                SubjectKind.Node, node, $"{node} is in maintenance, so nothing fails over to or from it.", EndMaintenance(node))
+                SubjectKind.Node, node, $"{node} is in maintenance, so nothing fails over to or from it.",
+                ProblemRemedies.EndMaintenance(node))
             { Action = new(OperationKind.EndMaintenance, Node: node) };
         }
 
@@ -80,13 +82,9 @@ internal static class NodeRules
         {
             yield return new(ProblemCode.PingLost, Warning, SubjectKind.Node, node,
                 $"{node} reaches fewer ping groups than another node, so it takes no groups.",
-                $"Restore the connection from {node} to its ping groups.");
+                ProblemRemedies.RestorePing(node));
         }
     }
-
-    public static Sentence BringOnline(string node) => $"Bring {node} online.";
-
-    public static Sentence EndMaintenance(string node) => $"End the maintenance of {node}.";
 
     /// <summary>Only between live peers: every path to a dead node is down, also while its lease is waited out.</summary>
     private static IEnumerable<Finding> Paths(ClusterView view) =>
@@ -97,7 +95,7 @@ internal static class NodeRules
         where view.Status.Topology.Paths.Any(declared => declared.Name == down.Key)
         select new Finding(ProblemCode.PathDown, Warning, SubjectKind.Path, down.Key,
             $"The heartbeat path {down.Key} is down for {Names(down)}.",
-            $"Check that path's cable, switch and interface, and allow its port in the firewall.")
+            ProblemRemedies.CheckPath)
         { Nodes = [.. down.Distinct(StringComparer.Ordinal)] };
 
     private static IEnumerable<Finding> FenceDevices(ClusterView view) =>
@@ -106,6 +104,6 @@ internal static class NodeRules
         where tests.All(test => !test.Ok) && view.Status.Topology.FenceDevices.Any(declared => declared.Name == tests.Key)
         select new Finding(ProblemCode.FenceDeviceDown, Warning, SubjectKind.FenceDevice, tests.Key,
             $"The fence device {tests.Key} works from no node: {KeyedText.OrLegacy(tests.First().Detail)}",
-            $"Check the device, its address and its credentials.")
+            ProblemRemedies.CheckFenceDevice)
         { Nodes = [.. tests.Select(test => test.Node)] };
 }

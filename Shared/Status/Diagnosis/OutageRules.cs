@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -7,8 +8,6 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Whether a group is not served, why, and what would end that.</summary>
 internal static class OutageRules
 {
-    public static Sentence Wait => $"Wait: the cluster goes on by itself.";
-
     /// <summary>Null if the group is served, is not wanted, or may run on a member that does not report.</summary>
     /// <param name="faults">The group's failing conditions and failures.</param>
     public static Finding? Of(ClusterView view, GroupView group, IReadOnlyList<Finding> faults)
@@ -31,7 +30,7 @@ internal static class OutageRules
         new(ProblemCode.GroupBlocked, Critical, SubjectKind.Group, group.Name,
             report.Error is { Length: > 0 } error ? (Sentence)$"Group {group.Name} is blocked on {node}: {KeyedText.OrLegacy(error)}"
                 : $"Group {group.Name} is blocked on {node}.",
-            GroupRules.CleanUp(group.Name, node))
+            ProblemRemedies.CleanUp(group.Name, node))
         {
             Nodes = [node],
             Data = [("waiting", WaitReasons.Cleanup), ("on", node)],
@@ -47,8 +46,8 @@ internal static class OutageRules
         var isPending = owner.RevisionNumber < view.Status.Cluster.Revision || group.Plan?.WaitingFor == WaitReasons.Start;
         return new(ProblemCode.AddressNowhere, Critical, SubjectKind.Group, group.Name,
             $"Group {group.Name} has started on {node}, but no node answers for {Some(missing)}.",
-            owner.Membership.Maintenance ? NodeRules.EndMaintenance(node)
-                : isPending ? Wait : $"Check the interface and the warnings of {node}.")
+            owner.Membership.Maintenance ? ProblemRemedies.EndMaintenance(node)
+                : isPending ? ProblemRemedies.Wait : ProblemRemedies.CheckInterface(node))
         {
             Nodes = [node],
             Data = [("address", missing[0])],
@@ -103,25 +102,25 @@ internal static class OutageRules
     private static (Sentence Text, OperationRequest? Action) Remedy(ClusterView view, GroupView group, PlacementReport? plan)
     {
         if (plan?.WaitingFor == WaitReasons.Quorum)
-            return ($"Restore quorum. The group then starts by itself.", null);
+            return (ProblemRemedies.RestoreQuorum, null);
         var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group);
         var (node, name) = (remedy?.Node ?? "", remedy?.Group ?? group.Name);
         return remedy?.Action switch
         {
-            null when plan?.WaitingFor == WaitReasons.NoCandidate => ($"Change its preferences or constraints, or add a node.", null),
-            null => (Wait, null),
+            null when plan?.WaitingFor == WaitReasons.NoCandidate => (ProblemRemedies.ChangePlacement, null),
+            null => (ProblemRemedies.Wait, null),
             OperationKind.ConfirmFenced =>
-                ($"Bring {node} back, or check that it is powered off and confirm that.", new(remedy.Action, Target: node)),
-            OperationKind.Cleanup => (GroupRules.CleanUp(name, node), new(remedy.Action, node, name)),
-            OperationKind.Online => (NodeRules.BringOnline(node),
+                (ProblemRemedies.ConfirmFenced(node), new(remedy.Action, Target: node)),
+            OperationKind.Cleanup => (ProblemRemedies.CleanUp(name, node), new(remedy.Action, node, name)),
+            OperationKind.Online => (ProblemRemedies.BringOnline(node),
                 view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby) ? null : new(remedy.Action, node)),
-            OperationKind.EndMaintenance => (NodeRules.EndMaintenance(node), new(remedy.Action, node)),
-            "stop-copy" => ($"Stop the copy of {name} on {node} by hand.", null),
-            "power-on" => ($"Bring {node} back.", null),
-            "fix-condition" or "fix-host" => (GroupRules.FixCondition(node), null),
-            "start-group" => ($"Get the group {name} running first.", null),
-            "allow-node" => ($"Allow {node} in the group's preferences.", null),
-            var other => ($"See {other} in the troubleshooting guide.", null),
+            OperationKind.EndMaintenance => (ProblemRemedies.EndMaintenance(node), new(remedy.Action, node)),
+            "stop-copy" => (ProblemRemedies.StopCopy(name, node), null),
+            "power-on" => (ProblemRemedies.BringBack(node), null),
+            "fix-condition" or "fix-host" => (ProblemRemedies.FixCondition(node), null),
+            "start-group" => (ProblemRemedies.StartGroup(name), null),
+            "allow-node" => (ProblemRemedies.AllowNode(node), null),
+            var other => (ProblemRemedies.SeeGuide(other), null),
         };
     }
 

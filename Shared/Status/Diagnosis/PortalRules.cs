@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -19,16 +20,16 @@ internal static class PortalRules
         var (nodes, revision) = (unknown.Select(u => u.Node).Distinct(StringComparer.Ordinal).ToList(), unknown.Max(u => u.Number));
         yield return new(ProblemCode.RevisionUnknown, Critical, SubjectKind.Cluster, "",
             $"Revision {revision} on {Names(nodes)} is not in the portal's database.",
-            $"Upgrade the agent on one of these nodes, and the portal recovers the revision.")
+            ProblemRemedies.RecoverRevision)
         { Nodes = nodes, Data = [("revision", Number(revision))] };
     }
 
     public static Finding Silence(ClusterView view) => view.Status.Nodes.Any(node => !HasNoAgent(node))
         ? new(ProblemCode.ClusterSilent, Warning, SubjectKind.Cluster, "",
             $"No agent reports to the portal, so the state of the cluster is unknown.",
-            $"Check that the nodes are up and can reach the portal.")
+            ProblemRemedies.CheckPortalLink)
         { Since = view.Status.Nodes.Max(node => node.ReportedAt) }
-        : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.", InstallAgent);
+        : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.", ProblemRemedies.InstallAgent);
 
     /// <summary>Null once the agents run the cluster. Voters without a predecessor may have quorum before that.</summary>
     public static Finding? Observing(ClusterView view)
@@ -38,7 +39,7 @@ internal static class PortalRules
         return observers.Count > 0 && othersServe && view.Reports.All(r => r.Groups.All(g => g.State.IsIdle()))
             ? new(ProblemCode.Observing, Warning, SubjectKind.Cluster, "",
                 $"The agents on {Names(observers.Select(r => r.Node))} only observe, so ClusterPortal does not fail over.",
-                $"Take over from the previous software.")
+                ProblemRemedies.TakeOver)
             { Nodes = observers.ConvertAll(r => r.Node), Action = new(OperationKind.TakeOver) }
             : null;
     }
@@ -52,26 +53,23 @@ internal static class PortalRules
             if (HasNoAgent(node))
             {
                 yield return new(ProblemCode.NoAgent, Warning, SubjectKind.Node, node.Name,
-                    $"No agent is enrolled on {node.Name}.", InstallAgent);
+                    $"No agent is enrolled on {node.Name}.", ProblemRemedies.InstallAgent);
             }
             else if (!view.IsReporting(node.Name) && members.Contains(node.Name))
             {
                 yield return new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
                     $"{node.Name} is a member of the cluster, but its agent does not report to the portal.",
-                    $"Run \"clusterportal-agent status\" on {node.Name}; its portal line says why.")
+                    ProblemRemedies.AskAgent(node.Name))
                 { Since = node.ReportedAt };
             }
             else if (view.ReportOf(node.Name) is { } report && report.RevisionNumber < status.Cluster.Revision)
             {
                 yield return new(ProblemCode.RevisionBehind, isRollingOut ? Info : Warning, SubjectKind.Node, node.Name,
                     $"{node.Name} has not applied revision {status.Cluster.Revision} yet.",
-                    isRollingOut ? (Sentence)$"Wait for the staged rollout to reach it."
-                        : $"Look for a rejected revision in the events, and upgrade the agent if it is too old.");
+                    isRollingOut ? ProblemRemedies.WaitForRollout : ProblemRemedies.FindRejection);
             }
         }
     }
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
-
-    private static Sentence InstallAgent => $"Create the node's install command, and run it on that machine as root.";
 }

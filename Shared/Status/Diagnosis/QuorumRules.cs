@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -20,7 +21,7 @@ internal static class QuorumRules
         {
             yield return new(ProblemCode.NoCoordinator, Critical, SubjectKind.Cluster, "",
                 $"The nodes have quorum but no coordinator, so nothing fails over. Held up by: {Names(nodes)}.",
-                $"Check the disk and the log of that node. If you cannot repair its agent at once, stop it.")
+                ProblemRemedies.CheckView)
             { Nodes = nodes, Suspects = nodes.SelectMany(node => Keys(node, NodeWarning.StateUnwritable, NodeWarning.DiskRefuses)) };
         }
 
@@ -28,7 +29,7 @@ internal static class QuorumRules
         {
             yield return new(ProblemCode.PreviousQuorumRule, change.RisksSplitBrain ? Warning : Info, SubjectKind.Cluster, "",
                 $"The previous quorum rule still applies ({change.Needed} of {change.Total} votes needed).",
-                $"Install or start the agent on {Names(change.WaitingFor)}.")
+                ProblemRemedies.StartAgent(Names(change.WaitingFor)))
             { Nodes = change.WaitingFor, Suspects = change.WaitingFor.SelectMany(Absence) };
         }
     }
@@ -44,13 +45,13 @@ internal static class QuorumRules
         {
             return new(ProblemCode.NoQuorum, Critical, SubjectKind.Cluster, "",
                 $"No reporting node has quorum, because none reaches the ping group {ping}.",
-                $"Restore the connection to the ping group {ping}, or correct its addresses in the topology.")
+                ProblemRemedies.RestorePingGroup(ping))
             { Data = [("votes", Number(votes)), ("needed", Number(needed)), ("reason", PingUnreachable), ("pingGroup", ping)] };
         }
 
-        Sentence remedy = removed ? (Sentence)$"Roll back to the revision before the removal, then remove one voter at a time."
-            : missing.Count > 0 ? (Sentence)$"Bring the missing nodes back: {Some(missing)}."
-            : $"Check the warnings of the nodes, and their ping groups if quorum depends on them.";
+        var remedy = removed ? ProblemRemedies.RestoreVoters
+            : missing.Count > 0 ? ProblemRemedies.BringMissingBack(Some(missing))
+            : ProblemRemedies.CheckQuorum;
         return new(ProblemCode.NoQuorum, Critical, SubjectKind.Cluster, "",
             $"No reporting node has quorum. Votes in the largest partition: {votes}; needed: {needed}.", remedy)
         {
@@ -66,7 +67,7 @@ internal static class QuorumRules
         var (first, side) = (view.Deciding[0], view.Deciding[0].Membership.Partition.ToHashSet(StringComparer.Ordinal));
         return view.Deciding.Skip(1).FirstOrDefault(r => r.Membership.Partition is [_, ..] theirs && !side.Overlaps(theirs)) is { } other
             ? new(ProblemCode.QuorumTwice, Critical, SubjectKind.Cluster, "",
-                $"{first.Node} and {other.Node} are partitioned from each other, and both have quorum.", GroupRules.EndSplitBrain)
+                $"{first.Node} and {other.Node} are partitioned from each other, and both have quorum.", ProblemRemedies.EndSplitBrain)
             { Nodes = [first.Node, other.Node] }
             : null;
     }

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Remedies;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -36,7 +37,7 @@ internal static class ServiceRules
             var isDrained = declared.Contains(server.Key) && declared[server.Key].All(s => s.Drain);
             yield return new(ProblemCode.ServerDown, isDrained ? Info : Warning, SubjectKind.RealServer, server.Key,
                 $"Real server {server.Key} of {Some(used)} is down: {KeyedText.OrLegacy(first.Detail)}",
-                $"Start the service on the real server, or correct the check.")
+                ProblemRemedies.StartServer)
             {
                 Nodes = [.. server.Select(found => found.Report.Node).Distinct(StringComparer.Ordinal)],
                 Since = server.Min(found => view.OnPortalClock(found.Report, found.Check.Since)),
@@ -51,7 +52,7 @@ internal static class ServiceRules
         Balancing.Unconfirmed(view.Status.Topology, director).Select(server => new Finding(
             ProblemCode.ServerLost, Warning, SubjectKind.RealServer, server,
             $"Real server {server} is on a lost node and still gets connections, although no check has confirmed it since.",
-            $"Wait for its next check, or drain it.")
+            ProblemRemedies.AwaitCheck)
         { Nodes = [director.Node], Suspects = director.Peers.Where(peer => !peer.Up).SelectMany(peer => Absence(peer.Node)) });
 
     private static Finding? Dead(ClusterView view, ServiceView service)
@@ -64,10 +65,10 @@ internal static class ServiceRules
         {
             ServiceView.ChecksFail =>
                 ($"All real servers of {name} fail their health check, so its clients get no answer.",
-                    $"Start the service on a real server, or correct the check."),
+                    ProblemRemedies.StartAnyServer),
             ServiceView.NoWeight when service.Row!.Refused is not [_, ..] =>
-                ($"No real server of {name} accepts new connections.", $"End a drain, raise a weight, or add a real server."),
-            _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.", $"Check the warnings and events of {node}."),
+                ($"No real server of {name} accepts new connections.", ProblemRemedies.RaiseWeight),
+            _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.", ProblemRemedies.CheckEvents(node)),
         };
         return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
         {
@@ -85,13 +86,13 @@ internal static class ServiceRules
         {
             yield return new(ProblemCode.TableDrift, Warning, SubjectKind.Node, report.Node,
                 $"Another program changed the IPVS table of {report.Node}: {KeyedText.OrLegacy(first)}",
-                $"Stop that program, and make your changes in the topology. The agent repairs the table.");
+                ProblemRemedies.EndDrift);
         }
 
         if (Balancing.IsSimulated(report))
         {
             yield return new(ProblemCode.NotBalanced, Warning, SubjectKind.Node, report.Node,
-                $"The IPVS table of {report.Node} is only simulated, so nothing is balanced.", $"Run \"modprobe ip_vs\" on the node.")
+                $"The IPVS table of {report.Node} is only simulated, so nothing is balanced.", ProblemRemedies.LoadIpvs)
             { Suspects = Keys(report.Node, NodeWarning.NoIpvs) };
         }
     }

@@ -1,33 +1,34 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.WhatIf;
 
-/// <summary>Says why a group would not survive a failure and how to fix that, from the simulated coordinator's own reasons.</summary>
-internal static class ReadinessRemedies
+/// <summary>Finds why a group would not survive a failure, and picks the remedy, from the simulated coordinator's own reasons.</summary>
+internal static class ReadinessReasons
 {
     public static (string Reason, Sentence Remedy) ForPath(ClusterTopology topology, HeartbeatPath path)
     {
         if (PathLoss.Spare(topology, path) is { Count: > 0 } spare)
         {
             var names = string.Join(", ", spare.Select(p => p.Name));
-            return ("path-down", $"The other paths ({names}) do not connect all nodes. Repair them, or add another path.");
+            return ("path-down", RiskRemedies.PathDown(names));
         }
 
         if (topology.Paths.Count > 1)
-            return ("same-interface", $"All heartbeat paths use {path.Interface}. Add a path on another interface and switch.");
-        return ("single-path", $"It is the only heartbeat path. Add a second path on another interface and switch.");
+            return ("same-interface", RiskRemedies.SameInterface(path.Interface));
+        return ("single-path", RiskRemedies.SinglePath);
     }
 
     public static (string Reason, Sentence Remedy) ForPreviousRule(QuorumChange change) => ("quorum-pending",
-        $"Majority quorum takes effect when every node has joined. Install or start the agent on {string.Join(", ", change.WaitingFor)}.");
+        RiskRemedies.QuorumPending(string.Join(", ", change.WaitingFor)));
 
     public static (string Reason, Sentence Remedy) ForNode(
         ClusterStatus status, ClusterTopology topology, FailureOutcome outcome, string lost, string group)
     {
         if (topology.Nodes.Count == 1)
-            return ("one-node", $"The cluster has only one node. Add more nodes.");
+            return ("one-node", RiskRemedies.OneNode);
         var plan = outcome.Reports.OrderByDescending(r => r.Membership.Quorate).SelectMany(r => r.Placement)
             .FirstOrDefault(p => p.Group == group);
         if (outcome.After[group].Any() || !outcome.Reports.Any(r => r.Membership.Quorate))
@@ -47,7 +48,7 @@ internal static class ReadinessRemedies
         var missing = topology.Nodes.Where(n => n.Name != lost && n.Votes > 0 && !largest.Contains(n.Name, StringComparer.Ordinal));
         if (string.Join(", ", missing.Select(n => n.Name)) is { Length: > 0 } names)
             return Missing(names);
-        return (FailoverRisk.NoQuorum, $"The other nodes would have no quorum. Add a voting node or a witness.");
+        return (FailoverRisk.NoQuorum, RiskRemedies.NoQuorum);
     }
 
     private static (string, Sentence) Unfenced(ClusterStatus status, ClusterTopology topology, string node)
@@ -55,36 +56,34 @@ internal static class ReadinessRemedies
         var broken = FencePlan.Levels(topology, node).SelectMany(level => level).Select(d => d.Name).Distinct(StringComparer.Ordinal)
             .Where(device => status.Nodes.Any(n => n.Report?.FenceDevices.Any(f => f.Device == device && !f.Ok) == true));
         if (string.Join(", ", broken) is { Length: > 0 } names)
-            return ("fence-device-down", $"The fence device of {node} ({names}) fails its check. Repair it, or add a second device.");
-        return (FailoverRisk.NoFencing, $"Nothing can prove that {node} is off. Add a fence device, use a watchdog (with three voters), "
-            + $"or set takeover to timeout if two copies do no harm.");
+            return ("fence-device-down", RiskRemedies.FenceDeviceDown(node, names));
+        return (FailoverRisk.NoFencing, RiskRemedies.NoFencing(node));
     }
 
     /// <summary>What keeps the first node that the topology allows from taking over.</summary>
     private static (string, Sentence) Candidates(IReadOnlyList<CandidateReport> candidates, string lost)
     {
         if (candidates.FirstOrDefault(c => c.Node != lost && c.Reason is not ("no-role" or "not-preferred")) is not { } other)
-            return (FailoverRisk.OneNode, $"No other node may run it. Allow another node in the group's preferences or the nodes' roles.");
+            return (FailoverRisk.OneNode, RiskRemedies.NoOtherNode);
         return other.Reason switch
         {
             "not-member" => Missing(other.Node),
-            "standby" => ("standby", (Sentence)$"{other.Node} is on standby and cannot take over. Bring it online."),
+            "standby" => ("standby", RiskRemedies.Standby(other.Node)),
             "maintenance" => InMaintenance(other.Node),
             "failed" or "stopped-by-failure" => Failed(other.Node),
-            "condition" or "host" => ("condition", (Sentence)$"{other.Condition} fails on {other.Node}, so it cannot take over. Fix that."),
-            "unmanaged" => ("unmanaged", (Sentence)$"An unmanaged group does not fail over. Let the cluster manage it again."),
-            "with" or "after" or "apart" or "followers" or "constraint" => ("constraint",
-                (Sentence)$"A constraint keeps it from {other.Node}. Relax the constraint, or let the other group fail over too."),
-            _ => ("other", (Sentence)$"Simulate this failure on the What if page to see why no node takes over."),
+            "condition" or "host" => ("condition", RiskRemedies.Condition(other.Condition, other.Node)),
+            "unmanaged" => ("unmanaged", RiskRemedies.Unmanaged),
+            "with" or "after" or "apart" or "followers" or "constraint" => ("constraint", RiskRemedies.Constraint(other.Node)),
+            _ => ("other", RiskRemedies.Other),
         };
     }
 
     private static (string, Sentence) Missing(string nodes) =>
-        ("node-missing", $"The cluster is already without {nodes}. Bring back the missing nodes or their heartbeat paths.");
+        ("node-missing", RiskRemedies.NodeMissing(nodes));
 
     private static (string, Sentence) InMaintenance(string node) =>
-        ("maintenance", $"{node} is in maintenance, so nothing moves to or from it. End the maintenance.");
+        ("maintenance", RiskRemedies.Maintenance(node));
 
     private static (string, Sentence) Failed(string node) =>
-        ("failed", $"The group has failed on {node}. Fix the cause and clear its fail count.");
+        ("failed", RiskRemedies.Failed(node));
 }

@@ -1,0 +1,102 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Shared.Remedies;
+
+/// <summary>The remedies from which the rules in Status/Diagnosis choose.</summary>
+internal static class ProblemRemedies
+{
+    public static Sentence AllowNode(string node) => $"Allow {node} in the group's preferences.";
+
+    public static Sentence AskAgent(string node) => $"Run \"clusterportal-agent status\" on {node}; its portal line says why.";
+
+    public static Sentence AwaitAppended => $"See what the group waits for, or roll the change back.";
+
+    public static Sentence AwaitCheck => $"Wait for its next check, or drain it.";
+
+    public static Sentence BringBack(string node) => $"Bring {node} back.";
+
+    public static Sentence BringMissingBack(string nodes) => $"Bring the missing nodes back: {nodes}.";
+
+    public static Sentence BringOnline(string node) => $"Bring {node} online.";
+
+    public static Sentence ChangePlacement => $"Change its preferences or constraints, or add a node.";
+
+    public static Sentence CheckEvents(string node) => $"Check the warnings and events of {node}.";
+
+    public static Sentence CheckFenceDevice => $"Check the device, its address and its credentials.";
+
+    public static Sentence CheckInterface(string node) => $"Check the interface and the warnings of {node}.";
+
+    public static Sentence CheckNode(string node) => $"Check that {node} and its agent are running. The node rejoins by itself.";
+
+    public static Sentence CheckPath => $"Check that path's cable, switch and interface, and allow its port in the firewall.";
+
+    public static Sentence CheckPortalLink => $"Check that the nodes are up and can reach the portal.";
+
+    public static Sentence CheckQuorum => $"Check the warnings of the nodes, and their ping groups if quorum depends on them.";
+
+    public static Sentence CheckView => $"Check the disk and the log of that node. If you cannot repair its agent at once, stop it.";
+
+    public static Sentence CleanUp(string group, string nodes) => $"Fix the cause on {nodes}, then clear the fail count of {group}.";
+
+    public static Sentence ConfirmFenced(string node) => $"Bring {node} back, or check that it is powered off and confirm that.";
+
+    public static Sentence EndDeclaredStandby => $"To let it run groups, turn its standby off in the topology.";
+
+    public static Sentence EndDrift => $"Stop that program, and make your changes in the topology. The agent repairs the table.";
+
+    public static Sentence EndMaintenance(string node) => $"End the maintenance of {node}.";
+
+    public static Sentence EndObserving(string node) => $"Stop the previous software on {node}, then bring the node online.";
+
+    public static Sentence EndSplitBrain => $"Restore the link between the nodes, or put one of them in standby.";
+
+    public static Sentence FindRejection => $"Look for a rejected revision in the events, and upgrade the agent if it is too old.";
+
+    public static Sentence FixAppended =>
+        $"Fix the cause, correct the resource or roll the change back. Until then the group may fail to start after a failover.";
+
+    public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
+
+    public static Sentence InstallAgent => $"Create the node's install command, and run it on that machine as root.";
+
+    public static Sentence LoadIpvs => $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host.";
+
+    public static Sentence MakeAvailable(string nodes) => $"Make {nodes} available again.";
+
+    public static Sentence RaiseWeight => $"End a drain, raise a weight, or add a real server.";
+
+    public static Sentence RecoverRevision => $"Upgrade the agent on one of these nodes, and the portal recovers the revision.";
+
+    public static Sentence Release => $"Release the group to let the cluster place it again.";
+
+    public static Sentence RestoreHeartbeats =>
+        $"Restore the heartbeats: check the cables, and allow the heartbeat port in both directions.";
+
+    public static Sentence RestorePing(string node) => $"Restore the connection from {node} to its ping groups.";
+
+    public static Sentence RestorePingGroup(string pingGroup) =>
+        $"Restore the connection to the ping group {pingGroup}, or correct its addresses in the topology.";
+
+    public static Sentence RestoreQuorum => $"Restore quorum. The group then starts by itself.";
+
+    public static Sentence RestoreVoters => $"Roll back to the revision before the removal, then remove one voter at a time.";
+
+    public static Sentence SeeGuide(string code) => $"See {code} in the troubleshooting guide.";
+
+    public static Sentence StartAgent(string nodes) => $"Install or start the agent on {nodes}.";
+
+    public static Sentence StartAnyServer => $"Start the service on a real server, or correct the check.";
+
+    public static Sentence StartGroup(string group) => $"Get the group {group} running first.";
+
+    public static Sentence StartServer => $"Start the service on the real server, or correct the check.";
+
+    public static Sentence StopCopy(string group, string node) => $"Stop the copy of {group} on {node} by hand.";
+
+    public static Sentence TakeOver => $"Take over from the previous software.";
+
+    public static Sentence Wait => $"Wait: the cluster goes on by itself.";
+
+    public static Sentence WaitForRollout => $"Wait for the staged rollout to reach it.";
+}

@@ -1,0 +1,77 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Remedies.ProblemRemedies;
+
+namespace ClusterPortal.Shared.Remedies;
+
+/// <summary>
+/// The remedy for a problem's or warning's code without a cluster at hand, for the dashboard's help and the manual.
+/// In every remedy, double quotes mark a command or a setting.
+/// </summary>
+public static class RemedyGuide
+{
+    private const string Node = "NODE";
+    private const string Group = "GROUP";
+
+    /// <summary>Null for an unknown code.</summary>
+    public static Sentence? For(string code) =>
+        Usual(code).Append(Hint(code)).OfType<Sentence>().ToList() is [_, ..] parts ? Sentence.Join(parts) : null;
+
+    private static Sentence?[] Usual(string code) => code switch
+    {
+        ProblemCode.NoQuorum => [BringMissingBack(Node), RestoreHeartbeats],
+        ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice => [EndSplitBrain],
+        ProblemCode.NoCoordinator => [CheckView],
+        ProblemCode.RevisionUnknown => [RecoverRevision],
+        ProblemCode.ClusterSilent => [CheckPortalLink],
+        ProblemCode.WaitingForAgents or ProblemCode.NoAgent => [InstallAgent],
+        ProblemCode.Observing => [TakeOver],
+        ProblemCode.PreviousQuorumRule => [StartAgent(Node)],
+        ProblemCode.NodePartitioned => [RestoreHeartbeats],
+        ProblemCode.NodeLost => [CheckNode(Node)],
+        ProblemCode.NodeObserving => [EndObserving(Node)],
+        ProblemCode.NodeStandby => [BringOnline(Node)],
+        ProblemCode.NodeMaintenance => [EndMaintenance(Node)],
+        ProblemCode.PingLost => [RestorePing(Node)],
+        ProblemCode.AgentAway => [AskAgent(Node)],
+        ProblemCode.RevisionBehind => [FindRejection],
+        ProblemCode.TableDrift => [EndDrift],
+        ProblemCode.NotBalanced => [LoadIpvs],
+        ProblemCode.PathDown => [CheckPath],
+        ProblemCode.FenceDeviceDown => [CheckFenceDevice],
+        ProblemCode.GroupBlocked =>
+            [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
+        ProblemCode.AddressNowhere => [CheckInterface(Node)],
+        ProblemCode.GroupFailed => [CleanUp(Group, Node)],
+        ProblemCode.GroupIncomplete => [FixAppended],
+        ProblemCode.CloneIncomplete => [Wait],
+        ProblemCode.NoStandby => [MakeAvailable(Node)],
+        ProblemCode.GroupPinned => [Release],
+        ProblemCode.ConditionFailed => [FixCondition(Node)],
+        ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight],
+        ProblemCode.ServerDown => [StartServer],
+        ProblemCode.ServerLost => [AwaitCheck],
+        _ => [WarningRemedies.For(code)],
+    };
+
+    /// <summary>What the list of problems has no room for.</summary>
+    private static Sentence? Hint(string code) => code switch
+    {
+        ProblemCode.NoQuorum => $"If the nodes are gone for good, recover quorum as the backup guide describes.",
+        ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice =>
+            $"To prevent it, add a third voter and choose the quorum policy \"majority\".",
+        ProblemCode.WaitingForAgents or ProblemCode.NoAgent =>
+            $"An administrator gets it on the Status page, or with \"clusterportal create node-command NODE\".",
+        ProblemCode.NodeLost or ProblemCode.NodePartitioned or ProblemCode.PathDown =>
+            $"Details on the Status page shows which heartbeats are missing. Their default port is UDP 694.",
+        ProblemCode.RevisionUnknown => $"This follows a restore from an older backup.",
+        ProblemCode.TableDrift => $"Details on the Status page lists the differences. The program is often keepalived or ldirectord.",
+        ProblemCode.GroupDown or ProblemCode.NoStandby =>
+            $"The Status page lists why each node cannot run the group, with a remedy for each.",
+        ProblemCode.GroupBlocked =>
+            $"To confirm, run \"clusterportal-agent confirm-fenced NODE\" on another node. A fence device or watchdog makes this "
+            + $"automatic.",
+        ProblemCode.GroupFailed or ProblemCode.ConditionFailed => $"The Status page shows the last error.",
+        ProblemCode.ServerDown => $"The service's page shows the result of the last health check.",
+        _ => null,
+    };
+}
