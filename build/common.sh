@@ -25,4 +25,4 @@ json_string() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' | head -n 1; }
 
 # For millions of simulated steps: fewer and larger collections, the framework compiled for this processor, and a longer profile before code is optimised.
 # No setting of a project does the same.
-simulating() { DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }
+simulating() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }

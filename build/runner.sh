@@ -2,7 +2,7 @@
 # Runs one test project, on this machine or in the lab, and notices when it crashes.
 
 # run_project RESULTS PROJECT ARGUMENTS...: leaves PROJECT+SUITE.trx, and PROJECT+SUITE.crashed when the run did not come to its end.
-# The output of each appears whole: two run at a time.
+# The output of each appears whole: several run at a time.
 run_project() {
   local results=$1 project=$2 name=$2${suite:++$suite} began status=0; shift 2
   began=$(now)

@@ -19,8 +19,10 @@ test_projects() { (cd "$root/tests" && printf '%s\n' *.Tests Lab); }
 
 # These only compute, so they can share the cores with a compiler.
 computing=(Shared.Tests Agent.Core.Tests Client.Tests)
-# The others have real agents and deadlines, and run in two lanes of about equal length, one for each core. Guests take both cores.
-first_lane=(Lab Server.Tests)
+# The others wait for real agents and servers much of the time, so three lanes of about equal length fit on two cores.
+# The third lane has every project that is not named here. Guests take both cores.
+first_lane=(Server.Tests)
+second_lane=(Lab EndToEnd.Tests)
 guests=Machines.Tests
 
 test_verb() {
@@ -40,6 +42,8 @@ run_suite() { # project, filter
   [ ${#projects[@]} -gt 0 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
   [ $# -lt 2 ] || suite=selected
   export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
+  # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
+  export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   cd "$root"
   check_sdk
   check_space "$root" 4000
@@ -147,15 +151,17 @@ needs_released_agent() {
 }
 
 run_real() {
-  local project second=() beside
-  export DOTNET_TieredPGO=0 # these processes end before a profile would pay for itself
+  local project rest=() first second
   for project in "${projects[@]}"; do
-    [[ " ${computing[*]} ${first_lane[*]} $guests " == *" $project "* ]] || second+=("$project")
+    [[ " ${computing[*]} ${first_lane[*]} ${second_lane[*]} $guests " == *" $project "* ]] || rest+=("$project")
   done
   run_lane "${first_lane[@]}" &
-  beside=$!
-  run_lane "${second[@]}"
-  wait "$beside"
+  first=$!
+  run_lane "${second_lane[@]}" &
+  second=$!
+  run_lane "${rest[@]}"
+  wait "$first"
+  wait "$second"
 }
 
 run_guests() {

@@ -9,7 +9,7 @@ using ClusterPortal.Shared.Tests.Formats.Keepalived;
 namespace ClusterPortal.Lab.Tests;
 
 /// <summary>Generated virtual servers compile to the table that keepalived programs into the kernel.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class KeepalivedTableTests
 {
     private const string Last = "virtual_server 198.19.0.1 1 {\nprotocol TCP\nreal_server 203.0.113.1 1 {\n}\n}\n";

@@ -10,7 +10,7 @@ namespace ClusterPortal.Lab.Tests;
 /// <summary>
 /// keepalived and a director read the same file and check the same web server: their kernels must end with the same table.
 /// </summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class KeepalivedVerdictTests
 {
     private const string Web = "connect_ip 192.168.2.252\n";

@@ -11,7 +11,7 @@ namespace ClusterPortal.Lab.Tests;
 /// <summary>
 /// Debian's ldirectord fills the kernel's table from seeded files, and from our export of them. Both must be the table we compile.
 /// </summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 [Trait("Proof", "long")]
 public sealed class LdirectordOracleTests
 {

@@ -14,7 +14,7 @@ public sealed partial class MetadataTests(ITestOutputHelper output)
     private const string Ocf = "/usr/lib/ocf/resource.d/heartbeat";
 
     [FoundFact(StandInDevice.Library)]
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     public void Every_agent_of_both_packages_is_understood()
     {
         var ocf = Describe("resource-agents", Ocf + "/", "ocf:heartbeat:");

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>From running keepalived to ClusterPortal and back, through the command line, a portal process and real agents.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
 {
     private const string Password = "hunter2x";

@@ -64,7 +64,7 @@ public sealed class RealMonitoringTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [RootFact]
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     [Trait("Retry", "allowed")]
     public async Task Every_dashboard_query_has_data_and_the_rules_see_a_dead_node_without_the_portal()
     {

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Server.Tests.Real;
 
 /// <summary>Real nodes check a draft, and leave the addresses of others alone when it is applied all the same.</summary>
-[Trait("Suite", "extended")]
+[Trait("Suite", "soak")]
 public sealed class RealDraftTests(ITestOutputHelper output)
 {
     private const int Client = 4;
