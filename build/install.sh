@@ -76,6 +76,7 @@ install_for_test() {
     "keepalived|the original to compare with|have keepalived" \
     "pgbouncer|a connection pooler in front of the portal's database|test -x /usr/sbin/pgbouncer" \
     "prometheus|tests the metrics, alert rules and dashboard queries|have promtool" \
+    "prometheus-alertmanager|receives the portal's alerts|have prometheus-alertmanager" \
     "ldirectord|the original to compare with|test -e /usr/sbin/ldirectord" \
     "haproxy|a real service for node conditions|have haproxy"
   install_packages \

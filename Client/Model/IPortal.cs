@@ -105,6 +105,21 @@ public interface IPortal
     /// <summary>Queues a test message for every recipient; the outcome is in <see cref="ClusterStatus.Alerts"/>.</summary>
     Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default);
 
+    /// <summary>Sends a test message to a mail address or a webhook without saving it.</summary>
+    Task<Answer<RecipientTest>> TestRecipient(string cluster, string recipient, CancellationToken cancellationToken = default);
+
+    Task<Answer<RevisionInfo>> AddRecipient(string cluster, string recipient, CancellationToken cancellationToken = default);
+
+    /// <summary>The index counts the mail addresses, and then the webhooks.</summary>
+    Task<Answer<RevisionInfo>> RemoveRecipient(
+        string cluster, int index, string etag, CancellationToken cancellationToken = default);
+
+    /// <summary>Silences a node, or with null the whole cluster.</summary>
+    Task<Answer<ClusterAlerts>> Silence(
+        string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default);
+
+    Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default);
+
     Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default);
 
     /// <summary>Imports the files that observing agents find on their nodes. Unless it is a dry run, that makes a new revision.</summary>

@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
@@ -61,7 +60,7 @@ public sealed partial class PortalEvents(EventStore store, LiveClusters live, Da
     private async Task<bool> TryStoreAsync(List<(Guid ClusterId, NodeEvent Event)> batch, CancellationToken cancellationToken)
     {
         List<EventBatch> said = [.. batch.Select(b => (live.Find(b.ClusterId)?.Head, b.Event)).Where(b => b.Head is not null)
-            .Select(b => new EventBatch(b.Head!.Id, b.Head.Name, Agent: null, Portal, [b.Event]) { IsAlert = AlertingEvents.IsDue })];
+            .Select(b => new EventBatch(b.Head!.Id, b.Head.Name, Agent: null, Portal, [b.Event]))];
         try
         {
             foreach (var stored in await store.AddAsync(said, cancellationToken))

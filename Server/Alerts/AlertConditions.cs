@@ -1,39 +1,59 @@
 using System.Globalization;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>The problems that open an alert if they last. A node that only the portal cannot reach is no fault of the cluster.</summary>
+/// <summary>The problems that open an alert if they last: all but the steps of an installation and what an operator has set.</summary>
 public static class AlertConditions
 {
     /// <summary>The <c>reason</c> of the alerts whose kind is the code of a node's warning.</summary>
     public const string NodeFault = "node-fault";
 
+    private const int MostCauses = 3;
+
     public static IReadOnlyList<ClusterAlert> Of(ClusterStatus status, DateTimeOffset now, int silenceSeconds)
     {
         var view = ClusterView.Of(status, now);
-        return [.. view.Problems.Where(p => p.Severity > ProblemSeverity.Info).Select(p => Of(p, view, silenceSeconds))
-            .OfType<ClusterAlert>()];
+        var silencing = new Silencing(view, now);
+        return [.. view.Problems.Where(p => p.Severity > ProblemSeverity.Info && IsFault(p, view))
+            .Select(p => Of(p, view, silenceSeconds) with { Silenced = silencing.Covers(p) })];
     }
 
-    private static ClusterAlert? Of(ClusterProblem problem, ClusterView view, int silenceSeconds) => problem.Code switch
+    private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
     {
-        _ when problem.Data.TryGetValue("warning", out var warning) =>
-            Fault(NodeFault, problem.Subject, ("fault", problem.Code), ("warning", warning)) with { Kind = problem.Code },
+        ProblemCode.WaitingForAgents or ProblemCode.NoAgent or ProblemCode.Observing
+            or ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => false,
 
         // The portal refuses agents whose revision it does not know, so that is the cause of their silence.
-        ProblemCode.ClusterSilent when view.Status.UnknownRevisions.Count == 0 && view.Status.Nodes.Any(n => n.Enrolled) =>
-            Fault(problem.Code, "", ("seconds", silenceSeconds.ToString(CultureInfo.InvariantCulture))),
-        ProblemCode.GroupDown or ProblemCode.GroupBlocked when view.Group(problem.Subject)!.IsWanted =>
-            Fault(problem.Code, problem.Subject, ("waiting", problem.Data["waiting"])),
-        ProblemCode.NodeLost or ProblemCode.NodePartitioned or ProblemCode.NodeObserving
-            when view.Status.Nodes.Any(n => n.Enrolled && n.Name == problem.Subject) => Fault(ProblemCode.NodeLost, problem.Subject),
-        ProblemCode.RevisionUnknown or ProblemCode.NoCoordinator or ProblemCode.NoStandby or ProblemCode.PathDown =>
-            Fault(problem.Code, problem.Subject, ("nodes", string.Join(", ", problem.Nodes))),
-        _ => null,
+        ProblemCode.ClusterSilent => view.Status.UnknownRevisions.Count == 0 && view.Status.Nodes.Any(n => n.Enrolled),
+        ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.Group(problem.Subject)!.IsWanted,
+        ProblemCode.NodeLost or ProblemCode.AgentAway => view.Status.Nodes.Any(n => n.Enrolled && n.Name == problem.Subject),
+        _ => true,
     };
 
-    private static ClusterAlert Fault(string kind, string subject, params (string Name, string Value)[] more) => new(
-        kind, subject, default, more.Concat([("reason", kind), ("subject", subject)]).ToDictionary(StringComparer.Ordinal));
+    /// <summary>A node that reboots passes through several of these, and is one alert.</summary>
+    private static string KindOf(ClusterProblem problem) =>
+        problem.Code is ProblemCode.NodePartitioned or ProblemCode.NodeObserving ? ProblemCode.NodeLost : problem.Code;
+
+    private static ClusterAlert Of(ClusterProblem problem, ClusterView view, int silenceSeconds)
+    {
+        var (kind, warning) = (KindOf(problem), problem.Data.GetValueOrDefault("warning"));
+        var causes = problem.Causes.Take(MostCauses).Select(key => view.Problems.First(p => p.Key == key).Message);
+        (string Name, string? Value)[] data =
+        [
+            ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
+            ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
+            ("message", problem.Message), ("remedy", problem.Remedy.Message),
+            ("cause", problem.Causes.Count > 0 ? string.Join(' ', causes) : null),
+            ("since", problem.Since.ToString("O", CultureInfo.InvariantCulture)),
+            ("fault", warning is null ? null : kind), ("warning", warning), ("waiting", problem.Data.GetValueOrDefault("waiting")),
+            ("seconds", kind == ProblemCode.ClusterSilent ? silenceSeconds.ToString(CultureInfo.InvariantCulture) : null),
+        ];
+
+        // A program's output may hold NUL, which PostgreSQL refuses.
+        return new(kind, problem.Subject, default,
+            data.Where(d => d.Value is not null).ToDictionary(d => d.Name, d => d.Value!.Replace('\0', ' '), StringComparer.Ordinal));
+    }
 }

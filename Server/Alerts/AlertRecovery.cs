@@ -33,16 +33,32 @@ public static class AlertRecovery
             ProblemCode.NoCoordinator => view.HasQuorum && view.Deciding.Any(r => r.Membership.Coordinator is not null),
             ProblemCode.NodeLost => isGone || view.Members.Contains(subject),
             ProblemCode.PathDown => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, view),
-            _ => isGone || view.IsReporting(subject), // a node's warning
+            ProblemCode.NoQuorum or ProblemCode.PreviousQuorumRule => view.HasQuorum,
+            ProblemCode.ServerDown => ServerAnswers(subject, view),
+            ProblemCode.ServiceDead => view.Services.All(s => s.Declared.Name != subject || s.Director is not null),
+            ProblemCode.AddressNowhere or ProblemCode.GroupIncomplete or ProblemCode.CloneIncomplete or ProblemCode.GroupPinned =>
+                group is not { IsWanted: true, Owners: [] },
+            ProblemCode.GroupFailed or ProblemCode.ConditionFailed or ProblemCode.PingLost =>
+                NodesOf(alert, view).All(node => view.Deciding.Any(r => r.Node == node)),
+            _ => (isGone || view.IsReporting(subject)) && NodesOf(alert, view).All(view.IsReporting),
         };
     }
+
+    /// <summary>Those that were concerned, and still belong to the cluster.</summary>
+    private static IEnumerable<string> NodesOf(ClusterAlert alert, ClusterView view) =>
+        alert.Data.GetValueOrDefault("nodes", "").Split(", ").Where(node => view.Status.Nodes.Any(n => n.Enrolled && n.Name == node));
+
+    /// <summary>A check has passed, or no service checks it any more.</summary>
+    private static bool ServerAnswers(string server, ClusterView view) =>
+        view.Deciding.SelectMany(r => r.Checks).Where(c => c.RealServer == server).ToList() is [_, ..] checks
+            ? checks.Exists(c => c.State == CheckState.Up)
+            : view.Services.All(s => s.Director is not null);
 
     private static bool HasStandbyOrWantsNone(GroupView group) => group.EligibleNodes > 1
         || (group.Plan?.Candidates is [_, ..] candidates && !candidates.Any(c => c.IsUnfit() || c.Reason is "not-member" or "retry"));
 
     /// <summary>Every node that complained hears a peer on it again.</summary>
     private static bool PathWorks(ClusterAlert alert, ClusterView view) => view.Status.Nodes.Count == 1
-        || alert.Data.GetValueOrDefault("nodes", "").Split(", ").Where(node => view.Status.Nodes.Any(n => n.Enrolled && n.Name == node))
-            .All(node => (view.ReportOf(node)?.Peers ?? []).SelectMany(p => p.Paths)
-                .Any(p => p.Path == alert.Subject && p.State == PathState.Up));
+        || NodesOf(alert, view).All(node => (view.ReportOf(node)?.Peers ?? []).SelectMany(p => p.Paths)
+            .Any(p => p.Path == alert.Subject && p.State == PathState.Up));
 }

@@ -1,5 +1,8 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -7,7 +10,7 @@ namespace ClusterPortal.Server.Alerts;
 /// Queues the events that are due as alerts, and delivers what is queued. Every replica does; the database hands out the work.
 /// </summary>
 public sealed partial class AlertSender(
-    DeliveryStore store, LiveClusters live, AlertLines lines, MailSender mail, WebhookSender webhooks, Database database,
+    DeliveryStore store, LiveClusters live, IAlertWording words, MailSender mail, WebhookSender webhooks, Database database,
     TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
     private const int MostAtOnce = 100;
@@ -51,9 +54,9 @@ public sealed partial class AlertSender(
         {
             foreach (var id in await store.DueAsync(CancellationToken.None))
             {
-                var head = live.Find(id)?.Head;
-                var recipients = Recipient.Of(head?.Topology).Select(r => (r.Key, r.Shown)).ToList();
-                await store.QueueEventsAsync(id, head?.Name ?? "", recipients, lines.Of, CancellationToken.None);
+                var cluster = live.Find(id);
+                await store.QueueEventsAsync(id, cluster?.Head.Name ?? "", Recipient.KeysOf(cluster?.Head.Topology),
+                    (events, earlier) => Describe(cluster!, events, earlier), CancellationToken.None);
             }
 
             return await store.ClaimAsync(most, CancellationToken.None);
@@ -64,6 +67,18 @@ public sealed partial class AlertSender(
                 NotQueued(log, e);
             return []; // all of it is still there at the next tick
         }
+    }
+
+    private List<Notice> Describe(LiveCluster cluster, IReadOnlyList<ClusterEvent> events, IReadOnlyList<ClusterEvent> earlier)
+    {
+        var status = cluster.Snapshots.Now;
+        var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
+        var isStart = events.ToLookup(e => e.Kind == EventKind.GroupStarted);
+        return silencing.CoversCluster ? [] :
+        [
+            .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),
+            .. new EventNotices(words).Of(isStart[false], earlier),
+        ];
     }
 
     private async Task DeliverAsync(DeliveryRow delivery, CancellationToken cancellationToken)
@@ -95,7 +110,7 @@ public sealed partial class AlertSender(
             return ("the recipient is no longer in the topology", delivery.Attempts == 1 ? TimeSpan.FromSeconds(2) : null);
         try
         {
-            var alert = new Alert(head!.Name, delivery.At, delivery.Lines);
+            var alert = new Alert(head!.Name, delivery.At, delivery.Lines) { Notices = delivery.ReadNotices() };
             await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken)
                 : webhooks.SendAsync(to.Address, alert, cancellationToken));
             return (null, null);
@@ -103,8 +118,7 @@ public sealed partial class AlertSender(
         catch (AlertException e)
         {
             var givesUp = e.Refused ? delivery.Attempts >= AttemptsWhenRefused : time.GetUtcNow() - delivery.At > LongestTrying;
-            var reason = string.Concat(e.Message.Take(300).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c));
-            return (reason, givesUp ? null : TimeSpan.FromSeconds(Math.Min(Math.Pow(2, delivery.Attempts), LongestPauseSeconds)));
+            return (e.Reason, givesUp ? null : TimeSpan.FromSeconds(Math.Min(Math.Pow(2, delivery.Attempts), LongestPauseSeconds)));
         }
     }
 

@@ -4,16 +4,44 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>Sends a test message the way that real alerts take.</summary>
-public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, AlertStore alerts, AuditLog audit)
+/// <summary>Sends test messages, also during a silence.</summary>
+public sealed class AlertTest(LiveClusters live, DeliveryStore deliveries, AlertStore alerts, MailSender mail, WebhookSender webhooks,
+    IAlertWording words, AuditLog audit, TimeProvider time)
 {
+    /// <summary>To every saved recipient, through the queue that real alerts take.</summary>
     public async Task<Answer<ClusterAlerts>> SendAsync(string by, string cluster, CancellationToken cancellationToken)
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<ClusterAlerts>(cluster);
-        var recipients = Recipient.Of(head.Topology).Select(r => (r.Key, r.Shown)).ToList();
-        await deliveries.QueueNowAsync(head.Id, recipients, $"Test alert from ClusterPortal, sent by {by}.", cancellationToken);
+        await deliveries.QueueNowAsync(head.Id, Recipient.KeysOf(head.Topology), Test(by, cluster), cancellationToken);
         await audit.WriteAsync(by, AuditAction.TestAlert, cluster, $"", "ok", cancellationToken);
         return Answers.Ok(await alerts.ReadAsync(head.Id, cancellationToken));
     }
+
+    /// <summary>One attempt to a recipient that need not be saved. Only admins may choose where the portal connects to.</summary>
+    public async Task<Answer<RecipientTest>> SendToAsync(string by, string cluster, string? address, CancellationToken cancellationToken)
+    {
+        if (live.Find(cluster)?.Head is not { } head)
+            return Answers.NoCluster<RecipientTest>(cluster);
+        var parsed = Recipient.Parse(address, head.Topology);
+        if (parsed.Value is not { } to)
+            return new(null, parsed.Error);
+        await audit.WriteAsync(by, AuditAction.TestAlert, cluster, $"{to.Shown}", "ok", cancellationToken);
+        var notice = Test(by, cluster);
+        var alert = new Alert(cluster, notice.StartedAt, [notice.Headline()]) { Notices = [notice] };
+        try
+        {
+            await (to.IsMail ? mail.SendAsync(to.Address, alert, cancellationToken)
+                : webhooks.SendAsync(to.Address, alert, cancellationToken));
+            return Answers.Ok(new RecipientTest(to.Shown, Delivered: true, Error: null));
+        }
+        catch (AlertException e)
+        {
+            return Answers.Ok(new RecipientTest(to.Shown, Delivered: false, e.Reason));
+        }
+    }
+
+    private Notice Test(string by, string cluster) => new($"{cluster}/test/{Guid.NewGuid():N}", Notice.Event, "test", Notice.Info, "",
+        $"Test alert from ClusterPortal, sent by {by}.", time.GetUtcNow())
+    { Link = words.Link(cluster) };
 }

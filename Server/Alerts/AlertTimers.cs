@@ -16,14 +16,19 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
 
     private StateMark _seen;
 
-    /// <summary>Called once a second. Repeats a change until the snapshot shows that it is stored.</summary>
+    public int SecondsToResolve => Math.Min(holdSeconds, MostSecondsToResolve);
+
+    /// <summary>
+    /// Called once a second. Repeats a change until the snapshot shows that it is stored. An alert whose silence has ended opens again.
+    /// </summary>
     public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now)
     {
         var faults = AlertConditions.Of(status, now, silenceSeconds);
         var open = status.Alerts.Open;
+        var stored = open.ToLookup(Key);
         List<(ClusterAlert Alert, bool Open)> changes =
         [
-            .. faults.ExceptBy(open.Select(Key), Key).Select(a => (a, true)),
+            .. faults.Where(a => !stored[Key(a)].Any(known => a.Silenced || !known.Silenced)).DistinctBy(Key).Select(a => (a, true)),
             .. open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now)).Select(a => (a, false)),
         ];
         _looks = changes.ToDictionary(c => Key(c.Alert), c => _looks.GetValueOrDefault(Key(c.Alert)) + 1);
@@ -41,6 +46,6 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
 
     private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);
 
-    private int SecondsFor(ClusterAlert alert, bool open) =>
-        !open ? Math.Min(holdSeconds, MostSecondsToResolve) : alert.Kind == ProblemCode.ClusterSilent ? silenceSeconds : holdSeconds;
+    private int SecondsFor(ClusterAlert alert, bool open) => !open ? SecondsToResolve
+        : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
 }

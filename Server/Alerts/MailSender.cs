@@ -48,7 +48,8 @@ public sealed class MailSender(IConfiguration configuration)
 
     private MimeMessage Message(string to, Alert alert)
     {
-        var message = new MimeMessage { Subject = $"{alert.Cluster}: {alert.Lines[0]}", Body = new TextPart("plain") { Text = string.Join('\n', alert.Lines) } };
+        var body = new TextPart("plain") { Text = alert.Text() };
+        var message = new MimeMessage { Subject = $"{alert.Cluster}: {alert.Lines[0]}", Body = body };
         message.From.Add(MailboxAddress.Parse(configuration["Mail:From"] ?? $"clusterportal@{Environment.MachineName}"));
         message.To.Add(MailboxAddress.Parse(to));
         return message;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Alerts;
@@ -7,6 +8,8 @@ namespace ClusterPortal.Server.Alerts;
 /// <summary>A mail address or a webhook of a topology.</summary>
 public sealed record Recipient(string Address, bool IsMail)
 {
+    private const int LongestAddress = 2_000;
+
     public string Key => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Address)));
 
     public string Shown => IsMail ? Address : Secrets.HideWebhook(Address);
@@ -16,6 +19,31 @@ public sealed record Recipient(string Address, bool IsMail)
         .. topology.Alerts.Mail.Select(m => new Recipient(m, IsMail: true))
             .Union(topology.Alerts.Webhooks.Select(w => new Recipient(w, IsMail: false))),
     ];
+
+    /// <summary>As the queue names them.</summary>
+    public static IReadOnlyList<(string Key, string Shown)> KeysOf(ClusterTopology? topology) =>
+        [.. Of(topology).Select(r => (r.Key, r.Shown))];
+
+    /// <summary>What a user has typed, checked by the rules of the topology that it is meant for.</summary>
+    public static Answer<Recipient> Parse(string? text, ClusterTopology topology)
+    {
+        var address = text?.Trim() ?? "";
+        var recipient = new Recipient(address, IsMail: !address.Contains('/', StringComparison.Ordinal));
+        var problems = TopologyRules.Check(topology with { Alerts = recipient.AddTo(new()) });
+        if (address.Length > LongestAddress || address.Contains("/" + TopologyDiff.Blot, StringComparison.Ordinal)
+            || problems.Any(p => p.Pointer.StartsWith("/alerts/", StringComparison.Ordinal)))
+        {
+            return Answers.Not<Recipient>(Codes.Invalid,
+                $"A recipient is a mail address or a complete http or https URL, of at most {LongestAddress} characters.");
+        }
+
+        return !recipient.IsMail && new Webhook(address).Mistake is { } mistake
+            ? Answers.Not<Recipient>(Codes.Invalid, Sentence.Verbatim(mistake))
+            : Answers.Ok(recipient);
+    }
+
+    public Shared.Topology.Alerts AddTo(Shared.Topology.Alerts alerts) =>
+        IsMail ? alerts with { Mail = [.. alerts.Mail, Address] } : alerts with { Webhooks = [.. alerts.Webhooks, Address] };
 
     public override string ToString() => Shown;
 }

@@ -18,25 +18,28 @@ public sealed class Webhook
     private const string DingTalk = "dingtalk";
     private const string WeCom = "wecom";
     private const string Feishu = "feishu";
+    private const string Alertmanager = "alertmanager";
 
     private readonly Uri _url;
     private readonly string _format;
     private readonly string? _secret;
 
-    /// <exception cref="AlertException">The fragment names an unknown format, or a secret that the format does not use.</exception>
     public Webhook(string url)
     {
         _url = new Uri(url);
         var options = HttpUtility.ParseQueryString(_url.Fragment.TrimStart('#').Replace("+", "%2B", StringComparison.Ordinal));
         (_format, _secret) = (options["format"] ?? FormatOf(_url), options["secret"]);
-        if (_format is not (Json or Slack or DingTalk or WeCom or Feishu))
-            throw new AlertException("#format must be json, slack, dingtalk, wecom or feishu") { Refused = true };
-        if (_secret is not null && _format is not (DingTalk or Feishu))
-            throw new AlertException("#secret is only for dingtalk and feishu") { Refused = true };
     }
 
-    /// <value>Identifies a chat robot, and holds its token; null for the plain format, which has no rate limit.</value>
-    public string? Robot => _format == Json ? null : _url.GetLeftPart(UriPartial.Query);
+    /// <value>The fragment names an unknown format, or a secret that the format does not use; null if it is right.</value>
+    public string? Mistake => _format is not (Json or Alertmanager or Slack or DingTalk or WeCom or Feishu)
+        ? "#format must be json, alertmanager, slack, dingtalk, wecom or feishu"
+        : _secret is not null && _format is not (DingTalk or Feishu) ? "#secret is only for dingtalk and feishu" : null;
+
+    public bool NeedsRepeats => _format == Alertmanager;
+
+    /// <value>Identifies a chat robot, and holds its token; null for the formats that have no rate limit.</value>
+    public string? Robot => _format is Json or Alertmanager ? null : _url.GetLeftPart(UriPartial.Query);
 
     /// <summary>DingTalk's signature: HMAC-SHA-256 of the milliseconds and the secret, keyed with the secret.</summary>
     public Uri Url(DateTimeOffset now)
@@ -52,23 +55,25 @@ public sealed class Webhook
         return url.Uri;
     }
 
-    public JsonObject Body(Alert alert, DateTimeOffset now)
+    public JsonNode Body(Alert alert, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(alert);
-        var lines = string.Join('\n', alert.Lines);
+        var lines = alert.Text();
         var text = $"ClusterPortal: {alert.Cluster}\n{lines}"; // a fixed word for robots that require a keyword
         return _format switch
         {
-            Slack => new() { ["text"] = ForSlack(text) },
+            Alertmanager => AlertmanagerBody.Of(alert),
+            Slack => new JsonObject { ["text"] = ForSlack(text) },
             DingTalk => TextMessage(Shortened(WithoutMentions(text), 16_000)),
             WeCom => TextMessage(Shortened(WithoutMentions(text), 2_048)),
             Feishu => FeishuMessage(Shortened(WithoutMentions(text), 6_000), now), // the body may have 20 kB, and JSON escapes triple it
-            _ => new()
+            _ => new JsonObject
             {
                 ["cluster"] = alert.Cluster,
                 ["at"] = alert.At,
                 ["lines"] = new JsonArray([.. alert.Lines.Select(l => JsonValue.Create(l))]),
                 ["text"] = $"{alert.Cluster}\n{lines}",
+                ["alerts"] = JsonSerializer.SerializeToNode(alert.Notices, JsonSerializerOptions.Web),
             },
         };
     }
@@ -100,6 +105,7 @@ public sealed class Webhook
         "/cgi-bin/webhook/send" => WeCom,
         var path when path.StartsWith("/open-apis/bot/v2/hook/", StringComparison.Ordinal) => Feishu,
         var path when path.StartsWith("/services/T", StringComparison.Ordinal) && path.Split('/').Length == 5 => Slack,
+        var path when path.EndsWith("/api/v2/alerts", StringComparison.Ordinal) => Alertmanager,
         _ => Json,
     };
 

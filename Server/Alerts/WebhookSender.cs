@@ -23,6 +23,8 @@ public sealed class WebhookSender(TimeProvider time) : IDisposable
         try
         {
             var (webhook, now) = (new Webhook(url), time.GetUtcNow());
+            if (webhook.Mistake is { } mistake)
+                throw new AlertException(mistake) { Refused = true };
             if (webhook.Robot is { } robot && !_pace.TryTake(robot, now))
                 throw new AlertException($"held back: a chat robot gets at most {RobotPace.MostInAMinute} messages a minute");
             using var request = new HttpRequestMessage(HttpMethod.Post, webhook.Url(now));

@@ -5,16 +5,50 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace ClusterPortal.Server.Api;
 
-/// <summary>Open alerts, their delivery, and the test message.</summary>
+/// <param name="Recipient">A mail address, or a webhook's full URL.</param>
+public sealed record RecipientRequest(string Recipient);
+
+/// <param name="Minutes">From 1 to 10080.</param>
+/// <param name="Node">Without it, the whole cluster.</param>
+public sealed record SilenceRequest(int Minutes, string? Node = null, string? Reason = null);
+
+/// <param name="Node">Without it, the silence of the whole cluster.</param>
+public sealed record EndSilenceRequest(string? Node = null);
+
+/// <summary>Open alerts, their delivery, test messages and silences.</summary>
 public static class AlertsApi
 {
     public static void Map(RouteGroupBuilder api)
     {
         var alerts = api.MapGroup("/clusters/{cluster}/alerts").WithTags("Events");
-        alerts.MapGet("/", Get).WithSummary("List open alerts and the latest deliveries").RequireAuthorization(Roles.Viewer);
+        alerts.MapGet("/", Get).WithSummary("List open alerts, silences and the latest deliveries").RequireAuthorization(Roles.Viewer);
         alerts.MapPost("/test", Test).WithSummary("Send a test alert to every recipient").RequireAuthorization(Roles.Operator)
             .WithDescription("The messages are queued. Read the alerts again to see whether they were delivered.");
+        alerts.MapPost("/test-recipient", TestRecipient).WithSummary("Test a recipient without saving it").RequireAuthorization(Roles.Admin)
+            .WithDescription("Sends one message to a mail address or a webhook, and waits up to 30 s. The answer says whether it arrived.")
+            .WithMetadata(new BodyExample("""{ "recipient": "ops@example.net" }"""));
+        alerts.MapPost("/silence", Silence).WithSummary("Silence new alerts for a time").RequireAuthorization(Roles.Operator)
+            .WithDescription("Replaces the silence of the node, or without one of the cluster. Problems that outlast it are then sent.")
+            .WithMetadata(new BodyExample("""{ "minutes": 60, "node": "lb1", "reason": "kernel update" }"""));
+        alerts.MapPost("/end-silence", EndSilence).WithSummary("End a silence early").RequireAuthorization(Roles.Operator)
+            .WithDescription("Ends the silence of the node, or without one of the cluster, if there is any.")
+            .WithMetadata(new BodyExample("""{ "node": "lb1" }"""));
     }
+
+    private static async Task<Results<Ok<RecipientTest>, ProblemHttpResult>> TestRecipient(
+        string cluster, RecipientRequest request, HttpContext http, AlertTest test) =>
+        Reply(await test.SendToAsync(http.Actor().Name, cluster, request.Recipient, http.RequestAborted));
+
+    private static async Task<Results<Ok<ClusterAlerts>, ProblemHttpResult>> Silence(
+        string cluster, SilenceRequest request, HttpContext http, SilenceService silences) => Reply(
+        await silences.StartAsync(http.Actor().Name, cluster, request.Node, request.Minutes, request.Reason ?? "", http.RequestAborted));
+
+    private static async Task<Results<Ok<ClusterAlerts>, ProblemHttpResult>> EndSilence(
+        string cluster, EndSilenceRequest request, HttpContext http, SilenceService silences) =>
+        Reply(await silences.EndAsync(http.Actor().Name, cluster, request.Node, http.RequestAborted));
+
+    private static Results<Ok<T>, ProblemHttpResult> Reply<T>(Answer<T> answer) =>
+        answer.Error is { } error ? Problems.Of(error) : TypedResults.Ok(answer.Value);
 
     private static Results<Ok<ClusterAlerts>, ProblemHttpResult> Get(string cluster, LiveClusters live) =>
         live.Find(cluster) is { } there ? TypedResults.Ok(there.Snapshots.Now.Alerts) : Problems.NoCluster(cluster);

@@ -5,8 +5,9 @@ using Npgsql;
 
 namespace ClusterPortal.Server.Data;
 
-/// <summary>Open alerts. Opening or resolving one stores its event in the same transaction, and that event is what is sent.</summary>
-public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore events, Replica replica, TimeProvider time)
+/// <summary>Open alerts. Opening or resolving one stores its event and queues its message in the same transaction.</summary>
+public sealed class AlertStore(
+    IDbContextFactory<PortalDb> databases, EventStore events, DeliveryStore queue, Replica replica, TimeProvider time)
 {
     private const int ShownDeliveries = 10;
 
@@ -23,40 +24,36 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
             .AnyAsync(cancellationToken);
     }
 
-    /// <param name="isAlert">See <see cref="EventBatch.IsAlert"/>.</param>
+    /// <summary>Opening a silenced alert again, not silenced, sends it. An end is sent if and only if the start was.</summary>
+    /// <param name="describe">Gets the alert as it is stored.</param>
     /// <returns>The event; none if the alert was open or resolved already.</returns>
-    public async Task<IReadOnlyList<ClusterEvent>> SetAsync(
-        ClusterHead cluster, ClusterAlert alert, bool open, Func<NodeEvent, bool> isAlert, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<ClusterEvent>> SetAsync(ClusterHead cluster, ClusterAlert alert, bool open,
+        IReadOnlyCollection<(string Key, string Shown)> recipients, Func<ClusterAlert, Notice> describe,
+        CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
-        ArgumentNullException.ThrowIfNull(alert);
-        var (now, data) = (Microseconds.Truncate(time.GetUtcNow()), StoredJson.Write(alert.Data));
+        var now = Microseconds.Truncate(time.GetUtcNow());
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
-        var changed = open
-            ? await db.Database.ExecuteSqlAsync(
+        await DeliveryStore.LockAsync(db, cluster.Id, cancellationToken);
+        var keyed = KeyedText.Of(alert.Data) is { } keys ? StoredJson.Write(keys) : null;
+        var change = open
+            ? db.Alerts.FromSql(
                 $"""
-                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data)
-                VALUES ({cluster.Id}, {alert.Kind}, {alert.Subject}, {now}, {data}) ON CONFLICT DO NOTHING
-                """,
-                cancellationToken)
-            : await db.Alerts.Where(a => a.ClusterId == cluster.Id && a.Kind == alert.Kind && a.Subject == alert.Subject)
-                .ExecuteDeleteAsync(cancellationToken);
-        if (changed == 0)
+                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data, keyed_data, silenced)
+                VALUES ({cluster.Id}, {alert.Kind}, {alert.Subject}, {now}, {StoredJson.Write(alert.Data)}, {keyed}, {alert.Silenced})
+                ON CONFLICT (cluster_id, kind, subject)
+                DO UPDATE SET silenced = false, data = excluded.data, keyed_data = excluded.keyed_data
+                WHERE alerts.silenced AND NOT excluded.silenced RETURNING *
+                """)
+            : db.Alerts.FromSql(
+                $"DELETE FROM alerts WHERE cluster_id = {cluster.Id} AND kind = {alert.Kind} AND subject = {alert.Subject} RETURNING *");
+        if (await change.AsNoTracking().ToListAsync(cancellationToken) is not [var row])
             return [];
-        var said = new NodeEvent
-        {
-            Sequence = 0,
-            Order = Microseconds.Since1970(now),
-            At = now,
-            Kind = open ? EventKind.AlertOpened : EventKind.AlertResolved,
-            Severity = open ? EventSeverity.Error : EventSeverity.Info,
-            Data = open
-                ? alert.Data
-                : alert.Data.Where(d => d.Key is "reason" or "subject" or "fault").ToDictionary(StringComparer.Ordinal),
-        };
-        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [said]) { IsAlert = isAlert };
-        var stored = await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken);
+        if (!row.Silenced)
+            await queue.QueueAsync(db, cluster.Id, recipients, describe(row.ToAlert()), cancellationToken);
+        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [EventOf(alert, open, now)]);
+        var stored = open && row.OpenedAt != now ? []
+            : await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
         return stored;
@@ -70,8 +67,10 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         var open = (await db.Alerts.FromSql($"SELECT * FROM alerts WHERE cluster_id = ANY({clusters})").AsNoTracking()
                 .OrderBy(a => a.OpenedAt).ToListAsync(cancellationToken))
-            .ToLookup(a => a.ClusterId,
-                a => new ClusterAlert(a.Kind, a.Subject, a.OpenedAt, StoredJson.Read<Dictionary<string, string>>(a.Data)));
+            .ToLookup(a => a.ClusterId, a => a.ToAlert());
+        var silences = (await db.Silences.FromSql($"SELECT * FROM alert_silences WHERE cluster_id = ANY({clusters})").AsNoTracking()
+                .OrderBy(s => s.Until).ToListAsync(cancellationToken))
+            .ToLookup(s => s.ClusterId, s => new AlertSilence(s.Node.Length > 0 ? s.Node : null, s.Until, s.Who, s.Reason));
         var deliveries = (await db.Deliveries.FromSql(
                 $"""
                 SELECT d.* FROM unnest({clusters}) AS c(id),
@@ -85,6 +84,17 @@ public sealed class AlertStore(IDbContextFactory<PortalDb> databases, EventStore
                 })
                 .ToListAsync(cancellationToken))
             .ToLookup(d => d.ClusterId, d => d.Shown);
-        return clusters.ToDictionary(id => id, id => new ClusterAlerts([.. open[id]], [.. deliveries[id]]));
+        return clusters.ToDictionary(
+            id => id, id => new ClusterAlerts([.. open[id]], [.. deliveries[id]]) { Silences = [.. silences[id]] });
     }
+
+    private static NodeEvent EventOf(ClusterAlert alert, bool open, DateTimeOffset now) => new()
+    {
+        Sequence = 0,
+        Order = Microseconds.Since1970(now),
+        At = now,
+        Kind = open ? EventKind.AlertOpened : EventKind.AlertResolved,
+        Severity = open ? EventSeverity.Error : EventSeverity.Info,
+        Data = alert.Data.Where(d => open || d.Key is "reason" or "subject" or "fault" or "message").ToDictionary(StringComparer.Ordinal),
+    };
 }

@@ -21,12 +21,20 @@ public sealed class DeliveryRow
 
     public List<string> Lines { get; set; } = [];
 
-    public required string State { get; init; }
+    /// <value>A JSON array with a <see cref="Notice"/> for each line; null if a portal before 0.3.0 queued the message.</value>
+    public string? Notices { get; set; }
+
+    /// <value>It only keeps alerts firing that were sent before.</value>
+    public bool Repeats { get; init; }
+
+    public required string State { get; set; }
 
     public int Attempts { get; init; }
 
     /// <value>By the database's clock. During an attempt: when another replica may take it over.</value>
     public DateTimeOffset NextAttempt { get; init; }
 
-    public string? Error { get; init; }
+    public string? Error { get; set; }
+
+    internal List<Notice> ReadNotices() => Notices is null ? [] : StoredJson.Read<List<Notice>>(Notices);
 }

@@ -7,6 +7,8 @@ namespace ClusterPortal.Server.Data;
 public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimeProvider time)
 {
     private const int MostLines = 50;
+    private const int MostWaitingApart = 10;
+    private const int MostWaiting = 50;
     private const int KeptPerCluster = 200;
 
     /// <summary>Longer than any attempt: after it, the replica that was sending is taken to be dead.</summary>
@@ -20,10 +22,10 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
             .ToListAsync(cancellationToken);
     }
 
-    /// <summary>Turns all waiting events of a cluster into one message for each recipient. Each event is taken once.</summary>
-    /// <param name="compose">Makes the lines from those events and from the ones stored just before them.</param>
+    /// <summary>Turns all waiting events of a cluster into messages for each recipient. Each event is taken once.</summary>
+    /// <param name="compose">Makes the notices from those events and from the ones stored just before them.</param>
     public async Task QueueEventsAsync(Guid clusterId, string cluster, IReadOnlyCollection<(string Key, string Shown)> recipients,
-        Func<IReadOnlyList<ClusterEvent>, IReadOnlyList<ClusterEvent>, IReadOnlyList<string>> compose, CancellationToken cancellationToken)
+        Func<IReadOnlyList<ClusterEvent>, IReadOnlyList<ClusterEvent>, IReadOnlyList<Notice>> compose, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(compose);
         ArgumentNullException.ThrowIfNull(recipients);
@@ -42,16 +44,17 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
             var earlier = await db.Events.AsNoTracking()
                 .Where(e => e.ClusterId == clusterId && e.Order >= since && e.Id < first && kinds.Contains(e.Kind))
                 .OrderByDescending(e => e.Order).Take(EventStore.MaxPage).ToListAsync(cancellationToken);
-            var lines = compose(taken.ConvertAll(e => EventStore.Shape(e, cluster)), earlier.ConvertAll(e => EventStore.Shape(e, cluster)));
-            await QueueAsync(db, clusterId, recipients, lines, cancellationToken);
+            var before = earlier.ConvertAll(e => EventStore.Shape(e, cluster));
+            foreach (var notice in compose(taken.ConvertAll(e => EventStore.Shape(e, cluster)), before))
+                await QueueAsync(db, clusterId, recipients, notice, cancellationToken);
         }
 
         await transaction.CommitAsync(cancellationToken);
     }
 
-    /// <summary>Queues a line, and makes whatever waits for these recipients due now.</summary>
+    /// <summary>Queues a notice, and makes whatever waits for these recipients due now.</summary>
     public async Task QueueNowAsync(
-        Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients, string line, CancellationToken cancellationToken)
+        Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients, Notice notice, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
@@ -59,7 +62,28 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         await db.Database.ExecuteSqlAsync(
             $"UPDATE alert_deliveries SET next_attempt = now() WHERE cluster_id = {clusterId} AND state = 'pending' AND next_attempt > now() + {Lease}",
             cancellationToken);
-        await QueueAsync(db, clusterId, recipients, [line], cancellationToken);
+        await QueueAsync(db, clusterId, recipients, notice, cancellationToken);
+        await transaction.CommitAsync(cancellationToken);
+    }
+
+    /// <summary>
+    /// Queues the firing alerts again, unless a repeat waits. Going through the queue, a repeat never overtakes an alert's end.
+    /// </summary>
+    public async Task QueueRepeatAsync(
+        Guid clusterId, (string Key, string Shown) recipient, Func<ClusterAlert, Notice> describe, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
+        await LockAsync(db, clusterId, cancellationToken);
+        var repeats = db.Deliveries.Where(d => d.ClusterId == clusterId && d.RecipientKey == recipient.Key && d.Repeats);
+        var firing = await db.Alerts.AsNoTracking().Where(a => a.ClusterId == clusterId && !a.Silenced).ToListAsync(cancellationToken);
+        if (firing.Count == 0 || await repeats.AnyAsync(d => d.State == DeliveryRow.Pending, cancellationToken))
+            return;
+        await repeats.ExecuteDeleteAsync(cancellationToken);
+        var row = Add(db, clusterId, recipient, repeats: true);
+        row.Lines = [FormattableString.Invariant($"Alerts that are still firing: {firing.Count}")];
+        row.Notices = StoredJson.Write(firing.ConvertAll(a => describe(a.ToAlert())));
+        await db.SaveChangesAsync(cancellationToken);
         await transaction.CommitAsync(cancellationToken);
     }
 
@@ -93,31 +117,26 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         await db.NotifyAsync(Notifications.Alerts, delivery.ClusterId, cancellationToken);
     }
 
-    private static Task<int> LockAsync(PortalDb db, Guid clusterId, CancellationToken cancellationToken) =>
+    internal static Task<int> LockAsync(PortalDb db, Guid clusterId, CancellationToken cancellationToken) =>
         db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({clusterId.ToString()}), 2)", cancellationToken);
 
-    /// <summary>A message that has not been tried yet takes the new lines, so a recipient that is down has at most two waiting.</summary>
-    private async Task QueueAsync(PortalDb db, Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients,
-        IReadOnlyList<string> lines, CancellationToken cancellationToken)
+    /// <summary>A notice is a message of its own, unless the recipient has a backlog. The caller holds the cluster's lock.</summary>
+    internal async Task QueueAsync(PortalDb db, Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients,
+        Notice notice, CancellationToken cancellationToken)
     {
-        if (lines.Count == 0)
-            return;
-        var waiting = await db.Deliveries
+        var untried = await db.Deliveries
             .FromSql($"SELECT * FROM alert_deliveries WHERE cluster_id = {clusterId} AND state = 'pending' AND attempts = 0 FOR UPDATE")
             .ToListAsync(cancellationToken);
-        foreach (var (key, shown) in recipients)
+        foreach (var recipient in recipients)
         {
-            var row = waiting.Find(d => d.RecipientKey == key) ?? db.Deliveries.Add(new DeliveryRow
-            {
-                ClusterId = clusterId,
-                RecipientKey = key,
-                Recipient = shown,
-                At = time.GetUtcNow(),
-                State = DeliveryRow.Pending,
-                NextAttempt = DateTimeOffset.UnixEpoch,
-            }).Entity;
-            List<string> all = [.. row.Lines, .. lines];
-            row.Lines = all.Count <= MostLines ? all : [.. all[..(MostLines / 2)], "… see the Events page for more", .. all[^((MostLines / 2) - 1)..]];
+            var waiting = untried.Where(d => d.RecipientKey == recipient.Key).OrderBy(d => d.Id).ToList();
+            var shared = waiting is { Count: >= MostWaitingApart } and [.., { Repeats: false, Lines.Count: < MostLines } last]
+                ? last : null;
+            if (shared is null && waiting.Count >= MostWaiting)
+                (waiting[0].State, waiting[0].Error) = (DeliveryRow.Failed, "dropped: too many messages were waiting");
+            var row = shared ?? Add(db, clusterId, recipient, repeats: false);
+            row.Lines = [.. row.Lines, notice.Headline()];
+            row.Notices = StoredJson.Write(row.ReadNotices().Append(notice));
         }
 
         await db.SaveChangesAsync(cancellationToken);
@@ -129,4 +148,15 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
             cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, clusterId, cancellationToken);
     }
+
+    private DeliveryRow Add(PortalDb db, Guid clusterId, (string Key, string Shown) recipient, bool repeats) => db.Deliveries.Add(new()
+    {
+        ClusterId = clusterId,
+        RecipientKey = recipient.Key,
+        Recipient = recipient.Shown,
+        At = time.GetUtcNow(),
+        State = DeliveryRow.Pending,
+        NextAttempt = DateTimeOffset.UnixEpoch,
+        Repeats = repeats,
+    }).Entity;
 }

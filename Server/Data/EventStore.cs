@@ -205,7 +205,7 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
     internal static ClusterEvent Shape(EventRow row, string cluster) =>
         new(row.Id, cluster, row.Node, row.Order, row.At, row.Kind, (EventSeverity)row.Severity, Particulars(row.Data, row.KeyedData));
 
-    private static IReadOnlyDictionary<string, string> Particulars(string json, string? keyed) => KeyedText.Link(
+    internal static IReadOnlyDictionary<string, string> Particulars(string json, string? keyed) => KeyedText.Link(
         new SortedDictionary<string, string>(JsonSerializer.Deserialize<Dictionary<string, string>>(json) ?? [], StringComparer.Ordinal),
         keyed is null ? null : StoredJson.Read<Dictionary<string, KeyedMessage>>(keyed));
 }

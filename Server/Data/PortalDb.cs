@@ -31,6 +31,8 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
 
     public DbSet<AlertRow> Alerts => Set<AlertRow>();
 
+    public DbSet<AlertSilenceRow> Silences => Set<AlertSilenceRow>();
+
     public DbSet<DeliveryRow> Deliveries => Set<DeliveryRow>();
 
     protected override void OnModelCreating(ModelBuilder builder)
@@ -103,6 +105,7 @@ public sealed class PortalDb(DbContextOptions<PortalDb> options) : IdentityUserC
     {
         builder.Entity<EventRow>().HasIndex(x => x.AlertDue).HasFilter("alert_due IS NOT NULL");
         builder.Entity<AlertRow>().ToTable("alerts").HasKey(x => new { x.ClusterId, x.Kind, x.Subject });
+        builder.Entity<AlertSilenceRow>().ToTable("alert_silences").HasKey(x => new { x.ClusterId, x.Node });
         builder.Entity<DeliveryRow>(d =>
         {
             d.ToTable("alert_deliveries").HasKey(x => x.Id);

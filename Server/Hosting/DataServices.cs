@@ -62,6 +62,7 @@ public static class DataServices
         services.AddHostedService(s => s.GetRequiredService<AuditHead>());
         services.AddSingleton<EventStore>();
         services.AddSingleton<AlertStore>();
+        services.AddSingleton<SilenceStore>();
         services.AddSingleton<DeliveryStore>();
         services.AddSingleton<ClusterRecords>();
         services.AddSingleton<RevisionStore>();

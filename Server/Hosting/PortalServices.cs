@@ -138,7 +138,8 @@ public static class PortalServices
     {
         services.AddSingleton<MailSender>();
         services.AddSingleton<WebhookSender>();
-        services.AddSingleton<AlertLines>();
+        services.AddSingleton<SilenceService>();
+        services.AddSingleton<RecipientEdits>();
         services.AddSingleton<AlertTest>();
         services.AddHostedService<AlertWatch>();
         services.AddHostedService<AlertSender>();

@@ -41,7 +41,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     private ImmutableHashSet<string> EnrolledNodes { get; init; } = ImmutableHashSet.Create<string>(StringComparer.Ordinal);
 
     /// <value>Oldest first, in the order in which things happened.</value>
-    private EventHistory History { get; init; } = EventHistory.Empty;
+    internal EventHistory History { get; private init; } = EventHistory.Empty;
 
     /// <value>What everybody may see of the topology.</value>
     private ClusterTopology Shown { get; init; } = Secrets.Hide(Head.Topology);

@@ -48,6 +48,9 @@ public sealed class LiveCluster : IDisposable
     /// <value>The newest revision, keys and trial; known before the snapshot that shows them.</value>
     public ClusterHead Head => _picture.Head;
 
+    /// <value>All that are held in memory, oldest first.</value>
+    internal IReadOnlyList<ClusterEvent> Events => _picture.History.Events;
+
     /// <value>Knows the secrets of every revision that this replica has seen.</value>
     public Redactor Redactor => _redactor;
 

@@ -19,7 +19,7 @@ public static class DashboardHost
         services.AddScoped(s => GuardedPortal.Over(s.GetRequiredService<Portal>(), s.GetRequiredService<AuthenticationStateProvider>()));
         services.AddCascadingValue(
             s => new SignInChoices(s.GetRequiredService<OidcSettings>() is { IsOn: true } oidc ? oidc.DisplayName : null));
-        services.AddSingleton<IEventWording, EventWording>();
+        services.AddSingleton<IAlertWording, AlertWording>();
     }
 
     public static void UseLanguages(IApplicationBuilder app) => app.UseRequestLocalization(o => o

@@ -26,7 +26,7 @@ public sealed partial class Portal(
     TrafficService traffic, ReadinessService readiness, SealingKey sealing,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
-    AlertTest alertTest, NavigationManager navigation) : IPortal
+    AlertTest alertTest, SilenceService silences, RecipientEdits recipients, NavigationManager navigation) : IPortal
 {
     private const int MaxRevisions = 1_000;
 
@@ -86,6 +86,23 @@ public sealed partial class Portal(
 
     public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => alertTest.SendAsync(actor.Name, cluster, cancellationToken));
+
+    public Task<Answer<RecipientTest>> TestRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => alertTest.SendToAsync(actor.Name, cluster, recipient, cancellationToken));
+
+    public Task<Answer<RevisionInfo>> AddRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => recipients.AddAsync(actor, cluster, recipient, cancellationToken));
+
+    public Task<Answer<RevisionInfo>> RemoveRecipient(
+        string cluster, int index, string etag, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, actor => recipients.RemoveAsync(actor, cluster, index, etag, cancellationToken));
+
+    public Task<Answer<ClusterAlerts>> Silence(
+        string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, actor => silences.StartAsync(actor.Name, cluster, node, minutes, reason, cancellationToken));
+
+    public Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, actor => silences.EndAsync(actor.Name, cluster, node, cancellationToken));
 
     public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, _ => Task.Run(() => ImportService.Preview(request), cancellationToken));

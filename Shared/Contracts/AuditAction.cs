@@ -26,6 +26,8 @@ public static class AuditAction
     public const string RecoverKeys = "recover-keys";
     public const string AdoptCluster = "adopt-cluster";
     public const string TestAlert = "test-alert";
+    public const string SilenceAlerts = "silence-alerts";
+    public const string EndSilence = "end-silence";
     public const string DeleteCluster = "delete-cluster";
     public const string Demonstration = "demonstration";
 }

@@ -1,10 +1,11 @@
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A fault that lasts, as the portal announced it.</summary>
-/// <param name="Kind">
-/// cluster-silent, revision-unknown, group-down, group-blocked, node-lost, no-standby, no-coordinator, path-down,
-/// or the code of a node's warning.
-/// </param>
-/// <param name="Subject">The group, node or path; empty for the whole cluster.</param>
+/// <param name="Kind">The problem's code. A partitioned or observing node counts as node-lost.</param>
+/// <param name="Subject">The problem's subject; empty for the whole cluster.</param>
 /// <param name="Data">The fields of its event <c>alert-opened</c>.</param>
-public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset OpenedAt, IReadOnlyDictionary<string, string> Data);
+public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset OpenedAt, IReadOnlyDictionary<string, string> Data)
+{
+    /// <value>It has not been sent, because of maintenance or a silence.</value>
+    public bool Silenced { get; init; }
+}

@@ -4,4 +4,7 @@ namespace ClusterPortal.Shared.Contracts;
 public sealed record ClusterAlerts(IReadOnlyList<ClusterAlert> Open, IReadOnlyList<AlertDelivery> Deliveries)
 {
     public static ClusterAlerts None { get; } = new([], []);
+
+    /// <value>The timed silences, the earliest end first.</value>
+    public IReadOnlyList<AlertSilence> Silences { get; set; } = [];
 }

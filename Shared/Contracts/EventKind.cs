@@ -262,9 +262,9 @@ public static class EventKind
     /// <summary>Said by the portal.</summary>
     public const string AgentDisconnected = "agent-disconnected";
 
-    /// <summary>Said by the portal (reason: the kind of alert, subject). Some kinds add more.</summary>
+    /// <summary>Said by the portal (reason: the kind of alert, subject, message). Some kinds add more.</summary>
     public const string AlertOpened = "alert-opened";
 
-    /// <summary>Said by the portal (reason: the kind of alert, subject).</summary>
+    /// <summary>Said by the portal (reason: the kind of alert, subject, message).</summary>
     public const string AlertResolved = "alert-resolved";
 }

@@ -33,6 +33,28 @@ public sealed class AlertPageTests : Circuit
     }
 
     [Fact]
+    public void The_settings_test_and_add_a_recipient_and_start_and_end_a_silence()
+    {
+        Portal.Status = Portal.Status with { Alerts = Troubled with { Silences = [new("lb1", Samples.Now, "ada", "new disk")] } };
+        var page = Render<Settings>(p => p.Add(s => s.Cluster, "web-pair"));
+        void Press(string text) => page.FindAll("button").Single(button => button.TextContent == text).Click();
+
+        page.Find("[name=recipient]").Input("ops@example.net");
+        Press("Test without saving");
+        Assert.Contains("failed: HTTP 404", page.Find("[aria-labelledby=alerts] [role=status]").TextContent);
+        Press("Add recipient");
+        page.Find("[name=silence-reason]").Change("upgrade");
+        Press("Silence alerts");
+        Press("End silence");
+        Assert.Equal(
+            [
+                "test web-pair ops@example.net", "add recipient web-pair ops@example.net", "silence web-pair  60 upgrade",
+                "end silence web-pair lb1",
+            ],
+            Portal.Calls);
+    }
+
+    [Fact]
     public void The_settings_show_why_a_delivery_failed_and_send_a_test()
     {
         var topology = Portal.Status.Topology with { Alerts = new() { Webhooks = ["https://chat.example.net/***"] } };

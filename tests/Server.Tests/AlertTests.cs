@@ -25,27 +25,14 @@ public sealed class AlertTests(PortalFixture portal)
         var topology = await ToldOfAsync(receiver);
         await using var lb2 = await TestAgent.ConnectAsync(portal, topology.Name, "lb2");
         await using var web1 = await TestAgent.ConnectAsync(portal, topology.Name, "web1");
-        await lb2.EventsAsync(TestAgent.Event(1, EventKind.NodeDead, 0, ("peer", "lb1"), ("sinceMs", "2000")), TestAgent.Event(2, EventKind.PathDown, 0, ("peer", "lb1")));
-        await web1.EventsAsync(TestAgent.Event(1, EventKind.NodeDead, 0, ("peer", "lb1"), ("sinceMs", "2001")));
+        var low = TestAgent.Event(1, EventKind.PoolLow, 0, ("service", "http"), ("up", "1"), ("minimum", "2"));
+        await lb2.EventsAsync(low, TestAgent.Event(2, EventKind.PathDown, 0, ("peer", "lb1")));
+        await web1.EventsAsync(low);
 
         var alert = await told.Task.WaitAsync(TimeSpan.FromSeconds(90));
         Assert.Equal(topology.Name, alert.GetProperty("cluster").GetString());
-        Assert.Contains("lb1", Assert.Single(alert.GetProperty("lines").EnumerateArray()).GetString(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_wait_for_an_operator_is_told_with_its_remedy_and_a_retry_is_not_told()
-    {
-        var told = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var receiver = await ReceiverAsync(alert => Task.FromResult(told.TrySetResult(alert)));
-        await using var lb2 = await TestAgent.ConnectAsync(portal, (await ToldOfAsync(receiver)).Name, "lb2");
-        await lb2.EventsAsync(
-            TestAgent.Event(1, EventKind.GroupFailed, 0, ("group", "mail"), ("resource", "exim"), ("reason", "it died"), ("retry", "4")),
-            TestAgent.Event(2, EventKind.GroupWaiting, 0, ("group", "vip"), ("reason", "fencing"),
-                ("remedies", "power-on lb1, confirm-fenced lb1")));
-
-        var line = Assert.Single((await told.Task.WaitAsync(TimeSpan.FromSeconds(90))).GetProperty("lines").EnumerateArray()).GetString();
-        Assert.EndsWith("unreachable and not fenced. Do one of these: power-on lb1, confirm-fenced lb1.", line, StringComparison.Ordinal);
+        Assert.Contains("http", Assert.Single(alert.GetProperty("lines").EnumerateArray()).GetString(), StringComparison.Ordinal);
+        Assert.Single((await portal.UntilAsync(topology.Name, s => s.Alerts.Deliveries.Count > 0)).Alerts.Deliveries);
     }
 
     [Fact]
@@ -60,7 +47,7 @@ public sealed class AlertTests(PortalFixture portal)
         foreach (var (node, clock, old) in nodes)
         {
             await using var agent = await TestAgent.ConnectAsync(portal, topology.Name, node);
-            NodeEvent[] events = [Failed(1, "stale", old), Failed(2, "fresh", clock)];
+            NodeEvent[] events = [Failed(1, "stale-" + node, old), Failed(2, "fresh-" + node, clock)];
             Assert.Equal(0, await agent.EventsAsync(events)); // they overtook the first report, which shows the clock
             await agent.ReportAsync(TestAgent.Report(node, 1) with { At = DateTimeOffset.UtcNow.AddMinutes(clock) });
             Assert.Equal(2, await agent.EventsAsync(events));
@@ -71,8 +58,8 @@ public sealed class AlertTests(PortalFixture portal)
         Assert.Equal(nodes.Length, receiver.Lines.Count(line => line.Contains("fresh", StringComparison.Ordinal)));
         Assert.DoesNotContain(receiver.Lines, line => line.Contains("stale", StringComparison.Ordinal));
 
-        static NodeEvent Failed(long sequence, string group, int minutes) =>
-            TestAgent.Event(sequence, EventKind.GroupFailed, 0, ("group", group), ("resource", "r"), ("reason", "it died")) with
+        static NodeEvent Failed(long sequence, string service, int minutes) =>
+            TestAgent.Event(sequence, EventKind.PoolLow, 0, ("service", service), ("up", "1"), ("minimum", "2")) with
             {
                 At = DateTimeOffset.UtcNow.AddMinutes(minutes),
             };

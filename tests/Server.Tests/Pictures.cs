@@ -25,6 +25,10 @@ public static class Pictures
     public static ClusterStatus WithNode(this ClusterStatus status, string node, Func<NodeStatus, NodeStatus> change) =>
         status with { Nodes = [.. status.Nodes.Select(n => n.Name == node ? change(n) : n)] };
 
+    /// <summary>The same with the sample topology's VIP.</summary>
+    public static NodeReport Serving(this NodeReport report) =>
+        report with { Addresses = [new() { Address = "192.0.2.100", Set = true, GateOpen = true }] };
+
     public static NodeReport Report(ClusterTopology topology, string node, string owner, long revision = 1, long sequence = 1)
     {
         var names = topology.Nodes.Select(n => n.Name).Order(StringComparer.Ordinal).ToList();

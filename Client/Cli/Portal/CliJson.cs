@@ -12,6 +12,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(ClusterOperation))]
 [JsonSerializable(typeof(ClusterEvent))]
+[JsonSerializable(typeof(ClusterAlerts))]
 [JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(TopologyChange))]
 [JsonSerializable(typeof(ImportRequest))]

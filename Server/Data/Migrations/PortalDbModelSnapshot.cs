@@ -197,10 +197,48 @@ namespace ClusterPortal.Server.Data.Migrations
                         .HasColumnType("timestamp with time zone")
                         .HasColumnName("opened_at");
 
+                    b.Property<string>("KeyedData")
+                        .HasColumnType("text")
+                        .HasColumnName("keyed_data");
+
+                    b.Property<bool>("Silenced")
+                        .HasColumnType("boolean")
+                        .HasColumnName("silenced");
+
                     b.HasKey("ClusterId", "Kind", "Subject")
                         .HasName("pk_alerts");
 
                     b.ToTable("alerts", (string)null);
+                });
+
+            modelBuilder.Entity("ClusterPortal.Server.Data.AlertSilenceRow", b =>
+                {
+                    b.Property<Guid>("ClusterId")
+                        .HasColumnType("uuid")
+                        .HasColumnName("cluster_id");
+
+                    b.Property<string>("Node")
+                        .HasColumnType("text")
+                        .HasColumnName("node");
+
+                    b.Property<string>("Reason")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .HasColumnName("reason");
+
+                    b.Property<DateTimeOffset>("Until")
+                        .HasColumnType("timestamp with time zone")
+                        .HasColumnName("until");
+
+                    b.Property<string>("Who")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .HasColumnName("who");
+
+                    b.HasKey("ClusterId", "Node")
+                        .HasName("pk_alert_silences");
+
+                    b.ToTable("alert_silences", (string)null);
                 });
 
             modelBuilder.Entity("ClusterPortal.Server.Data.ApiTokenRow", b =>
@@ -460,6 +498,14 @@ namespace ClusterPortal.Server.Data.Migrations
                         .IsRequired()
                         .HasColumnType("text")
                         .HasColumnName("state");
+
+                    b.Property<string>("Notices")
+                        .HasColumnType("text")
+                        .HasColumnName("notices");
+
+                    b.Property<bool>("Repeats")
+                        .HasColumnType("boolean")
+                        .HasColumnName("repeats");
 
                     b.HasKey("Id")
                         .HasName("pk_alert_deliveries");

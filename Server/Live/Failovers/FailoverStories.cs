@@ -41,7 +41,7 @@ public static class FailoverStories
     /// <summary>Stopped because it was declared so: nothing is to come.</summary>
     private static bool IsNoMove(Group group, Move move) => group.Disabled && move.To is null;
 
-    private static FailoverStory Tell(Scene scene, long now)
+    internal static FailoverStory Tell(Scene scene, long now)
     {
         var phases = Phases.Of(scene);
         return new()

@@ -194,6 +194,23 @@ public sealed class FakePortal : IPortal
     public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
         Give($"test alerts {cluster}", ClusterAlerts.None);
 
+    public Task<Answer<RecipientTest>> TestRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
+        Give($"test {cluster} {recipient}", new RecipientTest(recipient, false, "HTTP 404"));
+
+    public Task<Answer<RevisionInfo>> AddRecipient(string cluster, string recipient, CancellationToken cancellationToken = default) =>
+        Give<RevisionInfo>($"add recipient {cluster} {recipient}", null!);
+
+    public Task<Answer<RevisionInfo>> RemoveRecipient(
+        string cluster, int index, string etag, CancellationToken cancellationToken = default) =>
+        Give<RevisionInfo>($"remove recipient {cluster} {index}", null!);
+
+    public Task<Answer<ClusterAlerts>> Silence(
+        string cluster, string? node, int minutes, string reason, CancellationToken cancellationToken = default) =>
+        Give($"silence {cluster} {node} {minutes} {reason}", ClusterAlerts.None);
+
+    public Task<Answer<ClusterAlerts>> EndSilence(string cluster, string? node, CancellationToken cancellationToken = default) =>
+        Give($"end silence {cluster} {node}", ClusterAlerts.None);
+
     public Task<Answer<bool>> DeleteUser(string name, string etag, CancellationToken cancellationToken = default) => Give($"delete user {name} {etag}", true);
 
     public Task<IReadOnlyList<TokenInfo>> Tokens(CancellationToken cancellationToken = default) =>

@@ -5,14 +5,14 @@ namespace ClusterPortal.Server.Tests.Alerting;
 
 public sealed class AlertConditionTests
 {
-    private static readonly ClusterStatus Healthy = Pictures.Healthy(Samples.Topology("web"), "lb1");
+    private static readonly ClusterStatus Healthy = Pictures.Healthy(Samples.Topology("web"), "lb1").With("lb1", r => r.Serving());
     private static readonly ClusterStatus Silent = Healthy with { Nodes = [.. Healthy.Nodes.Select(n => n with { Connected = false })] };
 
     [Fact]
-    public void A_healthy_cluster_has_no_fault_even_if_the_portal_cannot_hear_the_owner()
+    public void An_owner_that_only_the_portal_cannot_hear_is_no_outage()
     {
         Assert.Empty(Faults(Healthy));
-        Assert.Empty(Faults(Healthy.WithNode("lb1", n => n with { Connected = false })));
+        Assert.Equal(["agent-away lb1"], Faults(Healthy.WithNode("lb1", n => n with { Connected = false })));
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class AlertConditionTests
     {
         var alone = Silent.WithNode("lb2", n => n with { Connected = true })
             .With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
-        Assert.Equal(["node-lost lb1", "node-lost web1", "node-lost web2", "group-down vip"], Faults(alone));
+        Assert.Equal(["node-lost lb1", "node-lost web1", "node-lost web2", "no-quorum ", "group-down vip"], Faults(alone));
     }
 
     [Theory]
@@ -115,21 +115,57 @@ public sealed class AlertConditionTests
     public void What_another_node_said_in_the_previous_message_is_not_repeated_but_a_second_failure_is()
     {
         // The wall clock of web1 is 40 s slow.
-        static ClusterEvent Dead(string node, int second) => new(second, "web", node, second * 1_000_000L,
+        static ClusterEvent Low(string node, int second) => new(second, "web", node, second * 1_000_000L,
             Pictures.Now.AddSeconds(node == "web1" ? second - 40 : second),
-            EventKind.NodeDead, EventSeverity.Error, new Dictionary<string, string> { ["peer"] = "lb1" });
-        var lines = new AlertLines(new Kinds());
+            EventKind.PoolLow, EventSeverity.Error, new Dictionary<string, string> { ["service"] = "http" });
+        var lines = new EventNotices(new PlainWording());
 
-        Assert.Empty(lines.Of([Dead("web1", 4)], [Dead("lb2", 0)]));
-        Assert.Single(lines.Of([Dead("web1", 30), Dead("lb2", 31)], [Dead("lb2", 0)]));
+        Assert.Empty(lines.Of([Low("web1", 4)], [Low("lb2", 0)]));
+        Assert.Single(lines.Of([Low("web1", 30), Low("lb2", 31)], [Low("lb2", 0)]));
     }
 
     [Fact]
-    public void A_wait_for_quorum_does_not_hide_the_wait_for_an_operator_that_follows()
+    public void A_nodes_maintenance_silences_its_loss_but_not_the_outage_and_that_of_all_nodes_silences_everything()
     {
-        static ClusterEvent Waits(string node, string reason) => new(1, "web", node, 1, Pictures.Now,
-            EventKind.GroupWaiting, EventSeverity.Error, new Dictionary<string, string> { ["group"] = "vip", ["reason"] = reason });
-        Assert.Single(new AlertLines(new Kinds()).Of([Waits("lb2", "fencing")], [Waits("lb1", "quorum")]));
+        var alone = Silent.WithNode("lb2", n => n with { Connected = true })
+            .With("lb2", r => r with { Membership = new() { Partition = ["lb2"] } });
+        IReadOnlyList<ClusterAlert> With(Func<string, bool> maintained) => AlertConditions.Of(alone with
+        {
+            Topology = alone.Topology with { Nodes = [.. alone.Topology.Nodes.Select(n => n with { Maintenance = maintained(n.Name) })] },
+        }, Pictures.Now, 45);
+
+        Assert.Equal(["lb1"], With(node => node == "lb1").Where(a => a.Silenced).Select(a => a.Subject));
+        Assert.Equal(["no-quorum", "group-down"], With(node => node != "lb2").Where(a => !a.Silenced).Select(a => a.Kind));
+        Assert.Equal([true], With(_ => true).Select(a => a.Silenced).Distinct());
+        Assert.StartsWith("No reporting node has quorum", With(_ => false)[^1].Data["cause"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_real_server_has_recovered_when_a_check_passes_and_not_when_its_director_falls_silent()
+    {
+        const string Server = "192.0.2.21:80";
+        static ClusterStatus Checked(CheckState state) =>
+            Healthy.With("lb1", r => r with { Checks = [new() { Service = "http", RealServer = Server, State = state }] });
+
+        Assert.Contains("server-down " + Server, Faults(Checked(CheckState.Down)));
+        Assert.False(Resolves("server-down", Server, Checked(CheckState.Down).WithNode("lb1", n => n with { Connected = false })));
+        Assert.True(Resolves("server-down", Server, Checked(CheckState.Up)));
+    }
+
+    [Fact]
+    public void A_nodes_warning_is_sent_in_the_dashboards_words_and_not_as_its_code()
+    {
+        var alert = AlertConditions.Of(Healthy.With("lb2", r => r with { Warnings = [NodeWarning.DiskRefuses] }), Pictures.Now, 45)[0];
+        Assert.Equal(EventKind.AlertOpened, new ProblemNotices(new PlainWording()).Firing("web", alert).Summary);
+    }
+
+    [Fact]
+    public void An_outage_that_an_older_portal_opened_ends_with_its_downtime()
+    {
+        var alert = new ClusterAlert("group-down", "vip", Pictures.Now, new Dictionary<string, string> { ["reason"] = "group-down" });
+        var end = new ProblemNotices(new PlainWording()).Resolved("web", alert, Pictures.Now.AddSeconds(90));
+        Assert.Equal("[resolved] alert-opened (2026-12-18 10:01:30 UTC)\nDowntime: 90 s\n/web",
+            new Alert("web", Pictures.Now, [end.Headline()]) { Notices = [end] }.Text());
     }
 
     [Fact]
@@ -184,9 +220,4 @@ public sealed class AlertConditionTests
 
     private static List<string> Faults(ClusterStatus status) =>
         [.. AlertConditions.Of(status, Pictures.Now, 45).Select(f => $"{f.Kind} {f.Subject}")];
-
-    private sealed class Kinds : IEventWording
-    {
-        public string English(ClusterEvent happened) => happened.Kind;
-    }
 }

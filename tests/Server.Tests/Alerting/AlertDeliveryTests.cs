@@ -27,7 +27,12 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
         var second = await AnotherAsync();
         using var log = new LogLines();
         _portals.ForEach(log.Follow);
-        var topology = Samples.Topology("web") with { Alerts = new() { Webhooks = [receiver.Url + "/a-secret-token"] } };
+        var topology = Samples.Topology("web") with
+        {
+            Groups = [],
+            VirtualServices = [],
+            Alerts = new() { Webhooks = [receiver.Url + "/a-secret-token"] },
+        };
         await first.CreateAsync(topology);
         await (await TestAgent.ConnectAsync(first, "web", "lb1")).DisposeAsync();
 
@@ -47,11 +52,11 @@ public sealed class AlertDeliveryTests : IAsyncLifetime
             async () =>
                 await admin.GetFromJsonAsync<List<ClusterSummary>>("/api/v1/clusters") is [{ OpenAlerts.Count: 1 }], "it is still open");
         await using var agent = await PlayedAgent.StartAsync(third, topology, "lb1", owner: "lb1");
-        await receiver.ToldAsync("reporting again");
+        await receiver.ToldAsync("[resolved]");
 
         Assert.Collection(receiver.Lines,
-            line => Assert.Contains("no agent has reported", line, StringComparison.Ordinal),
-            line => Assert.Contains("Resolved", line, StringComparison.Ordinal));
+            line => Assert.Contains("[warning] No agent reports", line, StringComparison.Ordinal),
+            line => Assert.Contains("[resolved] No agent reports", line, StringComparison.Ordinal));
         await third.UntilAsync("web", s => s.Alerts is { Open: [], Deliveries: [{ State: "delivered" }, { State: "delivered" }] });
     }
 

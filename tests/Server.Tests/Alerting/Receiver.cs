@@ -39,6 +39,9 @@ public sealed class Receiver : IAsyncDisposable
     public IReadOnlyList<string> Lines =>
         [.. Requests.Where(r => r.Status == 200).SelectMany(r => r.Body["lines"]!.AsArray()).Select(l => (string)l!)];
 
+    public IReadOnlyList<JsonNode> Alerts =>
+        [.. Requests.Where(r => r.Status == 200).SelectMany(r => r.Body["alerts"]!.AsArray()).Select(alert => alert!)];
+
     public static async Task<Receiver> StartAsync()
     {
         var receiver = new Receiver();

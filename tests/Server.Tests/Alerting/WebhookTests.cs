@@ -21,7 +21,8 @@ public sealed class WebhookTests(PortalFixture portal)
     [InlineData(DingTalk, """{"errcode":0,"errmsg":"ok"}""", """{"msgtype":"text","text":{"content":"ClusterPortal: web\n‹a> & b"}}""")]
     [InlineData(WeCom, """{"errcode":0,"errmsg":"ok"}""", """{"msgtype":"text","text":{"content":"ClusterPortal: web\n‹a> & b"}}""")]
     [InlineData(Feishu, """{"code":0,"msg":"success"}""", """{"msg_type":"text","content":{"text":"ClusterPortal: web\n‹a> & b"}}""")]
-    [InlineData("/own", """{"code":200}""", """{"cluster":"web","at":"2026-12-18T10:00:00+00:00","lines":["<a> & b"],"text":"web\n<a> & b"}""")]
+    [InlineData("/own", """{"code":200}""",
+        """{"cluster":"web","at":"2026-12-18T10:00:00+00:00","lines":["<a> & b"],"text":"web\n<a> & b","alerts":[]}""")]
     public async Task Each_service_gets_its_format(string path, string answer, string body)
     {
         var sent = (await SendAsync(path, (200, answer), "<a> & b")).Body;
@@ -34,7 +35,7 @@ public sealed class WebhookTests(PortalFixture portal)
     [InlineData(Feishu, 200, """{"code":19024,"msg":"Key Words Not Found"}""", "HTTP 200, code 19024: Key Words Not Found")]
     [InlineData(Feishu, 200, "<html>a proxy's page</html>", "HTTP 200 without the result code of feishu")]
     [InlineData(Slack, 400, "invalid_payload", "HTTP 400: invalid_payload")]
-    [InlineData("/own#format=fax", 200, "", "#format must be json, slack, dingtalk, wecom or feishu")]
+    [InlineData("/own#format=fax", 200, "", "#format must be json, alertmanager, slack, dingtalk, wecom or feishu")]
     public async Task A_refusal_is_read_from_the_body(string path, int status, string answer, string reason)
     {
         var refusal = await Assert.ThrowsAsync<AlertException>(() => SendAsync(path, (status, answer), "a line"));

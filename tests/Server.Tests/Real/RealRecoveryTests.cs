@@ -68,7 +68,7 @@ public sealed class RealRecoveryTests(ITestOutputHelper output) : IDisposable
         Assert.All(cluster.Network.Hosts, host =>
             Assert.Equal(2, Assert.Single(StateDirectory.Open(cluster.StateOf(host)).ReadKeyRing()!.Keys).Id));
         var events = (await cluster.Api.GetFromJsonAsync<EventPage>("clusters/real/events?limit=1000"))!.Events;
-        Assert.DoesNotContain(events, e => e.At > since
+        Assert.DoesNotContain(events, e => e.At > since && e.Data.GetValueOrDefault("reason") != ProblemCode.NotBalanced
             && e.Kind is EventKind.RevisionRefused or EventKind.GroupStopped or EventKind.AlertOpened);
     }
 

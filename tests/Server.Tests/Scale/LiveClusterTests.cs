@@ -47,10 +47,11 @@ public sealed class LiveClusterTests : IDisposable
     public void A_problem_keeps_its_start_time_and_silence_becomes_one_without_any_news()
     {
         DateTimeOffset SinceOf(string code) => _cluster.Snapshots.Now.Problems!.Single(problem => problem.Code == code).Since;
+        Report(2, hasVip: false);
         _time.Advance(Second);
         var seen = SinceOf(ProblemCode.AddressNowhere);
         _time.Advance(Second);
-        Report(2);
+        Report(3, hasVip: false);
         Assert.Equal(seen, SinceOf(ProblemCode.AddressNowhere));
         Assert.True(_cluster.Snapshots.Now.At > seen);
 
@@ -176,9 +177,10 @@ public sealed class LiveClusterTests : IDisposable
         Assert.Equal(500, _live.HeldEvents);
     }
 
-    private bool Report(long sequence)
+    private bool Report(long sequence, bool hasVip = true)
     {
         var report = Pictures.Report(_cluster.Head.Topology, "lb1", "lb1", sequence: sequence);
+        report = hasVip ? report.Serving() : report;
         return _cluster.Reported(report with { RevisionHash = _cluster.Head.Revision.Hash }, _time.GetUtcNow());
     }
 

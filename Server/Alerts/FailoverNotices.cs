@@ -1,0 +1,43 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Alerts;
+
+/// <summary>Describes failovers. Groups that move together, for the same cause, are one notice.</summary>
+internal sealed class FailoverNotices(IAlertWording words)
+{
+    private const int MostNames = 5;
+
+    public IEnumerable<Notice> Of(IEnumerable<Arrival> arrivals, ClusterStatus status, Silencing silencing) => arrivals
+        .Where(a => IsNews(a, status) && !silencing.Covers(a.Story.From) && (a.IsFault || !silencing.Covers(a.Story.To)))
+        .GroupBy(a => (a.Story.From, a.Story.To, a.Story.Cause, a.Turn)).Select(together => Of([.. together], status.Cluster.Name));
+
+    /// <summary>A start in place is news only after an outage that was too short for an alert of its own.</summary>
+    private static bool IsNews(Arrival arrival, ClusterStatus status) => arrival.Story.Cause != OrderCause.FirstStart
+        && (arrival.Story.From != arrival.Story.To || (arrival.IsFault && !status.Alerts.Open.Any(alert =>
+            alert.Subject == arrival.Story.Group && alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked)));
+
+    private Notice Of(List<Arrival> together, string cluster)
+    {
+        var (first, story, groups) = (together[0], together[0].Story, together.ConvertAll(a => a.Story.Group));
+        var addresses = together.SelectMany(a => a.Story.Addresses).ToList();
+        var what = (groups.Count == 1 ? "Group " : "Groups ") + Some(groups) + (addresses.Count > 0 ? $" ({Some(addresses)})" : "");
+        var (kind, summary) = story.From == story.To
+            ? ("restart", $"{what} restarted on {story.To}.")
+            : ("failover", $"{what} moved from {story.From ?? "another node"} to {story.To}.");
+        var severity = first.IsFault || story.Cause == OrderCause.Condition ? Notice.Warning : Notice.Info;
+        var id = FormattableString.Invariant($"{cluster}/{kind}/{first.Started.Id}");
+        return new(id, Notice.Event, kind, severity, string.Join(", ", groups), summary, story.StartedAt)
+        {
+            Cause = words.Cause(story),
+            From = story.From,
+            To = story.To,
+            DowntimeMs = (long?)together.Max(a => a.DowntimeMs),
+            Link = FormattableString.Invariant($"{words.Link(cluster)}/failover/{story.Id}"),
+        };
+    }
+
+    private static string Some(List<string> names) => string.Join(", ", names.Take(MostNames))
+        + (names.Count > MostNames ? FormattableString.Invariant($" and {names.Count - MostNames} more") : "");
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+
+namespace ClusterPortal.Server.Data;
+
+/// <summary>
+/// The start or end of a problem, or an event such as a failover. Webhooks receive these properties, so they are a public interface:
+/// see docs/monitoring.md.
+/// </summary>
+/// <param name="Id">The same for a problem and its end, and for no other.</param>
+public sealed record Notice(string Id, string State, string Kind, string Severity, string Subject, string Summary, DateTimeOffset StartedAt)
+{
+    public const string Firing = "firing";
+    public const string Resolved = "resolved";
+    public const string Event = "event";
+
+    public const string Info = "info";
+    public const string Warning = "warning";
+    public const string Critical = "critical";
+
+    public DateTimeOffset? EndedAt { get; init; }
+
+    public string? Cause { get; init; }
+
+    public string? Remedy { get; init; }
+
+    public string? From { get; init; }
+
+    public string? To { get; init; }
+
+    public long? DowntimeMs { get; init; }
+
+    public required string Link { get; init; }
+
+    public string Headline() => string.Create(CultureInfo.InvariantCulture,
+        $"[{(State == Resolved ? State : Severity)}] {Summary} ({(EndedAt ?? StartedAt).UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC)")
+        .ReplaceLineEndings(" ");
+}
