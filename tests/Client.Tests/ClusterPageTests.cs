@@ -74,6 +74,13 @@ public sealed class ClusterPageTests : Circuit
     }
 
     [Fact]
+    public void A_harmless_action_that_is_refused_says_so_in_a_dialog()
+    {
+        Portal.Refusal = new PortalError("forbidden", "");
+        Assert.Contains("Your role", Press(Visit(), "[aria-labelledby=problems]", "Check now").Find("dialog [role=alert]").TextContent);
+    }
+
+    [Fact]
     public void A_viewer_has_no_buttons()
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });

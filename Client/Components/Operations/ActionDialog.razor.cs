@@ -13,7 +13,6 @@ public sealed partial class ActionDialog
     private OperationRequest? _request;
     private Advice? _advice;
     private PlanReview? _review;
-    private PortalError? _unplanned;
     private PortalError? _error;
     private bool _isPlanning;
     private int _asked;
@@ -35,7 +34,7 @@ public sealed partial class ActionDialog
     public async Task AskAsync(OperationRequest request)
     {
         var (asked, advice) = (++_asked, Adviser.Of(Page.Status!, request, Page.Now));
-        (_request, _advice, _review, _unplanned, _error) = (request, advice, null, null, null);
+        (_request, _advice, _review, _error) = (request, advice, null, null);
         _isPlanning = OperationRequest.HasPlan(request.Kind);
         if (advice.Grade != Grade.AtOnce)
             _dialog?.Show();
@@ -45,8 +44,9 @@ public sealed partial class ActionDialog
         var error = isHarmless ? (await Page.Portal.Start(Page.Cluster, request)).Error : null;
         if (asked != _asked)
             return; // another button was pressed meanwhile, and the dialog is about that
-        (_isPlanning, _review, _unplanned, _error) = (false, plan is null ? null : PlanReview.Of(plan), plan?.Error, error);
-        if (advice.Grade == Grade.AtOnce && !isHarmless)
+        (_isPlanning, _review, _error) = (false, plan is null ? null : PlanReview.Of(plan), plan?.Error ?? error);
+        // A refusal opens the dialog too, because the button may be far from the top of the page.
+        if (advice.Grade == Grade.AtOnce && (!isHarmless || error is not null))
             _dialog?.Show();
         StateHasChanged();
     }

@@ -29,7 +29,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("node-silent", Pair + "nodes/lvs-master"),
         new("services-many", "/clusters/shops/services", WalkAsync),
         new("menu", "/clusters/split/groups", GoByMenuAsync),
-        new("service", Pair + "services/http"),
+        new("service", Pair + "services/http", page => page.Locator("canvas").Nth(4).WaitForAsync()),
         new("service-large", "/clusters/large/services/http"),
         new("connectivity", "/clusters/split/connectivity"),
         new("drift", "/clusters/split/drift"),

@@ -58,6 +58,7 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
 
     /// <summary>Without a login, a command that parses exits with 5, and any other with 2.</summary>
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task The_command_of_every_other_dialog_parses()
     {
         _user.Variables.Remove("CLUSTERPORTAL_URL");
