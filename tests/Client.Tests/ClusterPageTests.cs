@@ -81,6 +81,16 @@ public sealed class ClusterPageTests : Circuit
     }
 
     [Fact]
+    public void A_node_that_was_lost_before_the_portal_started_can_be_confirmed_off()
+    {
+        var lost = Samples.FailedOver();
+        Portal.Status = lost with { Nodes = [lost.Nodes[0] with { Report = null, ReportedAt = null }, .. lost.Nodes.Skip(1)] };
+        var row = Visit().Find("#nodes tbody tr").TextContent;
+        Assert.Contains("unresponsive", row);
+        Assert.Contains("Confirm it is off", row);
+    }
+
+    [Fact]
     public void A_viewer_has_no_buttons()
     {
         (Portal.User, Portal.Status) = (new PortalUser("li", Roles.Viewer), Samples.Healthy() with { Demonstration = true });

@@ -13,7 +13,9 @@ public static class NodeStanding
             return OwnWord(report);
         if (view.IsSeenByPeers(node.Name))
             return ("warn", "agent-away");
-        if (view.Reports.Count > 0 && node.Report is not null)
+        // A portal that has restarted has no report of a node that is down.
+        if ((view.Reports.Count > 0 && node.Report is not null)
+            || view.Problems.Any(problem => problem.Code == ProblemCode.NodeLost && problem.Subject == node.Name))
             return ("bad", "silent");
         if (!node.Enrolled)
             return ("unknown", "not-enrolled");
