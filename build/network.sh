@@ -64,8 +64,13 @@ host_up() {
 # milliseconds, in which the other would be enough to say goodbye.
 cables() { # host, up or down
   local interface
-  [ "$2" = up ] || for interface in $(links_of "$1"); do printf 'link set dev %s state 0\n' "$interface"; done | switch bridge -batch -
+  [ "$2" = up ] || isolate "$1"
   for interface in $(links_of "$1"); do printf 'link set %s %s\n' "$interface" "$2"; done | switch ip -batch -
+}
+
+isolate() { # host
+  local interface
+  for interface in $(links_of "$1"); do printf 'link set dev %s state 0\n' "$interface"; done | switch bridge -batch -
 }
 
 # The switch's ends of a host's cables, the service's first: where the moment between two cuts lasts, no heartbeat is missed before a client is.
@@ -76,10 +81,11 @@ links_of() {
   done
 }
 
-# Power loss: the cables are dead, then every process, then the kernel's state is gone.
+# Power loss: no packet passes, then every process dies, then the kernel's state is gone. The links stay up until then, because the
+# agent would report a lost carrier over the portal's Unix socket, and the failover would be told as a resource failure.
 host_off() {
   local round pids interface
-  cables "$1" down
+  isolate "$1"
   for ((round = 0; round < 50; round++)); do
     pids=$(ip netns pids "$1")
     [ -n "$pids" ] || break

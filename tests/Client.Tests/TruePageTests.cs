@@ -74,6 +74,14 @@ public sealed class TruePageTests : Circuit
     }
 
     [Fact]
+    public void No_server_is_up_by_the_table_of_a_director_without_the_VIP()
+    {
+        var table = Samples.Healthy().Nodes[0].Report!.Table;
+        var status = Edits.WithoutQuorum().With("lvs-backup", r => r with { Table = table });
+        Assert.Equal("no-director", ServiceRows.Of(status, Samples.Now)[0].Servers[0].Why);
+    }
+
+    [Fact]
     public void A_failback_names_the_node_that_the_group_returned_to()
     {
         var failback = Samples.Story() with { Cause = "failback", From = "lvs-backup", To = "lvs-master" };

@@ -36,7 +36,7 @@ public sealed record ServiceRow(
 /// <param name="Remote">address:port.</param>
 /// <param name="Report">Its line in the table; null: not there.</param>
 /// <param name="Check">The newest result; null: none yet.</param>
-/// <param name="State">Word: up, failing, down, draining, drained, no-weight, out, fallback, unknown.</param>
+/// <param name="State">Word: up, failing, down, draining, drained, no-weight, out, idle, fallback, unknown.</param>
 /// <param name="Grade">good, warn, bad or unknown.</param>
 /// <param name="Why">Word: why it takes no new connections; null when it does.</param>
 public sealed record ServerRow(

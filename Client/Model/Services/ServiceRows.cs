@@ -47,6 +47,7 @@ public static class ServiceRows
             .ToLookup(node => node.Address, node => node.Name, StringComparer.Ordinal);
         var rows = status.Topology.VirtualServices
             .Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null), seesAll, nodes))
+            .Select(row => seesAll && HasNoDirector(view, row) ? row with { Servers = [.. row.Servers.Select(WithoutDirector)] } : row)
             .ToList();
         foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
             rows.AddRange(node.Report!.Table.Services.Where(s => s.Name is null).Select(s => Foreign(node, s)));
@@ -63,8 +64,6 @@ public static class ServiceRows
         var local = service.Fwmark?.ToString(CultureInfo.InvariantCulture) ?? Endpoint(service.Address ?? "", service.Port);
         var servers = service.RealServers
             .Select(s => Server(service, s, lines, checks, fresh) with { Name = s.Name ?? nodes[s.Address].FirstOrDefault() }).ToList();
-        if (director is null && seesAll)
-            servers = servers.ConvertAll(server => server with { State = "out", Grade = "warn", Why = "no-director" });
         if (report is not null)
         {
             var declared = servers.Select(s => s.Remote).ToHashSet(StringComparer.Ordinal);
@@ -86,6 +85,20 @@ public static class ServiceRows
             servers)
         { Forwarded = director?.Node.Report!.Table.Forwarded == true };
     }
+
+    /// <summary>A backup director keeps a table too, which no client reaches.</summary>
+    private static bool HasNoDirector(ClusterView view, ServiceRow row) => row.Director is null
+        || (view.ReportOf(row.Director) is { } report && !report.IsObserving()
+            && view.Groups.Any(group => group.Owners.Count == 0 && Carries(group.Declared, row.Declared!))
+            && !report.HeldAddresses().Contains(row.Declared!.Address, StringComparer.Ordinal));
+
+    private static bool Carries(Group group, VirtualService service) => service.Address is null
+        ? group.Name == service.Group
+        : group.Resources.OfType<IpResource>().Any(ip => ip.Address == service.Address);
+
+    private static ServerRow WithoutDirector(ServerRow server) => server.State is "down" or "foreign" or "fallback"
+        ? server
+        : server with { State = "idle", Grade = "warn", Why = "no-director" };
 
     /// <summary>By the portal's clock, whatever the node's shows.</summary>
     private static DateTimeOffset? ReadAt(NodeStatus node, ServiceReport? service) =>

@@ -137,7 +137,7 @@ public sealed class FaultTests(Demonstration demo, ITestOutputHelper log) : IAsy
             : new Reality(lost.Contains(Lab.Master) ? Lab.Backup : Lab.Master, string.Join(' ', servers));
         var (grade, banner) = lost.Count > 1 ? ("bad", "clients get no answer")
             : lost is [var only] ? (_faults.Exists(f => f.Verb == "cut") ? "bad" : "warn", only)
-            : _faults.Exists(f => f.LosesServer) ? ("warn", "http") : ("good", $"{Reality.Vip} is on {Lab.Master}");
+            : _faults.Exists(f => f.LosesServer) ? ("warn", ":80") : ("good", $"{Reality.Vip} is on {Lab.Master}");
         await ShowsAsync(expected,
             shown => shown.Grade == grade && shown.Banner.Contains(banner, StringComparison.Ordinal)
                 && shown.BadNodes == string.Join(' ', lost.Count > 1 ? [.. Reality.Nodes] : lost)
