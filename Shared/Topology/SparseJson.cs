@@ -11,7 +11,10 @@ public static class SparseJson
     public static string Write(ClusterTopology topology)
     {
         var root = JsonNode.Parse(CanonicalJson.Write(topology))!;
+        var timing = root["timing"]!.DeepClone();
         Prune(root, topology, []);
+        if (root["timing"] is JsonObject kept && TimingDefaults.Follow(topology.Timing, kept.ContainsKey) != topology.Timing)
+            root["timing"] = timing;
         return root.ToJsonString();
     }
 

@@ -10,7 +10,7 @@ internal sealed class HeartbeatWatch(StepContext step, ClusterConfig cluster, Pe
     /// <summary>Missed heartbeats that are logged one by one. Beyond that, a deadline in the past would keep the loop busy.</summary>
     private const int MissedMost = 64;
 
-    private readonly Instant[] _receivedBefore = new Instant[Roster.Capacity];
+    private readonly (Instant At, ulong Incarnation)[] _previous = new (Instant, ulong)[Roster.Capacity];
 
     /// <summary>When the next heartbeat counts as missed, or a path as down, unless a packet arrives first.</summary>
     public Instant NextDeadline()
@@ -39,11 +39,13 @@ internal sealed class HeartbeatWatch(StepContext step, ClusterConfig cluster, Pe
     {
         var peer = peers[other];
         var warntime = TimeSpan.FromMilliseconds(cluster.Topology.Timing.WarntimeMs);
-        if (_receivedBefore[other] != default && peer.Up && peer.ReceivedAt - _receivedBefore[other] is var interval
+        var previous = _previous[other];
+        // An agent that has restarted was not running in between, so it was not late.
+        if (previous.At != default && previous.Incarnation == peer.Incarnation && peer.Up && peer.ReceivedAt - previous.At is var interval
             && interval > warntime)
             step.Emit(EventKind.HeartbeatLate, EventSeverity.Warning, ("peer", cluster.Name(other)),
                 ("intervalMs", EventField.Ms(interval)));
-        _receivedBefore[other] = peer.ReceivedAt;
+        _previous[other] = (peer.ReceivedAt, peer.Incarnation);
         peer.Missed = 0;
     }
 

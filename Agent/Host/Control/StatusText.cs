@@ -39,7 +39,7 @@ internal static class StatusText
         foreach (var ping in report.Pings)
             Line(text, "ping", $"{ping.Group} {(ping.Reachable ? "answers" : "DOES NOT ANSWER")}");
         foreach (var finding in report.Preflight
-            .Where(f => f is { Check: PreflightCheck.Kernel or PreflightCheck.Watchdog, Grade: not "good" }))
+            .Where(f => f is { Check: PreflightCheck.Name or PreflightCheck.Kernel or PreflightCheck.Watchdog, Grade: not "good" }))
             Line(text, finding.Check, finding.Detail);
         foreach (var warning in report.Warnings)
             Line(text, "warning", warning);

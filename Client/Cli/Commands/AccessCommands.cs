@@ -25,12 +25,12 @@ internal static class AccessCommands
         var token = new Command("token", "Create an API token.") { name, UserCommands.Role, UserCommands.Clusters, days, SecretFile };
         return new Command("create", "Create a user, an API token, or the command or token that enrols a node.")
         {
-            Session.Run(token, session =>
-                CreateAsync(session, "tokens", "secret", new JsonObject
+            Session.Run(token, async session =>
+                await CreateAsync(session, "tokens", "secret", new JsonObject
                 {
                     ["name"] = session.Args.GetValue(name),
                     ["role"] = session.Args.GetValue(UserCommands.Role) ?? Roles.Viewer,
-                    ["clusters"] = UserCommands.ClustersOf(session),
+                    ["clusters"] = await UserCommands.ClustersOfAsync(session),
                     ["days"] = session.Args.GetValue(days),
                 })),
             UserCommands.Create(),

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Errors;
 using ClusterPortal.Client.Cli.Files;
+using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 
@@ -24,14 +25,20 @@ internal static class UserCommands
 
     public static string PathOf(string user) => "users/" + PortalRequest.Segment(user);
 
-    /// <summary>Null: none were given.</summary>
-    public static JsonArray? ClustersOf(Session session) => session.Args.GetValue(Clusters) switch
+    /// <summary>Null: none were given. A limit may name a future cluster, so an unknown name is only a warning.</summary>
+    public static async Task<JsonArray?> ClustersOfAsync(Session session)
     {
-        { } names => new([.. names.Split(',', StringSplitOptions.TrimEntries).Select(name => JsonValue.Create(name))]),
-        null when session.Args.GetValue(Session.ClusterOption) is not null =>
-            throw new CliException(ExitCode.Usage, "--cluster does not limit access. Use --clusters NAME, or --clusters '*' for all."),
-        null => null,
-    };
+        if (session.Args.GetValue(Clusters)?.Split(',', StringSplitOptions.TrimEntries) is not { } names)
+        {
+            return session.Args.GetValue(Session.ClusterOption) is null ? null : throw new CliException(
+                ExitCode.Usage, "--cluster does not limit access. Use --clusters NAME, or --clusters '*' for all.");
+        }
+
+        var known = (await session.Portal.GetAsync("clusters")).AsArray().Select(summary => $"{summary?["cluster"]?["name"]}");
+        foreach (var name in names.Except([.. known, Grant.AllClusters, ""], StringComparer.Ordinal))
+            Terminal.Note($"warning: There is no cluster \"{name}\". Check the spelling; the role applies once it exists.");
+        return new([.. names.Select(name => JsonValue.Create(name))]);
+    }
 
     public static Command Create()
     {
@@ -52,7 +59,7 @@ internal static class UserCommands
                 Json = new JsonObject
                 {
                     ["role"] = session.Args.GetValue(Role) ?? (string?)before?.Json["role"] ?? Roles.Viewer,
-                    ["clusters"] = ClustersOf(session),
+                    ["clusters"] = await ClustersOfAsync(session),
                     ["password"] = session.Args.GetValue(password) is { } file
                         ? Encoding.UTF8.GetString(LocalFiles.Read(file, MaxPasswordBytes)).TrimEnd('\r', '\n')
                         : null,

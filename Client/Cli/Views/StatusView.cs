@@ -53,6 +53,8 @@ internal sealed class StatusView
             Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
             Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _view.Reports)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
+            Section("Host names:", [.. _status.Nodes.SelectMany(node => (node.Report?.Preflight ?? [])
+                .Where(f => f is { Check: PreflightCheck.Name, Grade: not "good" }).Select(f => $"{node.Name}: {f.Detail}"))]),
             Section("Operations:", [.. _status.Operations.Where(o => o.EndedAt is null).Select(o => $"{o.Kind} {o.Subject} ({o.Id})")]),
         ];
         foreach (var line in sections.Where(section => section.Any()).SelectMany(section => section.Prepend("")))

@@ -2,8 +2,8 @@ namespace ClusterPortal.Shared.Topology.Rules;
 
 internal static class TimingRules
 {
+    public const int Most = 3_600_000;
     private const int Least = 10;
-    private const int Most = 3_600_000;
 
     public static void Check(ClusterTopology topology, Findings findings)
     {

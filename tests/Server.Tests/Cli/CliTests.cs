@@ -48,6 +48,21 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_misspelt_limit_and_a_changed_host_name_are_pointed_out()
+    {
+        await portal.CreateAsync(Samples.Topology(_name));
+        var made = await _user.RunAsync(0, ["create", "token", "t", "--clusters", $"{_name},wbe", "--secret-file", _user.PathOf("t")]);
+        Assert.Contains("no cluster \"wbe\"", made.Errors);
+        Assert.DoesNotContain(_name, made.Errors);
+
+        await using var agent = await TestAgent.ConnectAsync(portal, _name, "lb1");
+        var report = new NodeReport { Node = "lb1", Incarnation = "1", Sequence = 1, At = DateTimeOffset.UtcNow, AgentVersion = "test" };
+        await agent.ReportAsync(report with { Preflight = [new(PreflightCheck.Name, "warn", "The host name is other.")] });
+        await portal.UntilAsync(_name, s => s.Nodes[0].Report is not null);
+        Assert.Contains("lb1: The host name is other.", await _user.OkAsync("status"));
+    }
+
+    [Fact]
     public async Task Every_action_of_the_API_is_a_command()
     {
         var actions = portal.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
