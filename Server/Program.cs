@@ -12,7 +12,7 @@ if (PortalCommands.Has(args))
 
 // The pages' files and the settings lie beside the program, wherever it is started from.
 var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-var (connectionString, own) = await DataServices.FindAsync(builder.Configuration, CancellationToken.None);
+var (connectionString, own) = await DataServices.FindAsync(builder.Configuration, Console.Error.WriteLine, CancellationToken.None);
 await using var postgres = own;
 builder.WebHost.ConfigureKestrel(k =>
 {

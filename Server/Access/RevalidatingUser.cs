@@ -1,12 +1,12 @@
 using ClusterPortal.Server.Data;
-using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.AspNetCore.Components.Server;
+using Microsoft.JSInterop;
 
 namespace ClusterPortal.Server.Access;
 
 /// <summary>Checks the session of an open page every second. When it has ended, the page loses its rights and is reloaded.</summary>
-public sealed class RevalidatingUser(ILoggerFactory loggers, AccessCache access, NavigationManager navigation, TimeProvider time)
+public sealed class RevalidatingUser(ILoggerFactory loggers, AccessCache access, IJSRuntime script, TimeProvider time)
     : RevalidatingServerAuthenticationStateProvider(loggers)
 {
     /// <summary>A page that reconnects may bring another user's cookie, and still shows what the first user saw.</summary>
@@ -31,7 +31,20 @@ public sealed class RevalidatingUser(ILoggerFactory loggers, AccessCache access,
             return true; // unknown, so StreamGuard closes the connection
         }
 
-        navigation.NavigateTo(navigation.Uri, forceLoad: true);
+        _ = ReloadAsync(); // the rights end now, whether or not the browser answers
         return false;
+    }
+
+    /// <summary>NavigationManager would report a browser that has left, as after a sign-out, as an unhandled exception.</summary>
+    private async Task ReloadAsync()
+    {
+        try
+        {
+            await script.InvokeVoidAsync("location.reload");
+        }
+        catch (Exception e) when (e is OperationCanceledException or JSDisconnectedException)
+        {
+            // The page is gone already.
+        }
     }
 }

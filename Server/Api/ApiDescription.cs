@@ -45,6 +45,11 @@ public static class ApiDescription
             o.PreSerializeFilters.Add(static (document, request) => document.Servers =
                 [new OpenApiServer { Url = request.PathBase.Value is { Length: > 0 } prefix ? prefix : "/", Description = "This portal" }]);
         });
-        app.UseSwaggerUI(o => o.DocumentTitle = "ClusterPortal API");
+        app.UseSwaggerUI(o =>
+        {
+            o.DocumentTitle = "ClusterPortal API";
+            // UseRequestInterceptor evaluates a string, which the content security policy forbids.
+            o.InjectJavascript("../_content/ClusterPortal.Client/swagger.js");
+        });
     }
 }

@@ -50,6 +50,7 @@ public static class Problems
         var problem = context.ProblemDetails;
         if (context.Exception is { } e && Database.IsAway(e))
         {
+            context.HttpContext.RequestServices.GetRequiredService<DatabaseFailureLog>().Add(e);
             var error = Database.Explain(e, context.HttpContext.Features.Get<CommitWatch>());
             (problem.Status, problem.Title, problem.Detail) = (StatusCodes.Status503ServiceUnavailable, Title(error.Code), error.Message);
             problem.Type = Root + error.Code;

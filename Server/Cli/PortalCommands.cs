@@ -7,15 +7,16 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Cli;
 
-/// <summary>What is done beside the running portal, or instead of it: <c>backup FILE</c>, <c>restore FILE</c>, <c>admin-link [NAME]</c>, <c>verify-audit</c>.</summary>
+/// <summary>The commands that run beside the portal, or instead of it.</summary>
 public static class PortalCommands
 {
     private const int Failed = 1;
+    private const int TokenDays = 90;
 
     /// <summary>A command tries only once, and a new process on a busy machine needs seconds for its first connection.</summary>
     private const int ConnectSeconds = 30;
 
-    public static bool Has(string[] args) => args is ["backup" or "restore" or "admin-link" or "verify-audit", ..];
+    public static bool Has(string[] args) => args is ["backup" or "restore" or "admin-link" or "admin-token" or "verify-audit", ..];
 
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(string[] args, CancellationToken cancellationToken)
@@ -30,11 +31,13 @@ public static class PortalCommands
             DataServices.Add(services, connectionString, ConnectSeconds);
             await using var provider = services.BuildServiceProvider();
             var direct = provider.GetRequiredService<DatabaseAddress>().Direct;
+            var name = args is [_, var word, ..] && IsWord(word) ? word : Bootstrap.FirstAdmin;
             return args switch
             {
                 ["backup", var file, ..] when IsWord(file) => await DatabaseDump.WriteAsync(direct, file, cancellationToken),
                 ["restore", var file, ..] when IsWord(file) => await DatabaseDump.ReadAsync(direct, file, cancellationToken),
-                ["admin-link", ..] => await LinkAsync(provider, configuration, args is [_, var name, ..] && IsWord(name) ? name : Bootstrap.FirstAdmin, cancellationToken),
+                ["admin-link", ..] => await LinkAsync(provider, configuration, name, cancellationToken),
+                ["admin-token", ..] => await TokenAsync(provider, configuration, name, cancellationToken),
                 ["verify-audit", ..] => await VerifyAsync(provider, cancellationToken),
                 _ => await SayAsync($"{args[0]} requires a file name."),
             };
@@ -55,11 +58,27 @@ public static class PortalCommands
             return await SayAsync(AccountNames.Rule.ToString());
         var secret = await provider.GetRequiredService<AccessStore>().CreateLinkAsync(
             "command line", name, new(Roles.Admin), Bootstrap.LinkLifetime, cancellationToken);
+        return await PrintAsync(provider, configuration, address => Bootstrap.LinkOf(address.LinkUrl(), secret));
+    }
+
+    private static async Task<int> TokenAsync(
+        ServiceProvider provider, IConfiguration configuration, string name, CancellationToken cancellationToken)
+    {
+        if (!AccountNames.IsGood(name))
+            return await SayAsync(AccountNames.Rule.ToString());
+        var expiry = provider.GetRequiredService<TimeProvider>().GetUtcNow().AddDays(TokenDays);
+        var created = await provider.GetRequiredService<AccessStore>().CreateTokenAsync(
+            "command line", name, new(Roles.Admin), expiry, slot: null, replaces: null, cancellationToken);
+        return await PrintAsync(provider, configuration, _ => created.Secret);
+    }
+
+    private static async Task<int> PrintAsync(ServiceProvider provider, IConfiguration configuration, Func<PublicAddress, string> secret)
+    {
         var certificate = ActivatorUtilities.CreateInstance<PortalCertificate>(provider);
         var address = new PublicAddress(configuration, certificate);
-        await Console.Out.WriteLineAsync(Bootstrap.LinkOf(address.LinkUrl(), secret));
+        await Console.Out.WriteLineAsync(secret(address));
         if (certificate.Exists && address.Fingerprint is { } fingerprint)
-            await Console.Error.WriteLineAsync($"The portal's fingerprint is {fingerprint}"); // scripts read the link alone from stdout
+            await Console.Error.WriteLineAsync($"The portal's fingerprint is {fingerprint}"); // scripts read the secret alone from stdout
         return 0;
     }
 

@@ -109,6 +109,8 @@ public sealed class EventStore(NpgsqlDataSource source, IDbContextFactory<Portal
             rows = rows.Where(e => e.Severity >= (int)severity);
         if (query.At is { } at)
             rows = rows.Where(e => e.At <= at.ToUniversalTime());
+        if (query.Since is { } since)
+            rows = rows.Where(e => e.At >= since.ToUniversalTime());
         if (EventCursor.TryParse(query.Cursor, out var cursor))
             rows = rows.Where(e => e.Order < cursor.Order || (e.Order == cursor.Order && e.Id < cursor.Id));
         var page = await rows.OrderByDescending(e => e.Order).ThenByDescending(e => e.Id).Take(limit + 1).ToListAsync(cancellationToken);

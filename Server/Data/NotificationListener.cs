@@ -29,7 +29,7 @@ public sealed partial class NotificationListener(
             catch (Exception e) when (Database.IsAway(e))
             {
                 if (!database.Away)
-                    Lost(log, e.Message);
+                    Lost(log, DatabaseFailureLog.Reason(e));
                 database.Set(away: true);
                 await Task.Delay(Pause, time, stoppingToken);
             }

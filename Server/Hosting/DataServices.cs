@@ -13,14 +13,17 @@ namespace ClusterPortal.Server.Hosting;
 public static class DataServices
 {
     /// <summary>The connection string that is configured, or that of a private PostgreSQL in the data directory.</summary>
-    public static async Task<(string ConnectionString, PrivatePostgres? Own)> FindAsync(IConfiguration configuration, CancellationToken cancellationToken)
+    /// <param name="log">Gets the log of a private PostgreSQL.</param>
+    public static async Task<(string ConnectionString, PrivatePostgres? Own)> FindAsync(
+        IConfiguration configuration, Action<string>? log, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(configuration);
         if (configuration.GetConnectionString("Portal") is { Length: > 0 } configured)
             return (configured, null);
         if (configuration["DataDirectory"] is not { Length: > 0 } directory)
             throw new InvalidOperationException("No database is configured. Use --DataDirectory DIRECTORY for a private PostgreSQL, or --ConnectionStrings:Portal for an existing one.");
-        var own = await PrivatePostgres.StartAsync(Path.Combine(directory, "pg"), durable: !configuration.GetValue("DataDirectory:Volatile", false), cancellationToken: cancellationToken);
+        var own = await PrivatePostgres.StartAsync(Path.Combine(directory, "pg"),
+            durable: !configuration.GetValue("DataDirectory:Volatile", false), log: log, cancellationToken: cancellationToken);
         return (own.ConnectionString, own);
     }
 
@@ -33,7 +36,7 @@ public static class DataServices
             && configuration["DataDirectory"] is { Length: > 0 } directory
             && await PrivatePostgres.FindRunningAsync(Path.Combine(directory, "pg"), cancellationToken) is { } running
             ? (running, null)
-            : await FindAsync(configuration, cancellationToken);
+            : await FindAsync(configuration, log: null, cancellationToken);
     }
 
     public static void Add(IServiceCollection services, string connectionString, int connectSeconds = 3)
@@ -49,6 +52,7 @@ public static class DataServices
         services.AddSingleton<IPasswordHasher<Account>, PasswordHasher<Account>>();
         services.Configure<PasswordHasherOptions>(o => o.IterationCount = 210_000); // OWASP ASVS 5.0, appendix C: PBKDF2-HMAC-SHA512
         services.AddSingleton<Database>();
+        services.AddSingleton<DatabaseFailureLog>();
         services.AddSingleton<Replica>();
         services.AddSingleton<ReplicaStore>();
         services.AddSingleton<RosterStore>();

@@ -10,6 +10,8 @@ namespace ClusterPortal.Server.Install;
 /// <summary>A self-signed certificate and its key in one PEM file. Renewal keeps the key, and so the fingerprint.</summary>
 public static class GeneratedCertificate
 {
+    private const int AuthorityYears = 20;
+
     /// <summary>Within the 398 days that browsers accept.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(365);
 
@@ -46,6 +48,23 @@ public static class GeneratedCertificate
         }
 
         File.Move(file + ".new", file, overwrite: true);
+    }
+
+    /// <summary>
+    /// Writes a long-lived CA certificate with the same name and key, so it is the issuer of every renewal. Prometheus cannot pin a key.
+    /// </summary>
+    internal static void WriteAuthority(string file, X509Certificate2 certificate)
+    {
+        using var key = certificate.GetECDsaPrivateKey();
+        if (key is null)
+            return; // the user has put another certificate in its place
+        var request = new CertificateRequest(certificate.SubjectName, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        using var authority = request.CreateSelfSigned(certificate.NotBefore, certificate.NotBefore.AddYears(AuthorityYears));
+        var written = $"{file}.{Environment.ProcessId}"; // a command may run beside the portal
+        File.WriteAllText(written, authority.ExportCertificatePem() + "\n");
+        File.Move(written, file, overwrite: true);
     }
 
     /// <summary>The addresses at which other machines may reach this one, the most likely first.</summary>

@@ -81,6 +81,8 @@ public sealed partial class PortalCertificate
                 (_current, _loaded) = (Load(), files);
                 var fingerprint = PortalFingerprint.Of(_current.TargetCertificate);
                 LogLoaded(_log, _file!, _current.TargetCertificate.NotAfter, fingerprint);
+                if (_generated)
+                    WriteAuthority(_current.TargetCertificate);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
             {
@@ -94,6 +96,20 @@ public sealed partial class PortalCertificate
             }
 
             return _current;
+        }
+    }
+
+    private void WriteAuthority(X509Certificate2 certificate)
+    {
+        var file = Path.Combine(Path.GetDirectoryName(_file)!, "tls-ca.pem");
+        try
+        {
+            if (Written(file) <= Written(_file!))
+                GeneratedCertificate.WriteAuthority(file, certificate);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogNoAuthority(_log, file, e.Message);
         }
     }
 
@@ -144,6 +160,9 @@ public sealed partial class PortalCertificate
 
     [LoggerMessage(LogLevel.Information, "HTTPS uses {File}, valid until {Until:yyyy-MM-dd}, fingerprint {Fingerprint}")]
     private static partial void LogLoaded(ILogger log, string file, DateTime until, string fingerprint);
+
+    [LoggerMessage(LogLevel.Warning, "{File} cannot be written: {Reason}")]
+    private static partial void LogNoAuthority(ILogger log, string file, string reason);
 
     [LoggerMessage(LogLevel.Warning, "{Problem} The previous certificate stays in use.")]
     private static partial void LogKept(ILogger log, string problem);

@@ -70,6 +70,7 @@ public sealed partial class Portal
         }
         catch (Exception e) when (Database.IsAway(e))
         {
+            failures.Add(e);
             return new(default, Database.Explain(e, commits));
         }
     }

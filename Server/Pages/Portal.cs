@@ -23,7 +23,7 @@ namespace ClusterPortal.Server.Pages;
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
-    TrafficService traffic, ReadinessService readiness, SealingKey sealing,
+    TrafficService traffic, ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
     AlertTest alertTest, SilenceService silences, RecipientEdits recipients, NavigationManager navigation) : IPortal

@@ -6,4 +6,8 @@ public sealed record EventPage(IReadOnlyList<ClusterEvent> Events, string? Curso
 /// <param name="Severity">At least this.</param>
 /// <param name="At">Only what had happened by then.</param>
 public sealed record EventQuery(string? Node = null, string? Kind = null, EventSeverity? Severity = null,
-    string? Cursor = null, int Limit = 200, DateTimeOffset? At = null);
+    string? Cursor = null, int Limit = 200, DateTimeOffset? At = null)
+{
+    /// <value>Only what happened then or later.</value>
+    public DateTimeOffset? Since { get; init; }
+}

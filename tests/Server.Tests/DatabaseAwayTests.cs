@@ -18,6 +18,8 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
         using var admin = portal.Admin();
         Assert.Equal(HttpStatusCode.OK, (await admin.GetAsync("/readyz")).StatusCode);
 
+        using var log = new LogLines();
+        log.Follow(portal);
         await portal.StopDatabaseAsync();
         await portal.UntilAsync(cluster, s => s.PortalTrouble == "database-away");
         Assert.Equal(HubConnectionState.Connected, agent.Hub.State);
@@ -34,11 +36,14 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
             Assert.Contains("database-away", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
+        Assert.Contains(log.All, line => line.StartsWith("A request could not use the database: ", StringComparison.Ordinal));
         await portal.StartDatabaseAsync();
         await portal.UntilAsync(cluster, s => s.PortalTrouble is null);
         Assert.Equal(3, await agent.EventsAsync(TestAgent.Event(2, EventKind.QuorumLost), TestAgent.Event(3, EventKind.QuorumGained)));
         var page = await admin.GetFromJsonAsync<EventPage>($"/api/v1/clusters/{cluster}/events?node=lb1");
         Assert.Equal([3L, 2L, 1L], page!.Events.Select(e => e.Order));
+        var since = $"/api/v1/clusters/{cluster}/events?node=lb1&since={page.Events[1].At.UtcDateTime:O}";
+        Assert.Equal([3L, 2L], (await admin.GetFromJsonAsync<EventPage>(since))!.Events.Select(e => e.Order));
         Assert.Equal(HttpStatusCode.OK, (await PatchAsync(admin, cluster, etag)).StatusCode);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterPortal.Server.Cli;
 using ClusterPortal.Server.Data;
 using Npgsql;
@@ -21,6 +22,21 @@ public sealed class RunningDatabaseTests : IDisposable
 
         await using var query = new NpgsqlCommand("SELECT 1", connection);
         Assert.Equal(1, await query.ExecuteScalarAsync());
+    }
+
+    [Fact]
+    public async Task The_private_database_logs_its_own_messages_and_no_values()
+    {
+        _data.UnixFileMode |= UnixFileMode.OtherExecute;
+        var log = new ConcurrentQueue<string>();
+        await using var postgres = await PrivatePostgres.StartAsync(Path.Combine(_data.FullName, "pg"), durable: false, log: log.Enqueue);
+        await using var source = NpgsqlDataSource.Create(postgres.ConnectionString);
+        await using var wrong = source.CreateCommand("SELECT 'hunter2'::int");
+        await Assert.ThrowsAsync<PostgresException>(wrong.ExecuteScalarAsync);
+        await using var reload = source.CreateCommand("SELECT pg_reload_conf()");
+        await reload.ExecuteScalarAsync();
+        await Wait.UntilAsync(() => log.Any(line => line.Contains("SIGHUP", StringComparison.Ordinal)));
+        Assert.DoesNotContain("hunter2", string.Concat(log));
     }
 
     public void Dispose() => _data.Delete(recursive: true);

@@ -115,6 +115,12 @@ public sealed class ReverseProxyTests(TwoPortals portals) : IAsyncLifetime
 
         await page.GotoAsync(portals.Url + "/swagger");
         await Assertions.Expect(page.Locator(".servers select")).ToHaveValueAsync("/ha");
+        var write = page.Locator(".opblock-post:has([data-path='/api/v1/sign-in-links'])");
+        await write.Locator(".opblock-summary-control").ClickAsync();
+        await write.Locator(".try-out__btn").ClickAsync();
+        await write.Locator("textarea").FillAsync("{}");
+        await write.Locator(".execute").ClickAsync();
+        await Assertions.Expect(write.Locator(".live-responses-table")).ToContainTextAsync("sign-in?once=");
         Assert.Empty(wrong);
 
         await portals.ProxyToAsync(portals.Upstreams[0], portals.Upstreams[0]);

@@ -54,10 +54,13 @@ public sealed class IdentityProvider : IAsyncLifetime
     }
 
     /// <summary>Signs in at the provider, starting at the first replica. Returns the URL by which the browser is sent back.</summary>
-    public async Task<Uri> AuthorizeAsync(Browser browser, string subject, string name, params string[] teams)
+    public Task<Uri> AuthorizeAsync(Browser browser, string subject, string name, params string[] teams) =>
+        AuthorizeWithAsync(browser, subject, new { preferred_username = name, teams });
+
+    public async Task<Uri> AuthorizeWithAsync(Browser browser, string subject, object account)
     {
         ArgumentNullException.ThrowIfNull(browser);
-        var claims = new Dictionary<string, object>(StringComparer.Ordinal) { [subject] = new { preferred_username = name, teams } };
+        var claims = new Dictionary<string, object>(StringComparer.Ordinal) { [subject] = account };
         await File.WriteAllTextAsync(_accounts, JsonSerializer.Serialize(claims));
         var next = new Uri(First.Address, "/ha/account/sso?returnTo=%2Faudit");
         do

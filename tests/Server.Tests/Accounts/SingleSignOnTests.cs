@@ -35,6 +35,18 @@ public sealed class SingleSignOnTests(IdentityProvider provider) : IClassFixture
     }
 
     [Fact]
+    public async Task The_log_says_when_the_provider_sends_a_pointer_instead_of_groups()
+    {
+        using var log = new LogLines();
+        log.Follow(provider.First);
+        using var browser = NewBrowser();
+        var account = new { _claim_names = new { teams = "src1" }, _claim_sources = new { src1 = new { endpoint = provider.Issuer } } };
+        using var back = await browser.Http.GetAsync(await provider.AuthorizeWithAsync(browser, "overage", account));
+        Assert.Equal("/ha/sign-in?error=sso-no-role", back.Headers.Location?.ToString());
+        Assert.Contains(log.All, line => line.Contains("a pointer instead of their groups", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_name_takes_over_neither_a_local_account_nor_that_of_another_subject()
     {
         await provider.First.SaveUserAsync("ada", Roles.Admin, Browser.Password);

@@ -31,6 +31,32 @@ public sealed class CertificateTests(SecurePortal portal) : IClassFixture<Secure
     }
 
     [Fact]
+    public async Task Prometheus_trusts_a_renewed_certificate_through_the_CA_file_of_the_old_one()
+    {
+        var settings = new ConfigurationBuilder().AddCommandLine(["--urls", "https://*:5443", "--DataDirectory", _state]).Build();
+        var lastYear = new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-350));
+        new PortalCertificate(settings, lastYear, NullLogger<PortalCertificate>.Instance).Current();
+        File.Copy(Path.Combine(_state, "tls.pem"), portal.In("tls.pem"), overwrite: true);
+        await portal.StartAsync();
+        Task<string> AskAsync(string trusted) =>
+            Child.RunAsync(1, "env", $"SSL_CERT_FILE={Path.Combine(_state, trusted)}", "promtool", "query", "instant", portal.Url, "up");
+        Assert.Contains("unknown authority", await AskAsync("tls.pem"));
+        Assert.Contains("client error: 401", await AskAsync("tls-ca.pem")); // an answer in HTTP, so TLS has succeeded
+    }
+
+    [Fact]
+    public async Task The_first_token_needs_no_browser()
+    {
+        await portal.StartAsync();
+        var printed = (await Child.RunAsync(0, portal.Line("admin-token", "ansible", "--urls", portal.Url))).Split();
+        using var user = new Cli.CliUser();
+        await user.RunAsync(0, ["login", portal.Url, "--fingerprint", Word("sha256//")], Word("cp_") + "\n");
+        Assert.Matches("ansible +admin", await user.OkAsync("get", "tokens"));
+
+        string Word(string start) => printed.First(word => word.StartsWith(start, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task An_agent_follows_a_new_url_and_a_new_key_that_its_portal_confirms()
     {
         var created = await portal.TokenAsync(await portal.NewClusterAsync(), "client", "probe");

@@ -9,6 +9,7 @@ rule_files:
 scrape_configs:
   - job_name: clusterportal
     scheme: https
+    # tls_config: { ca_file: /etc/prometheus/tls-ca.pem } # for a generated certificate: copy it from /var/lib/clusterportal
     authorization:
       credentials_file: /etc/prometheus/clusterportal.token
     static_configs:
