@@ -19,6 +19,8 @@ public sealed partial class Access
     private UserEdit _edit = new("", "");
     private UserInfo? _deleting;
     private PortalError? _error;
+    private PortalError? _userError;
+    private PortalError? _tokenError;
     private bool _admin;
     private bool _enrols;
     private bool _busy;
@@ -75,7 +77,8 @@ public sealed partial class Access
         var answer = await Portal.SaveUser(_userName.Trim(), GrantOf(_userRole, _userClusters), password, etag: null);
         if (answer.Ok)
             (_userName, _password, _userClusters) = ("", "", "");
-        return answer.Error;
+        _userError = answer.Error;
+        return UnlessAtField(_userError);
     });
 
     private void AskEdit(UserInfo user)
@@ -88,6 +91,7 @@ public sealed partial class Access
     {
         var grant = GrantOf(_edit.Role, string.IsNullOrWhiteSpace(_edit.Clusters) ? Grant.AllClusters : _edit.Clusters);
         var error = (await Portal.SaveUser(_edit.Name, grant, _edit.Password.Length == 0 ? null : _edit.Password, _edit.ETag)).Error;
+        _edit.Error = error;
         await LoadAsync();
         StateHasChanged();
         return error;
@@ -96,13 +100,20 @@ public sealed partial class Access
     private Task CreateTokenAsync() => Do(async () =>
     {
         var answer = await Portal.CreateToken(_tokenName.Trim(), GrantOf(_tokenRole, _tokenClusters), _days);
-        _token = answer.Value;
-        return answer.Error;
+        (_token, _tokenError) = (answer.Value, answer.Error);
+        return UnlessAtField(_tokenError);
     });
 
-    private static Grant GrantOf(string role, string clusters) =>
-        new(role, string.IsNullOrWhiteSpace(clusters)
-            ? null : clusters.Split([',', '，', '、', ' '], StringSplitOptions.RemoveEmptyEntries));
+    private static Grant GrantOf(string role, string clusters) => new(role, NamesIn(clusters));
+
+    private static string[]? NamesIn(string clusters) =>
+        string.IsNullOrWhiteSpace(clusters) ? null : clusters.Split([',', '，', '、', ' '], StringSplitOptions.RemoveEmptyEntries);
+
+    private static List<ValidationProblem> At(PortalError? error, string pointer) =>
+        [.. (error?.Problems ?? []).Where(p => p.Pointer == pointer)];
+
+    private static PortalError? UnlessAtField(PortalError? error) =>
+        error?.Problems is [{ Pointer: "/name" or "/clusters" or "/password" or "/days" }] ? null : error;
 
     private Task RevokeAsync(TokenInfo token) => Do(async () => (await Portal.RevokeToken(token.Id, token.ETag)).Error);
 
@@ -135,5 +146,7 @@ public sealed partial class Access
         public string Clusters { get; set; } = "";
 
         public string Password { get; set; } = "";
+
+        public PortalError? Error { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Client.Layout;
 using ClusterPortal.Client.Model;
+using ClusterPortal.Client.Model.Recipes;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Components;
@@ -17,6 +18,7 @@ public sealed partial class Import
     private readonly ImportDraft _draft = new();
     private readonly List<string> _refused = [];
     private ImportReport? _report;
+    private ImportForm _form = new(new ImportReport { Lines = [] });
     private ImportOutcome? _outcome;
     private PortalError? _error;
     private InputFile? _chooser;
@@ -91,11 +93,11 @@ public sealed partial class Import
     /// <summary>A choice has a safe default for scripts, but a person makes it knowingly.</summary>
     private static bool IsNeeded(ImportQuestion question) => question.Required || question.Kind is ImportQuestionKind.Choice;
 
-    private string AnswerTo(ImportQuestion question) => _draft.Answers.TryGetValue(question.Key, out var answer) ? answer : "";
+    private string AnswerTo(string key) => _draft.Answers.TryGetValue(key, out var answer) ? answer : "";
 
-    private Task AnswerAsync(ImportQuestion question, ChangeEventArgs change)
+    private Task AnswerAsync(string key, string? answer)
     {
-        _draft.Answers[question.Key] = change.Value as string ?? "";
+        _draft.Answers[key] = answer ?? "";
         return AgainAsync();
     }
 
@@ -142,7 +144,7 @@ public sealed partial class Import
         (_error, _busy) = (answer.Error, false);
         if (answer.Value is not { } report)
             return;
-        _report = report;
+        (_report, _form) = (report, new(report));
         if (_draft.Propose(report.PossibleVoters))
             await PreviewAsync();
     }

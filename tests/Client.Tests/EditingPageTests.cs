@@ -44,11 +44,11 @@ public sealed class EditingPageTests : Circuit
     }
 
     [Fact]
-    public void A_broken_rule_is_shown_with_its_pointer_and_cannot_be_applied()
+    public void A_broken_rule_is_shown_with_its_place_and_cannot_be_applied()
     {
         Portal.PlanToGive = new TopologyPlan([new("/nodes/0/name", "duplicate-name", "Two nodes are named web1.")], []);
         var page = Planned(Other);
-        Assert.Contains("/nodes/0/name", page.Find("li code").TextContent);
+        Assert.Matches("^node .+ › name$", page.Find("li b[title='/nodes/0/name']").TextContent);
         Assert.Empty(page.FindAll(".actions.end button.primary"));
     }
 

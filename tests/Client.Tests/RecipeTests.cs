@@ -1,4 +1,5 @@
 using Bunit;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Client.Model.Recipes;
 using ClusterPortal.Client.Pages;
 using ClusterPortal.Client.Tests.Fakes;
@@ -30,6 +31,7 @@ public sealed class RecipeTests : Circuit
         Assert.Null(recipe.Missing(answers));
         var problems = TopologyRules.Check(CanonicalJson.Read(CanonicalJson.WriteIndented(recipe.Build(answers))));
         Assert.DoesNotContain(problems, p => p.Severity == "error" || p.Code is "waits-for-fencing" or "timeout-with-data");
+        Assert.Equal(["Port"], SafetyCheck.All(recipe.Build(answers)).Where(c => !c.IsMet).Select(c => c.Key));
         var texts = new TextBook<Strings>();
         string[] keys =
             [$"Recipe_{key}", $"RecipeText_{key}", $"RecipeNeeds_{key}", .. recipe.Fields(answers).Select(f => "RecipeField_" + f.Key)];
@@ -49,6 +51,8 @@ public sealed class RecipeTests : Circuit
             var answers = Answered(recipe);
             answers.Set(RecipeField.Vip, vip);
             Assert.True(TopologyRules.Forbid(TopologyRules.Check(recipe.Build(answers))), recipe.Key);
+            var errors = new RecipeErrors(recipe, answers, FormProblems.Of(CanonicalJson.Write(recipe.Build(answers))));
+            Assert.Equal([RecipeField.Vip], recipe.Fields(answers).Where(f => errors.Of(f).Count > 0));
         }
     }
 
@@ -84,7 +88,7 @@ public sealed class RecipeTests : Circuit
         var page = Render<New>();
         page.Find("input[name=Name]").Input("pair");
         page.Find("input[name=Vip]").Input("192.0.2.100");
-        foreach (var (i, text) in new[] { "a", "192.0.2.11", "b", "192.0.2.12" }.Index())
+        foreach (var (i, text) in new[] { "a", "192.0.2.11", "", "b", "192.0.2.12" }.Index())
             page.FindAll("fieldset input")[i].Input(text);
         Assert.True(page.Find("button.primary").HasAttribute("disabled"));
         page.Find("input[type=checkbox]").Change(true);
@@ -93,11 +97,35 @@ public sealed class RecipeTests : Circuit
         Assert.Equal(["create"], Portal.Calls);
     }
 
+    [Fact]
+    public void The_NFS_pair_says_that_it_takes_over_without_fencing()
+    {
+        var page = Render<New>();
+        page.FindAll(".ways button")[Recipe.All.ToList().FindIndex(r => r is WebNfsRecipe)].Click();
+        Assert.Contains("takeover: timeout is set for web", page.Find(".checklist").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_second_address_is_missed_at_the_node_that_lacks_it()
+    {
+        var page = Render<New>();
+        page.Find("input[name=Name]").Input("pair");
+        page.Find("input[name=Vip]").Input("192.0.2.100");
+        foreach (var (i, text) in new[] { "a", "192.0.2.11", "10.0.0.1", "b", "192.0.2.12" }.Index())
+            page.FindAll("fieldset input")[i].Input(text);
+        Assert.Equal("Nodes 2: Address, second path", Assert.Single(page.FindAll("[aria-invalid]")).GetAttribute("aria-label"));
+        Assert.Equal("No second heartbeat path", page.Find(".checklist .warn").TextContent);
+    }
+
     private static RecipeAnswers Answered(Recipe recipe, ForwardingMethod forwarding = ForwardingMethod.Gate, bool servers = true)
     {
         var answers = new RecipeAnswers { Name = "test", Forwarding = forwarding };
         foreach (var (i, machine) in answers.Hosts.Append(answers.Witness).Concat(servers ? answers.Servers : []).Index())
+        {
             (machine.Name, machine.Address, machine.Bmc) = ($"n{i}", $"192.0.2.1{i + 1}", $"203.0.113.1{i}");
+            machine.SecondAddress = $"10.0.0.1{i}";
+        }
+
         foreach (var question in recipe.Fields(answers).Where(f => f.Default.Length == 0))
             answers.Set(question, question.Example.Length > 0 ? question.Example : "word");
         return answers;

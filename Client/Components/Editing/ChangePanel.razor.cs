@@ -11,6 +11,7 @@ public sealed partial class ChangePanel
     private ClusterOperation? _applied;
     private PortalError? _error;
     private string? _planned;
+    private FormProblems _plannedForm = FormProblems.None;
     private bool _busy;
 
     [Parameter, EditorRequired]
@@ -27,7 +28,7 @@ public sealed partial class ChangePanel
 
     private Task PlanAsync() => Busy(async () =>
     {
-        _planned = Draft.Text;
+        (_planned, _plannedForm) = (Draft.Text, Draft.Problems);
         var answer = await Page.Portal.Plan(Page.Cluster, _planned);
         (_review, _error, _applied) = (PlanReview.Of(answer), answer.Error, null);
     });

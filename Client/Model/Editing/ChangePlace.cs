@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
 
@@ -33,6 +35,25 @@ public static class ChangePlace
             parts.Add(new PlacePart(list.Label, null));
         return parts;
     }
+
+    /// <summary>Replaces the indexes of a problem's pointer by the entries' names, or else by <c>#1</c>, <c>#2</c> and so on.</summary>
+    public static string Named(string pointer, JsonNode? document)
+    {
+        var named = "";
+        foreach (var token in pointer.Split('/').Skip(1))
+        {
+            document = DocumentEditor.At(document, "/" + token);
+            if (!int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var index))
+                named += "/" + token;
+            else
+                named = JsonPointer.Append(named, NameOf(document as JsonObject) is { Length: > 0 } name ? name : $"#{index + 1}");
+        }
+
+        return named;
+    }
+
+    private static string? NameOf(JsonObject? entry) =>
+        (entry?["name"] ?? entry?["path"] ?? entry?["address"] ?? entry?["node"] ?? entry?["group"])?.ToString();
 }
 
 /// <param name="Term">In English, as the model says it; <see cref="Text.Terms"/> has the translation.</param>

@@ -31,6 +31,12 @@ public static class FieldText
         };
     }
 
+    /// <summary>Reads <c>address/prefix</c>. Anything else stays in the address, where validation reports it.</summary>
+    public static (string Address, int? PrefixLength) SplitPrefix(string text) =>
+        text.Split('/') is [var address, var bits] && int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+            ? (address, length)
+            : (text, null);
+
     /// <summary>What an entry of a list is called there: its name, its address, …</summary>
     public static string Name(JsonObject entry) => TopologyDiff.Keys([entry.DeepClone()])[0];
 

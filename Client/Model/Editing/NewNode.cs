@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Editing;
@@ -21,6 +22,15 @@ public sealed class NewNode
         return new() { Role = topology.VirtualServices.Count > 0 ? NodeRole.RealServer : holdsVips ? NodeRole.Director : NodeRole.Member };
     }
 
+    public static IReadOnlyList<ValidationProblem> NameErrors(FormProblems joined) => joined.Under(PointerIn(joined) + "/name");
+
+    public static IReadOnlyList<ValidationProblem> AddressErrors(FormProblems joined, HeartbeatPath path)
+    {
+        var list = PointerIn(joined) + "/addresses";
+        return DocumentEditor.Named(joined.Root, list, path.Name) is { } address ? joined.Under(address)
+            : [.. joined.At(list).Where(missing => missing.Said?.Arguments.Contains(path.Name) == true)];
+    }
+
     /// <summary>The topology with the node in it. A third voter turns the policy two-node into majority.</summary>
     public ClusterTopology JoinedTo(ClusterTopology topology)
     {
@@ -36,4 +46,6 @@ public sealed class NewNode
             : topology.Quorum;
         return topology with { Nodes = [.. topology.Nodes, node], Quorum = quorum };
     }
+
+    private static string PointerIn(FormProblems joined) => $"/nodes/{joined.Root?["nodes"]?.AsArray().Count - 1}";
 }

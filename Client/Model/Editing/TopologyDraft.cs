@@ -10,6 +10,7 @@ public sealed class TopologyDraft(TopologyDocument start)
 {
     private string? _discarded;
     private YamlDocument? _typed;
+    private (string? Text, FormProblems Problems) _checked = (null, FormProblems.None);
 
     /// <summary>The document as JSON, unless it has a syntax error.</summary>
     public string Text { get; set; } = start.Json;
@@ -20,6 +21,8 @@ public sealed class TopologyDraft(TopologyDocument start)
         get => _typed?.Json == Text ? _typed : _typed = YamlDocument.OfDraft(Text);
         set => (_typed, Text) = (value, value.Json);
     }
+
+    public FormProblems Problems => (ReferenceEquals(_checked.Text, Text) ? _checked : _checked = (Text, FormProblems.Of(Text))).Problems;
 
     public bool HasSyntaxError => _typed is { HasSyntaxError: true } && _typed.Json == Text;
 

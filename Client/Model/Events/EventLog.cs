@@ -47,13 +47,13 @@ public sealed class EventLog
     }
 
     /// <summary>Takes from a snapshot's newest events those that are new and asked for.</summary>
-    public void Tail(IReadOnlyList<ClusterEvent> recent)
+    public void Tail(IReadOnlyList<ClusterEvent> recent, Func<ClusterEvent, bool>? wanted = null)
     {
         var added = recent.Where(e => e.Id > _newest).OrderByDescending(e => e.Id).ToList();
         if (added.Count == 0)
             return;
         _newest = added[0].Id;
-        added.RemoveAll(e => !Matches(e));
+        added.RemoveAll(e => !Matches(e) || e.At < Query.Since || e.At > Query.At || wanted?.Invoke(e) == false);
         if (Paused)
             _waiting.InsertRange(0, added);
         else

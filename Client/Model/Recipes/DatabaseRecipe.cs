@@ -5,12 +5,12 @@ namespace ClusterPortal.Client.Model.Recipes;
 /// <summary>examples/drbd-postgresql.yaml.</summary>
 public sealed class DatabaseRecipe : Recipe
 {
-    private static readonly RecipeField Drbd = new("DrbdResource") { Default = "data" };
-    private static readonly RecipeField Device = new("DrbdDevice") { Default = "/dev/drbd0" };
-    private static readonly RecipeField FsType = new("FsType") { Default = "ext4" };
-    private static readonly RecipeField Mount = new("MountPoint") { Default = "/srv/data" };
-    private static readonly RecipeField Data = new("PgData") { Default = "/srv/data/pg" };
-    private static readonly RecipeField Control = new("PgCtl") { Default = "/usr/lib/postgresql/15/bin/pg_ctl" };
+    private static readonly RecipeField Drbd = new("DrbdResource", "*/drbd_resource") { Default = "data" };
+    private static readonly RecipeField Device = new("DrbdDevice", "*/device") { Default = "/dev/drbd0" };
+    private static readonly RecipeField FsType = new("FsType", "*/fsType") { Default = "ext4" };
+    private static readonly RecipeField Mount = new("MountPoint", "*/directory") { Default = "/srv/data" };
+    private static readonly RecipeField Data = new("PgData", "*/pgdata") { Default = "/srv/data/pg" };
+    private static readonly RecipeField Control = new("PgCtl", "*/pgctl") { Default = "/usr/lib/postgresql/15/bin/pg_ctl" };
 
     public override string Key => "Database";
 

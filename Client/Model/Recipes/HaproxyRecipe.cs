@@ -5,7 +5,7 @@ namespace ClusterPortal.Client.Model.Recipes;
 /// <summary>examples/haproxy-pair.yaml.</summary>
 public sealed class HaproxyRecipe : Recipe
 {
-    private static readonly RecipeField Process = new("Process") { Default = "haproxy" };
+    private static readonly RecipeField Process = new("Process", "*/process") { Default = "haproxy" };
 
     public override string Key => "Haproxy";
 

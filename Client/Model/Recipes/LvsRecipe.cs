@@ -6,11 +6,11 @@ namespace ClusterPortal.Client.Model.Recipes;
 /// <summary>examples/lvs-dr.yaml, lvs-nat.yaml and lvs-tun.yaml.</summary>
 public class LvsRecipe : Recipe
 {
-    private static readonly RecipeField Port = new("Port") { Default = "80" };
-    private static readonly RecipeField Gateway = new("Gateway", "198.51.100.1/24");
-    private static readonly RecipeField ServerPort = new("ServerPort", "8080") { Optional = true };
-    private static readonly RecipeField Check = new("Check") { Default = "/", Optional = true };
-    private static readonly RecipeField Sync = new("Sync", "eth0") { Optional = true };
+    private static readonly RecipeField Port = new("Port", "/virtualServices/web/port") { Default = "80" };
+    private static readonly RecipeField Gateway = new("Gateway", "*/resources/gateway/*", "198.51.100.1/24");
+    private static readonly RecipeField ServerPort = new("ServerPort", "*/realServers/*/port", "8080") { Optional = true };
+    private static readonly RecipeField Check = new("Check", "*/check/*") { Default = "/", Optional = true };
+    private static readonly RecipeField Sync = new("Sync", "*/syncDaemon/*", "eth0") { Optional = true };
 
     public override string Key => "Lvs";
 

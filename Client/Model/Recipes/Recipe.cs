@@ -1,4 +1,4 @@
-using System.Globalization;
+using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Recipes;
@@ -21,6 +21,8 @@ public abstract class Recipe
 
     /// <summary>Two running copies would corrupt data, so the recipe asks for fence devices and offers no two-node quorum.</summary>
     public virtual bool ProtectsData => false;
+
+    public virtual bool OffersFencing => ProtectsData;
 
     public virtual int MaxHosts => 16;
 
@@ -46,7 +48,7 @@ public abstract class Recipe
         return ProtectsData && Voters(answers) < 3 ? "New_MissingVoter" : null;
     }
 
-    public ClusterTopology Build(RecipeAnswers answers) => AddService(answers, new ClusterTopology
+    public ClusterTopology Build(RecipeAnswers answers) => AddService(answers, Safeguards.WithSecondPath(new ClusterTopology
     {
         Name = answers.Name,
         Quorum = IsTwoNode(answers) ? new Quorum { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = answers.AcceptSplitRisk }
@@ -55,7 +57,11 @@ public abstract class Recipe
         Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
         Nodes = Nodes(answers),
         FenceDevices = Fences(answers) ? [.. Hosts(answers).Select(host => FenceDevice(host, answers))] : [],
-    });
+    }, node => Machines(answers).First(m => m.Name == node.Name).SecondAddress));
+
+    /// <summary>Those that run an agent, in the order of the topology's nodes.</summary>
+    internal IEnumerable<RecipeMachine> Machines(RecipeAnswers answers) =>
+        Hosts(answers).Concat(Servers(answers).Where(s => s.Name.Length > 0)).Append(answers.Witness).Where(m => !m.Blank);
 
     /// <summary>The real servers run resources, so each needs an agent.</summary>
     protected virtual bool NeedsAgents => false;
@@ -64,19 +70,17 @@ public abstract class Recipe
 
     protected abstract ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster);
 
-    protected IEnumerable<RecipeMachine> Servers(RecipeAnswers answers) => answers.Servers.Where(s => HasServers && !s.Blank);
+    protected internal IEnumerable<RecipeMachine> Servers(RecipeAnswers answers) => answers.Servers.Where(s => HasServers && !s.Blank);
 
-    /// <summary>Takes <c>address</c> or <c>address/prefix</c>. Anything else stays in the address, where validation reports it.</summary>
-    protected static IpResource Ip(string name, string text) =>
-        text.Split('/') is [var address, var bits] && int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-            ? new IpResource { Name = name, Address = address, PrefixLength = length }
-            : new IpResource { Name = name, Address = text };
+    protected static IpResource Ip(string name, string text) => FieldText.SplitPrefix(text) is (var address, { } length)
+        ? new IpResource { Name = name, Address = address, PrefixLength = length }
+        : new IpResource { Name = name, Address = text };
 
     protected static IpResource Vip(RecipeAnswers answers) => Ip("vip", answers.Get(RecipeField.Vip));
 
     private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
 
-    private bool Fences(RecipeAnswers answers) => ProtectsData && Hosts(answers).Any(h => h.Bmc.Length > 0);
+    private bool Fences(RecipeAnswers answers) => OffersFencing && Hosts(answers).Any(h => h.Bmc.Length > 0);
 
     private List<Node> Nodes(RecipeAnswers answers) =>
     [
@@ -88,17 +92,6 @@ public abstract class Recipe
     private static Node Node(RecipeMachine machine, NodeRole role) =>
         new() { Name = machine.Name, Roles = [role], Addresses = [new NodeAddress(Path, machine.Address)] };
 
-    private static FenceDevice FenceDevice(RecipeMachine host, RecipeAnswers answers) => new()
-    {
-        Name = host.Name + "-ipmi",
-        Agent = "fence_ipmilan",
-        Nodes = [host.Name],
-        Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["ip"] = host.Bmc,
-            ["username"] = answers.Get(RecipeField.BmcUser),
-            ["password"] = answers.Get(RecipeField.BmcPassword),
-            ["lanplus"] = "1",
-        },
-    };
+    private static FenceDevice FenceDevice(RecipeMachine host, RecipeAnswers answers) =>
+        Safeguards.Ipmi(host.Name, host.Bmc, answers.Get(RecipeField.BmcUser), answers.Get(RecipeField.BmcPassword));
 }

@@ -1,15 +1,16 @@
 namespace ClusterPortal.Client.Model.Recipes;
 
 /// <summary>A question of a recipe. Its label is the text <c>RecipeField_</c> plus the key.</summary>
+/// <param name="Fills">A wildcard pattern of the places that get the answer: pointers with entries by name.</param>
 /// <param name="Example">Shown while the field is empty.</param>
-public sealed record RecipeField(string Key, string Example = "")
+public sealed record RecipeField(string Key, string Fills, string Example = "")
 {
-    public static readonly RecipeField Vip = new("Vip", "192.0.2.100/24");
-    public static readonly RecipeField Export = new("Export", "192.0.2.30:/html");
-    public static readonly RecipeField DocumentRoot = new("DocumentRoot") { Default = "/var/www/html" };
-    public static readonly RecipeField Unit = new("Unit") { Default = "apache2" };
-    public static readonly RecipeField BmcUser = new("BmcUser");
-    public static readonly RecipeField BmcPassword = new("BmcPassword") { Secret = true };
+    public static readonly RecipeField Vip = new("Vip", "*/resources/vip/*", "192.0.2.100/24");
+    public static readonly RecipeField Export = new("Export", "*/device", "192.0.2.30:/html");
+    public static readonly RecipeField DocumentRoot = new("DocumentRoot", "*/directory") { Default = "/var/www/html" };
+    public static readonly RecipeField Unit = new("Unit", "*/unit") { Default = "apache2" };
+    public static readonly RecipeField BmcUser = new("BmcUser", "*/username");
+    public static readonly RecipeField BmcPassword = new("BmcPassword", "*/password") { Secret = true };
 
     public string Default { get; init; } = "";
 

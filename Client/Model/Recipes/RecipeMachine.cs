@@ -8,6 +8,9 @@ public sealed class RecipeMachine
 
     public string Address { get; set => field = value.Trim(); } = "";
 
+    /// <summary>On the second heartbeat path; empty without one.</summary>
+    public string SecondAddress { get; set => field = value.Trim(); } = "";
+
     /// <summary>The address of its IPMI controller, for recipes that fence.</summary>
     public string Bmc { get; set => field = value.Trim(); } = "";
 

@@ -5,10 +5,10 @@ namespace ClusterPortal.Client.Model.Recipes;
 /// <summary>examples/kvm-ocfs2.yaml.</summary>
 public sealed class VirtualMachineRecipe : Recipe
 {
-    private static readonly RecipeField Guest = new("Guest") { Default = "vm1" };
-    private static readonly RecipeField Config = new("GuestConfig") { Default = "/srv/images/vm1.xml" };
-    private static readonly RecipeField Device = new("Ocfs2Device") { Default = "LABEL=images" };
-    private static readonly RecipeField Mount = new("MountPoint") { Default = "/srv/images" };
+    private static readonly RecipeField Guest = new("Guest", "/groups/*/name") { Default = "vm1" };
+    private static readonly RecipeField Config = new("GuestConfig", "*/config") { Default = "/srv/images/vm1.xml" };
+    private static readonly RecipeField Device = new("Ocfs2Device", "*/device") { Default = "LABEL=images" };
+    private static readonly RecipeField Mount = new("MountPoint", "*/directory") { Default = "/srv/images" };
 
     public override string Key => "VirtualMachine";
 

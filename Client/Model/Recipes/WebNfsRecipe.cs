@@ -7,6 +7,8 @@ public sealed class WebNfsRecipe : Recipe
 {
     public override string Key => "WebNfs";
 
+    public override bool OffersFencing => true;
+
     internal static Resource[] WebServer(RecipeAnswers answers) =>
     [
         new FilesystemResource
@@ -32,7 +34,8 @@ public sealed class WebNfsRecipe : Recipe
         var web = new Group
         {
             Name = "web",
-            Takeover = TakeoverPolicy.Timeout, // a second web server without the VIP does no harm
+            // A second web server without the VIP rarely does harm. The checklist says when it would.
+            Takeover = cluster.FenceDevices.Count == 0 ? TakeoverPolicy.Timeout : null,
             MigrationThreshold = 3,
             FailureTimeoutMs = 600_000,
             Resources = [Vip(answers), .. WebServer(answers)],

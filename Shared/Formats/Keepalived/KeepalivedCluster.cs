@@ -28,6 +28,13 @@ internal static class KeepalivedCluster
         cluster.Owners = [.. groups.SelectMany(g => g.Preferences).OrderByDescending(p => p.Score)
             .Select(p => p.Node).Distinct(StringComparer.Ordinal)];
         cluster.Adjust = topology => WithNodes(topology, files, interfaces);
+        if (files.Exists(file => file.Instances.Count > 0))
+        {
+            var note = ImportNote.Of("no-vrrp", $"Heartbeats on UDP port {members.Port} replace VRRP. "
+                + $"Firewalls must pass that port between all nodes, and no other VRRP router can share these VIPs.");
+            cluster.Notes.Add(note with { Differs = true });
+        }
+
         if (members.Nodes.Count == 1)
         {
             cluster.Notes.Add(ImportNote.Of("one-file",

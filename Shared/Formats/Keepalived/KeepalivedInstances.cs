@@ -58,6 +58,9 @@ internal static class KeepalivedInstances
                     statement.Invalid();
                 statement.Line.Applied($"This node's own address.");
                 break;
+            case "virtual_router_id":
+                statement.Line.Translated($"Only pairs the instances of the files. The agents do not speak VRRP.");
+                break;
             case "unicast_peer":
                 statement.Line.Applied($"The other nodes.");
                 statement.Entries().ForEach(peer => Peer(instance, peer));

@@ -173,7 +173,7 @@ public sealed class FakePortal : IPortal
     public Task<Answer<ImportReport>> PreviewImport(ImportRequest request, CancellationToken cancellationToken = default)
     {
         Imports.Add(request);
-        return Give("preview " + request.Name, Report!);
+        return Give("preview " + request.Name, Report ?? ClusterPortal.Shared.Formats.Importer.Read(request));
     }
 
     public Task<Answer<ClusterInfo>> Import(ImportRequest request, CancellationToken cancellationToken = default)
