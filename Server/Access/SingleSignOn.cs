@@ -43,7 +43,8 @@ public sealed partial class SingleSignOn(OidcSettings settings, SignIns signIns,
         options.GetClaimsFromUserInfoEndpoint = true; // many providers keep names and groups out of the ID token
         options.ClaimActions.MapJsonKey(settings.GroupsClaim, settings.GroupsClaim);
         options.ClaimActions.MapJsonKey(settings.NameClaim, settings.NameClaim);
-        options.ClaimActions.MapJsonKey("_claim_names", "_claim_names");
+        // MapJsonKey skips objects.
+        options.ClaimActions.MapCustomJson("_claim_names", user => user.TryGetProperty("_claim_names", out var names) ? $"{names}" : null);
     }
 
     /// <summary>Sends the browser to the provider. False: that is not possible now, and the log says why.</summary>
