@@ -20,7 +20,7 @@ public static class EventsApi
     private static async Task<IResult> Events(
         string cluster, HttpContext http, LiveClusters live, EventStore store,
         string? node = null, string? kind = null, string? severity = null, string? cursor = null, int limit = 200, DateTimeOffset? at = null,
-        DateTimeOffset? since = null)
+        DateTimeOffset? notBefore = null)
     {
         if (live.Find(cluster) is not { } there)
             return Problems.NoCluster(cluster);
@@ -33,7 +33,7 @@ public static class EventsApi
             return Problems.Invalid($"\"{severity}\" is not a valid severity. Use debug, info, warning or error.", "/severity", "unknown-severity");
         if (http.Request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.OrdinalIgnoreCase))
             return await StreamAsync(there, e => (node is null || e.Node == node) && (kind is null || e.Kind == kind) && e.Severity >= least, http, store);
-        var query = new EventQuery(node, kind, severity is null ? null : least, cursor, limit, at) { Since = since };
+        var query = new EventQuery(node, kind, severity is null ? null : least, cursor, limit, at) { Since = notBefore };
         return TypedResults.Ok(await store.PageAsync(there.Head.Id, there.Head.Name, query, http.RequestAborted));
     }
 

@@ -50,7 +50,7 @@ public sealed class OperationDetails : IOperationFilter
         ["severity"] = "The minimum severity: debug, info, warning or error.",
         ["id"] = "The token's id.",
         ["agent"] = "The id that the agent received at enrolment.",
-        ["since"] = "List only events from this time on (RFC 3339). A stream uses Last-Event-ID instead.",
+        ["notBefore"] = "List only events from this time on (RFC 3339). A stream uses Last-Event-ID instead.",
         ["at"] = "Return the state at this past time (RFC 3339).",
         ["dryRun"] = "Change nothing, and return what would happen instead: for a change or an action, a TopologyPlan.",
         ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",

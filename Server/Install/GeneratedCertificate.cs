@@ -61,7 +61,8 @@ public static class GeneratedCertificate
         var request = new CertificateRequest(certificate.SubjectName, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
-        using var authority = request.CreateSelfSigned(certificate.NotBefore, certificate.NotBefore.AddYears(AuthorityYears));
+        var start = new DateTimeOffset(certificate.NotBefore);
+        using var authority = request.CreateSelfSigned(start, start.AddYears(AuthorityYears));
         var written = $"{file}.{Environment.ProcessId}"; // a command may run beside the portal
         File.WriteAllText(written, authority.ExportCertificatePem() + "\n");
         File.Move(written, file, overwrite: true);

@@ -42,7 +42,7 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
         Assert.Equal(3, await agent.EventsAsync(TestAgent.Event(2, EventKind.QuorumLost), TestAgent.Event(3, EventKind.QuorumGained)));
         var page = await admin.GetFromJsonAsync<EventPage>($"/api/v1/clusters/{cluster}/events?node=lb1");
         Assert.Equal([3L, 2L, 1L], page!.Events.Select(e => e.Order));
-        var since = $"/api/v1/clusters/{cluster}/events?node=lb1&since={page.Events[1].At.UtcDateTime:O}";
+        var since = $"/api/v1/clusters/{cluster}/events?node=lb1&notBefore={page.Events[1].At.UtcDateTime:O}";
         Assert.Equal([3L, 2L], (await admin.GetFromJsonAsync<EventPage>(since))!.Events.Select(e => e.Order));
         Assert.Equal(HttpStatusCode.OK, (await PatchAsync(admin, cluster, etag)).StatusCode);
     }
