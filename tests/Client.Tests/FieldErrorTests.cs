@@ -51,10 +51,10 @@ public sealed class FieldErrorTests : Circuit
     public void A_draft_shows_an_error_at_its_field_until_it_is_corrected()
     {
         var page = Topology();
-        page.FindAll(".outline button").First(b => b.TextContent == "web1").Click();
+        page.FindAll(".outline button").First(b => b.TextContent == "lvs-backup").Click();
         Field(page, "votes").Change("101");
         AssertOnlyInvalid(page, "votes");
-        Assert.StartsWith("web1", page.Find(".outline .bad").ParentElement!.TextContent);
+        Assert.StartsWith("lvs-backup", page.Find(".outline .bad").ParentElement!.TextContent);
         Field(page, "votes").Change("2");
         Assert.Empty(page.FindAll("[aria-invalid], .outline [aria-current] .bad"));
     }
