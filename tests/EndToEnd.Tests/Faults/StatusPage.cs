@@ -16,7 +16,7 @@ internal sealed record StatusPage(
             document.querySelector('.verdict')?.classList[1] ?? '', text('.verdict'), text('section:has(> #problems) li'),
             text('.group .row .state, .group .owner'), names(all('#nodes tbody tr:has(.vip)')), text('.map .node:has(.badge) .strong'),
             names(all('#nodes tbody tr:has(.state.bad)')), names(all('#services tbody tr:has(.state.good)')),
-            names(all('#services tbody tr').filter(row => parseInt(row.querySelector('[data-name=CPS]').textContent) > 0)),
+            names(all('#services tbody tr').filter(row => parseInt(row.querySelector('[data-name=CPS]')?.textContent) > 0)),
           ];
         }
         """;
@@ -30,7 +30,9 @@ internal sealed record StatusPage(
     public bool TablesShow(Reality real)
     {
         var servers = real.Servers == Reality.Unanswered ? "" : real.Servers;
-        var group = real.Holder.Length == 0 ? "stopped Not running on any node." : $"started On {real.Holder}.";
-        return (Holder, MapHolder, Group, UpServers, BusyServers) == (real.Holder, real.Holder, group, servers, servers);
+        // A director whose cables are cut reports its group as failed.
+        var isGroupRight = real.Holder.Length > 0 ? Group == $"started On {real.Holder}."
+            : Group is "stopped Not running on any node." or "failed Not running on any node.";
+        return isGroupRight && (Holder, MapHolder, UpServers, BusyServers) == (real.Holder, real.Holder, servers, servers);
     }
 }
