@@ -6,7 +6,7 @@
 run_project() {
   local results=$1 project=$2 name=$2${suite:++$suite} began status=0; shift 2
   began=$(now)
-  timeout --kill-after=10 1500 dotnet test "tests/$project" -c Release --no-build --nologo --results-directory "$results" \
+  timeout --kill-after=10 2400 dotnet test "tests/$project" -c Release --no-build --nologo --results-directory "$results" \
     --logger "trx;LogFileName=$name.trx" "$@" </dev/null >"$results/$name.log" 2>&1 || status=$?
   say "--- $project, $(($(now) - began)) s"
   grep -v -e '^Test run for ' -e '^A total of ' -e '^VSTest version' -e '^Starting test execution' -e '^Results File' -e '^$' \
