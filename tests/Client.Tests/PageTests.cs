@@ -51,7 +51,7 @@ public sealed class PageTests : Circuit
 
         Portal.Push(healthy with { Nodes = [.. healthy.Nodes.Select(n => n with { Report = n.Report! with { Placement = plan } })] });
 
-        page.WaitForAssertion(() => Assert.Contains("will not fail over by itself from lvs-master", page.Markup));
+        page.WaitForAssertion(() => Assert.Contains("will not fail over by itself if lvs-master", page.Markup));
         Assert.Contains("Add a fence device", page.Markup);
     }
 

@@ -315,6 +315,38 @@ public sealed class FailoverStoriesTests
         Assert.All(lanes.Single(l => l.Kind == "coordinator").Spans, span => Assert.Equal("held", span.State));
     }
 
+    [Theory]
+    [InlineData(EventKind.HeartbeatMissed)]
+    [InlineData(EventKind.NodeDead)]
+    public void An_isolated_node_does_not_make_the_owner_look_dead(string kind)
+    {
+        Runs("lb1", at: 0);
+        foreach (var peer in (string[])["lb1", "web2"])
+        {
+            Say("lb2", 19_000, kind, ("peer", peer), ("count", "2"));
+            Say(peer, 19_001, kind, ("peer", "lb2"), ("count", "2"));
+        }
+
+        Assert.Equal("start", Assert.Single(Tell(20_000)).Cause);
+        Say("lb1", 19_100, EventKind.LeaseLost, ("groups", "vip"));
+        Say("lb1", 19_101, EventKind.QuorumLost);
+        Assert.Equal(EventKind.QuorumLost, Tell(20_000)[0].Cause);
+    }
+
+    [Theory]
+    [InlineData(true, 5_000)]
+    [InlineData(false, 18_000)] // all nodes lost power together
+    public void A_start_after_the_owner_has_rebooted_is_a_node_failure(bool isNoticed, long beganMs)
+    {
+        Runs("lb1", at: 0);
+        if (isNoticed)
+            Say("lb2", 7_000, EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "2000"));
+        Say("lb2", 17_000, EventKind.NodeUp, ("peer", "lb1"));
+        Say("lb1", 18_000, EventKind.OrderGiven, ("group", "vip"), ("reason", "start"), ("cause", OrderCause.FirstStart));
+        Runs("lb1", at: 18_010);
+        Assert.Equal((OrderCause.NodeLost, At(beganMs)), (Tell(20_000)[0].Cause, Tell(20_000)[0].StartedAt));
+    }
+
     [Fact]
     public void A_VIP_that_was_added_later_did_not_move()
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Errors;
@@ -50,6 +51,9 @@ internal sealed record TopologyEdits(IReadOnlyList<string> Set, IReadOnlyList<st
             {
                 JsonObject map => new(path, map, key, map[key]),
                 JsonArray list when list.All(entry => entry is JsonObject) => new(path, list, key, Entry(list, key, path)),
+                JsonArray list when int.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var i) && i < list.Count =>
+                    new(path, list, key, list[i]),
+                JsonArray list => throw new CliException(ExitCode.Invalid, $"{path}: give a position from 0 to {list.Count - 1}."),
                 null => throw place.Missing(),
                 _ => throw new CliException(ExitCode.Invalid, $"{path}: \"{place.Key}\" has no named parts. Set it as a whole."),
             };

@@ -43,6 +43,22 @@ public static class CliCommand
 
     public static string Delete(string cluster) => Join(["delete", "cluster", cluster, "--force"]);
 
+    /// <summary>By position, mail addresses first, because a webhook's URL is a secret.</summary>
+    public static string RemoveRecipient(ClusterTopology topology, int index) => Line(topology.Name, "",
+    [
+        "edit", "--remove",
+        index < topology.Alerts.Mail.Count ? $"/alerts/mail/{index}" : $"/alerts/webhooks/{index - topology.Alerts.Mail.Count}",
+    ]);
+
+    public static string DeleteUser(string name) => Join(["delete", "user", name]);
+
+    /// <summary>A new password is read from standard input, so that it stays out of the shell's history.</summary>
+    public static string UpdateUser(string name, Grant grant, bool changesPassword) => Join(
+    [
+        "create", "user", name, "--update", "--role", grant.Role, "--clusters", string.Join(',', grant.Clusters ?? [Grant.AllClusters]),
+        changesPassword ? "--password-file=-" : null,
+    ]);
+
     public static string WithReason(string command, string why) =>
         string.IsNullOrWhiteSpace(why) ? command : $"{command} --reason={Quote(why.Trim())}";
 

@@ -21,7 +21,7 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
             foreach (var (i, move) in moves.Select(m => m with { From = m.From ?? FormerOwner(group.Name, history[..m.Begin]) }).Index())
             {
                 if (move.Started is not { } at || !asked[group.Name].Contains(history[at].Id)
-                    || Trouble.Of(group.Name, move, history, topology, history[^1].Order) is not { } trouble)
+                    || Trouble.Of(group.Name, move, history, presence, topology, history[^1].Order) is not { } trouble)
                     continue;
                 var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Length;
                 var arrival = Of(new Scene(group, move, trouble, history, end, topology) { Presence = presence }, history[at], turn++);

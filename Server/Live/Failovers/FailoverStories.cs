@@ -19,17 +19,17 @@ public static class FailoverStories
         ArgumentNullException.ThrowIfNull(events);
         ArgumentNullException.ThrowIfNull(topology);
         ClusterEvent[] history = [.. events.OrderBy(e => e.Order).ThenBy(e => e.Id)];
-        var presence = new Lazy<Presence>(() => new(history, topology));
+        var presence = new Presence(history, topology);
         var stories = new List<(long Order, FailoverStory Story)>();
         foreach (var group in topology.Groups.Where(g => !g.OnEveryMember))
         {
             var moves = Move.Of(group.Name, history);
             for (var i = 0; i < moves.Count; i++)
             {
-                if (Trouble.Of(group.Name, moves[i], history, topology, now) is not { } trouble || IsNoMove(group, moves[i]))
+                if (Trouble.Of(group.Name, moves[i], history, presence, topology, now) is not { } trouble || IsNoMove(group, moves[i]))
                     continue;
                 var end = i + 1 < moves.Count ? moves[i + 1].Begin : history.Length;
-                var scene = new Scene(group, moves[i], trouble, history, end, topology) { Presence = presence.Value };
+                var scene = new Scene(group, moves[i], trouble, history, end, topology) { Presence = presence };
                 stories.Add((history[trouble.At].Order, Tell(scene, now)));
             }
         }

@@ -19,12 +19,13 @@ internal sealed record Trouble(string Cause, int At)
     /// The coordinator names the cause in its order. The other events only date it, except for the orders of agents before 0.3.0 and
     /// for what the coordinator cannot know. Null: nothing has happened (for a move that may be to come).
     /// </summary>
-    public static Trouble? Of(string group, Move move, IReadOnlyList<ClusterEvent> history, ClusterTopology topology, long now)
+    public static Trouble? Of(
+        string group, Move move, IReadOnlyList<ClusterEvent> history, Presence presence, ClusterTopology topology, long now)
     {
         var from = move.From;
         var before = Before(move, history);
         // The members stop sending to a removed node before it learns of its removal, so it declares them dead.
-        bool Counts(ClusterEvent e) => e.Node == move.To || topology.Nodes.Any(n => n.Name == e.Node);
+        bool Counts(ClusterEvent e) => (e.Node == move.To || topology.Nodes.Any(n => n.Name == e.Node)) && presence.IsCredible(e);
         var left = Departure(group, from, before, history);
         var lead = Lead(before.Start.Value, left, history, now);
         Trouble? Sign(string cause) => cause switch
@@ -39,13 +40,14 @@ internal sealed record Trouble(string Cause, int At)
 
         // A dying node can still report a failure, such as the loss of a link. The move then waited for its death, not for that.
         if (history.Take(before).Any(e => e.Is(EventKind.OrderGiven, "group", group) && e.Said("cause") == OrderCause.NodeLost)
-            && Sign(OrderCause.NodeLost) is { } dead)
+            && (Sign(OrderCause.NodeLost) ?? Rebooted(group, from, before, history, Counts)) is { } dead)
             return dead;
         if (Ordered(group, from, before, history) is { } ordered)
             return Sign(ordered.Cause) ?? ordered with { At = Math.Min(ordered.At, left) };
         return Sign(OrderCause.NodeLost) ?? Sign(OrderCause.Standby) ?? Sign(OrderCause.Move) ?? Sign(OrderCause.ResourceFailed)
             ?? LeaseLost(group, from, lead..before.End, history)
             ?? First(OperationKind.Restart, lead..left, history, e => IsAction(e, OperationKind.Restart) && e.Said("group") == group)
+            ?? Rebooted(group, from, before, history, Counts)
             ?? Planned(group, move, before, history, topology)
             ?? (move.To is not null ? Unexplained(move) : Silent(from, before, history, Counts, topology, now));
     }
@@ -108,6 +110,19 @@ internal sealed record Trouble(string Cause, int At)
         return First("node-dead", since, history, e => e.Is(EventKind.NodeDead, "peer", node) && counts(e)) is { } dead
             ? dead with { At = FirstMissed(node, since.Start.Value, dead.At, history, counts) }
             : null;
+    }
+
+    /// <summary>The owner never stopped the group, and is back by the time a new coordinator starts it: after a power loss.</summary>
+    private static Trouble? Rebooted(
+        string group, string? from, Range range, IReadOnlyList<ClusterEvent> history, Func<ClusterEvent, bool> counts)
+    {
+        if (from is null || history.Take(range).Any(e => e.Is(EventKind.GroupStopping, "group", group) && e.Node == from))
+            return null;
+        var order = First(OrderCause.NodeLost, range, history, e =>
+            e.Is(EventKind.OrderGiven, "group", group) && e.Said("cause") is OrderCause.FirstStart or OrderCause.NodeLost);
+        var death = Enumerable.Range(range.Start.Value, range.End.Value - range.Start.Value)
+            .LastOrDefault(i => history[i].Is(EventKind.NodeDead, "peer", from) && counts(history[i]), -1);
+        return order is null || death < 0 ? order : Dead(from, range.Start..(death + 1), history, counts);
     }
 
     /// <summary>Not yet dead, but silent just now.</summary>

@@ -77,10 +77,19 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
         [
             .. requests.Select(request => CliCommand.Action("c", request)), CliCommand.Rollback("c", 3, staged: true, Awkward),
             CliCommand.Drill("c", "firewall"), CliCommand.Drill("c", new DrillStep("cuts", [new("a", "b"), new("a", "c", false)], 30)),
-            CliCommand.Demonstration("c", "kill", "n"), CliCommand.Delete("c"),
+            CliCommand.Demonstration("c", "kill", "n"), CliCommand.Delete("c"), CliCommand.DeleteUser("ops"),
+            CliCommand.UpdateUser("ops", new(Roles.Viewer, ["a", "b"]), changesPassword: true),
         ];
         foreach (var command in commands)
             await RunAsync(5, command);
+    }
+
+    [Fact]
+    public async Task A_recipient_is_removed_without_naming_its_secret()
+    {
+        await RunAsync(0, $"""clusterportal edit -c {_name} --set '/alerts/webhooks=["http://127.0.0.1:9/a","http://127.0.0.1:9/b"]'""");
+        await RunAsync(0, CliCommand.RemoveRecipient(Secrets.Hide(Stored), 0));
+        Assert.Equal(["http://127.0.0.1:9/b"], Stored.Alerts.Webhooks);
     }
 
     [Theory]
