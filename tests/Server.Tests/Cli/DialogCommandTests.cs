@@ -87,9 +87,9 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
     [Fact]
     public async Task A_recipient_is_removed_without_naming_its_secret()
     {
-        await RunAsync(0, $"""clusterportal edit -c {_name} --set '/alerts/webhooks=["http://127.0.0.1:9/a","http://127.0.0.1:9/b"]'""");
+        await RunAsync(0, $"""clusterportal edit -c {_name} --set '/alerts/webhooks=["http://127.0.0.1:9/a","http://127.0.0.2:9/b"]'""");
         await RunAsync(0, CliCommand.RemoveRecipient(Secrets.Hide(Stored), 0));
-        Assert.Equal(["http://127.0.0.1:9/b"], Stored.Alerts.Webhooks);
+        Assert.Equal(["http://127.0.0.2:9/b"], Stored.Alerts.Webhooks);
     }
 
     [Theory]
