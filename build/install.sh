@@ -66,7 +66,7 @@ install_without_services() (
   fi
   install_packages "$@"
   for service in "${fresh[@]}"; do
-    systemctl disable --quiet "$service" 2>/dev/null || true
+    systemctl disable --quiet "${service/#bird2/bird}" 2>/dev/null || true
   done
 )
 
@@ -78,6 +78,8 @@ install_for_test() {
     "prometheus|tests the metrics, alert rules and dashboard queries|have promtool" \
     "prometheus-alertmanager|receives the portal's alerts|have prometheus-alertmanager" \
     "ldirectord|the original to compare with|test -e /usr/sbin/ldirectord" \
+    "bird2|announces routed VIPs, and is the tests' router|have bird" \
+    "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
     "haproxy|a real service for node conditions|have haproxy"
   install_packages \
     "psmisc|killall, as keepalived's track scripts use it|have killall" \

@@ -36,6 +36,12 @@ public interface ILinks
 {
     IReadOnlyList<Link> List();
 
+    /// <summary>Creates a device that only holds addresses, and brings it up. One that is there and up is left alone.</summary>
+    void KeepDummy(string name);
+
+    /// <summary>One that is not there is no error.</summary>
+    void Remove(string name);
+
     /// <summary>
     /// Called on a thread of its own with every link as it is, so that none is missed, then with each change (RTNLGRP_LINK);
     /// ends with <paramref name="cancellationToken"/>.

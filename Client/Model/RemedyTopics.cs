@@ -40,6 +40,7 @@ public static class RemedyTopics
         ProblemCode.ConditionFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,
+        ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced => ProblemCode.RoutingDown,
         _ => code,
     };
 

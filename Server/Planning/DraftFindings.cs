@@ -89,6 +89,8 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
             { Code: DraftFinding.AddressOwn or DraftFinding.AddressInUse } =>
                 (Sentence)$"The agents do not take an address that is in use. Choose another one, or release it there first.",
             { Code: DraftFinding.RouteShadowed } => (Sentence)$"Clients behind that route would get no replies. Check the prefix length.",
+            { Code: DraftFinding.RoutingDown } => $"Routers would not learn the VIP from there. Set up the routing daemon first.",
+            { Code: DraftFinding.RoutedOnLink } => $"Hosts in that network would not follow a failover. Choose an address outside it.",
             _ => (Sentence)$"Correct the name, or prepare the nodes first.",
         };
         return ValidationProblem.Of(finding.Pointer, finding.Code, $"On {nodes}, {finding.Detail}. {advice}", "warning");

@@ -32,12 +32,25 @@ internal sealed class DraftNeeds
         var needed = Needs(before, node).Select(n => (n.Owner, n.Need.Kind, n.Need.Name)).ToHashSet();
         var needs = Needs(draft, node).Where(n => !needed.Contains((n.Owner, n.Need.Kind, n.Need.Name))).Select(n => n.Need).ToList();
         var mounts = Groups(draft, node).SelectMany(g => g.Group.Resources).Where(resource => resource.Has(ResourceTraits.Mounts));
-        return groups.Count + needs.Count == 0 ? null : new DraftCheck(groups, needs, [.. mounts]);
+        var routes = Routes(before, draft, node);
+        return groups.Count + needs.Count == 0 && routes is null ? null : new DraftCheck(groups, needs, [.. mounts]) { Routes = routes };
 
         List<DraftChange> Changes(Group group) => [.. group.Resources.Index().Where(r => !known.Contains(Text(r.Item)))
             .Select(r => new DraftChange(r.Index,
                 NewAddress: r.Item is IpResource vip && !_addresses.Contains(IPAddress.Parse(vip.Address)),
                 NewNetwork: r.Item is IpResource other && !networks.Contains(Network(other))))];
+    }
+
+    private static DraftRoutes? Routes(ClusterTopology before, ClusterTopology draft, string node)
+    {
+        if (draft.Routing is not { } routing)
+            return null;
+        var isSame = before.Routing is { } old && (old.Daemon, old.Socket) == (routing.Daemon, routing.Socket)
+            && old.Peerings.SequenceEqual(routing.Peerings, StringComparer.Ordinal);
+        return Vips(draft).Except(isSame ? Vips(before) : [], StringComparer.Ordinal).ToList() is [_, ..] vips ? new(routing, vips) : null;
+
+        IEnumerable<string> Vips(ClusterTopology topology) =>
+            Groups(topology, node).SelectMany(g => BgpRouting.VipsOf(g.Group)).Select(vip => vip.Address);
     }
 
     private static Group Bare(Group group) => new() { Name = group.Name, Resources = group.Resources, Constraints = group.Constraints };

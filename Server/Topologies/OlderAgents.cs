@@ -11,13 +11,26 @@ public static class OlderAgents
 {
     private const int FirstLimit = 64;
 
+    private static readonly Version FirstRouted = new(0, 3);
+
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(after);
         ArgumentNullException.ThrowIfNull(status);
-        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status);
+        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status) ?? Unrouted(before, after, status);
+    }
+
+    private static PortalError? Unrouted(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    {
+        var older = status.Nodes.Where(n => n.Enrolled && Version.TryParse(n.Report?.AgentVersion, out var its) && its < FirstRouted)
+            .Select(n => n.Name).ToList();
+        return older.Count == 0 || NamesRouting(before) || !NamesRouting(after) ? null
+            : PortalError.Of(Codes.Conflict, $"Older agents cannot read routing or routed. Upgrade {string.Join(", ", older)} first.");
+
+        static bool NamesRouting(ClusterTopology topology) => topology.Routing is not null
+            || topology.Groups.Any(group => group.Resources.Any(resource => resource is IpResource { Routed: not null }));
     }
 
     /// <summary>A node without a report does not count: a dead one must not block the changes that deal with its loss.</summary>

@@ -22,7 +22,7 @@ internal static class KnownConditions
     {
         if (topology.Groups.FirstOrDefault(group => group.Name == report.Group) is not { } group)
             return null;
-        return report.Kind == ConditionReport.HostKind
+        return report.Kind is ConditionReport.HostKind or ConditionReport.RoutingKind
             ? JsonSerializer.Serialize(group.Resources.FirstOrDefault(r => r.Name == report.Name)!, ContractJson.Default.Resource)
             : JsonSerializer.Serialize(GroupConditions.Of(group).FirstOrDefault(c => c.Name == report.Name)!,
             ContractJson.Default.NodeCondition);

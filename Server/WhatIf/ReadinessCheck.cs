@@ -63,6 +63,8 @@ public sealed class ReadinessCheck
             done += LosePath(path, cancellationToken) ? 1 : 0;
         foreach (var host in LastServers.Of(_status, _topology).GroupBy(s => s.Node, s => s.Service, StringComparer.Ordinal))
             _risks.Add(ReadinessRisks.OfLastServer(host.Key, [.. host]));
+        foreach (var router in SingleRouters.Of(_status, _topology).GroupBy(s => s.Router, s => s.Group, StringComparer.Ordinal))
+            _risks.Add(ReadinessRisks.OfRouter(router.Key, [.. router]));
         _risks.AddRange(from declared in _groups
                         let node = view.Group(declared.Name)?.PinnedTo
                         where node is not null && node == view.OwnerOf(declared.Name)

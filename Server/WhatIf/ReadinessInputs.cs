@@ -19,6 +19,8 @@ public static class ReadinessInputs
             hash.Add(group.PinnedTo, StringComparer.Ordinal);
         foreach (var last in LastServers.Of(status, topology))
             hash.Add(last);
+        foreach (var single in SingleRouters.Of(status, topology))
+            hash.Add(single);
         return hash.ToHashCode();
     }
 

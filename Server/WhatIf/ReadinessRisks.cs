@@ -26,6 +26,11 @@ internal static class ReadinessRisks
         Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
         Sentence.Text(RiskRemedies.LastRealServer));
 
+    public static ReadinessRisk OfRouter(string router, IReadOnlyList<string> groups) => new(
+        ReadinessRisk.Router, router, ReadinessRisk.Outage, groups, "single-router",
+        Sentence.Text($"If router {router} fails, no node could announce {Names(groups)}."),
+        Sentence.Text(RiskRemedies.SingleRouter));
+
     /// <summary>A pin ends with the loss of its node, but it overrides the weights of conditions.</summary>
     public static ReadinessRisk OfPin(string group, string node, string condition) => new(
         ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], "pinned",

@@ -10,12 +10,15 @@ public sealed record ConditionReport
     /// </summary>
     public const string HostKind = "host";
 
+    /// <summary>The kind of what a routed VIP needs of the routing daemon. It rules a node out only while another can announce.</summary>
+    public const string RoutingKind = "routing";
+
     public required string Group { get; init; }
 
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>script, process, systemd, interface, file or host.</value>
+    /// <value>script, process, systemd, interface, file, host or routing.</value>
     public required string Kind { get; init; }
 
     public ConditionState State { get; init; }

@@ -10,7 +10,13 @@ namespace ClusterPortal.Shared.Contracts;
 public sealed record DraftCheck(IReadOnlyList<DraftGroup> Groups, IReadOnlyList<DraftNeed> Needs, IReadOnlyList<Resource> Mounts)
 {
     public const string Verb = "check-draft";
+
+    /// <value>Null: the node gets no new routed VIP, and the routing settings stay.</value>
+    public DraftRoutes? Routes { get; init; }
 }
+
+/// <param name="Vips">The addresses of the routed VIPs to check.</param>
+public sealed record DraftRoutes(BgpRouting Routing, IReadOnlyList<string> Vips);
 
 /// <param name="Pointer">JSON pointer of the group.</param>
 /// <param name="Group">Its enabled resources and its constraints.</param>
@@ -53,6 +59,8 @@ public sealed record DraftFinding(string Pointer, string Code, string Detail, Dr
     public const string AddressOwn = "address-own";
     public const string AddressInUse = "address-in-use";
     public const string RouteShadowed = "route-shadowed";
+    public const string RoutingDown = "routing-down";
+    public const string RoutedOnLink = "routed-on-link";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }

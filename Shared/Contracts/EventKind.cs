@@ -142,6 +142,12 @@ public static class EventKind
     /// <summary>Another program removed a route of a running group, and the agent added it again (group, resource, destination).</summary>
     public const string RouteRestored = "route-restored";
 
+    /// <summary>peering.</summary>
+    public const string PeeringDown = "peering-down";
+
+    /// <summary>peering.</summary>
+    public const string PeeringUp = "peering-up";
+
     /// <summary>The replica record now excludes these nodes' copies from promotion (group, resource, nodes).</summary>
     public const string ReplicaStale = "replica-stale";
 

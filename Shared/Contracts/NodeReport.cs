@@ -44,6 +44,9 @@ public sealed record NodeReport
 
     public IReadOnlyList<PingReport> Pings { get; init; } = [];
 
+    /// <value>Null: the node may hold no routed VIP.</value>
+    public RoutingReport? Routing { get; init; }
+
     /// <value>Services, mounts, machines and routes that run here, or could not be stopped.</value>
     public IReadOnlyList<ResourceReport> Resources { get; init; } = [];
 

@@ -39,6 +39,9 @@ public static class NodeWarning
     /// <summary>(interface: paths)</summary>
     public const string PathsShareWire = "paths-share-wire";
 
+    /// <summary>The router keeps the routes of this BGP session after the node has died.</summary>
+    public const string GracefulRestart = "graceful-restart";
+
     /// <summary>(address: MAC)</summary>
     public const string DuplicateAddress = "duplicate-address";
 

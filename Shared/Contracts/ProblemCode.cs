@@ -41,4 +41,9 @@ public static class ProblemCode
     public const string ServerLost = "server-lost";
     public const string TableDrift = "table-drift";
     public const string NotBalanced = "not-balanced";
+
+    public const string RoutingDown = "routing-down";
+    public const string PeeringDown = "peering-down";
+    public const string PeeringUnknown = "peering-unknown";
+    public const string NotAnnounced = "not-announced";
 }

@@ -16,6 +16,7 @@ public sealed record ReadinessRisk(
     public const string Node = "node";
     public const string Path = "path";
     public const string Condition = "condition";
+    public const string Router = "router";
 
     public const string Outage = "outage";
     public const string SplitBrain = "split-brain";

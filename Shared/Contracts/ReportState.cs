@@ -27,6 +27,7 @@ public static class ReportState
             Addresses = b.Addresses,
             Checks = b.Checks,
             Pings = b.Pings,
+            Routing = b.Routing,
             Resources = b.Resources,
             ResourceFailures = b.ResourceFailures,
             ResourceTimes = b.ResourceTimes,
@@ -51,6 +52,7 @@ public static class ReportState
         && All(a.ResourceFailures, b.ResourceFailures)
         && All(a.ResourceTimes, b.ResourceTimes)
         && All(a.Conditions, b.Conditions)
+        && Same(a.Routing, b.Routing)
         && All(a.FenceDevices, b.FenceDevices, static (x, y) => y == x with { At = y.At })
         && All(a.Warnings, b.Warnings)
         && All(a.KeyIds, b.KeyIds)
@@ -67,6 +69,9 @@ public static class ReportState
             Removed = b.Removed,
             LeaseRemainingMs = b.LeaseRemainingMs,
         };
+
+    private static bool Same(RoutingReport? a, RoutingReport? b) => a?.Answers == b?.Answers
+        && All(a?.Peerings, b?.Peerings) && All(a?.UnknownPeerings, b?.UnknownPeerings) && All(a?.Unannounced, b?.Unannounced);
 
     private static bool Same(GroupReport a, GroupReport b) =>
         a.DeferredEdit?.Unchanged == b.DeferredEdit?.Unchanged && All(a.DeferredEdit?.Previous, b.DeferredEdit?.Previous)

@@ -52,6 +52,10 @@ public static class NodeMetrics
             r => r.Groups.Select(g => new Sample(g.FailCount, ("group", g.Group)))),
         Of("clusterportal_group_starts_total", "Starts of groups on the node", r => [Count(r, EventCounters.GroupStarts)]),
         Of("clusterportal_group_failures_total", "Failures of groups on the node", r => [Count(r, EventCounters.GroupFailures)]),
+        Of("clusterportal_peering_up", "1 if the BGP session is established",
+            r => (r.Routing?.Peerings ?? []).Select(p => Sample.Of(p.IsUp(), ("peering", p.Name)))),
+        Of("clusterportal_unannounced_vips", "Routed VIPs that the node holds but does not announce",
+            r => [new(r.Routing?.Unannounced.Count)]),
         Of("clusterportal_vip_held", "1 for each VIP that the node answers for",
             r => r.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => new Sample(1, ("vip", a.Address)))),
     ];

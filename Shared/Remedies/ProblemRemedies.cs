@@ -31,6 +31,8 @@ internal static class ProblemRemedies
 
     public static Sentence CheckPath => $"Check that path's cable, switch and interface, and allow its port in the firewall.";
 
+    public static Sentence CheckPeering => $"Check the link to the router, the BGP settings at both ends, and TCP 179 in the firewall.";
+
     public static Sentence CheckPortalLink => $"Check that the nodes are up and can reach the portal.";
 
     public static Sentence CheckQuorum => $"Check the warnings of the nodes, and their ping groups if quorum depends on them.";
@@ -41,6 +43,8 @@ internal static class ProblemRemedies
 
     public static Sentence ConfirmFenced(string node) => $"Bring {node} back, or check that it is powered off and confirm that.";
 
+    public static Sentence CorrectPeerings => $"Make \"routing.peerings\" match the sessions in the routing daemon's configuration.";
+
     public static Sentence EndDeclaredStandby => $"To let it run groups, turn its standby off in the topology.";
 
     public static Sentence EndDrift => $"Stop that program, and make your changes in the topology. The agent repairs the table.";
@@ -50,6 +54,8 @@ internal static class ProblemRemedies
     public static Sentence EndObserving(string node) => $"Stop the previous software on {node}, then bring the node online.";
 
     public static Sentence EndSplitBrain => $"Restore the link between the nodes, or put one of them in standby.";
+
+    public static Sentence ExportVips => $"Compare the daemon's export policy with the output of \"clusterportal-agent routing-config\".";
 
     public static Sentence FindRejection => $"Look for a rejected revision in the events, and upgrade the agent if it is too old.";
 
@@ -89,6 +95,8 @@ internal static class ProblemRemedies
     public static Sentence StartAnyServer => $"Start the service on a real server, or correct the check.";
 
     public static Sentence StartGroup(string group) => $"Get the group {group} running first.";
+
+    public static Sentence StartRouting(string node) => $"Start or restart the routing daemon on {node}, or correct \"routing.socket\".";
 
     public static Sentence StartServer => $"Start the service on the real server, or correct the check.";
 

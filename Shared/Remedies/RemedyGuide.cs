@@ -38,6 +38,10 @@ public static class RemedyGuide
         ProblemCode.NotBalanced => [LoadIpvs],
         ProblemCode.PathDown => [CheckPath],
         ProblemCode.FenceDeviceDown => [CheckFenceDevice],
+        ProblemCode.RoutingDown => [StartRouting(Node), CheckPeering],
+        ProblemCode.PeeringDown => [CheckPeering],
+        ProblemCode.PeeringUnknown => [CorrectPeerings],
+        ProblemCode.NotAnnounced => [ExportVips],
         ProblemCode.GroupBlocked =>
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],

@@ -30,6 +30,7 @@ internal static class WarningRemedies
         NodeWarning.PathUnusable =>
             $"Check that the path's interface and address exist on the node, and that no other program uses the port: \"ss -ulpn\".",
         NodeWarning.PathsShareWire => $"Move one of the paths to a separate interface and switch.",
+        NodeWarning.GracefulRestart => $"Turn graceful restart off for that BGP session.",
         NodeWarning.DuplicateAddress =>
             $"Find the host by the MAC address in the warning and remove the VIP there. If it is a real server for direct routing, "
             + $"set \"net.ipv4.conf.all.arp_ignore=1\" and \"net.ipv4.conf.all.arp_announce=2\" on it.",

@@ -38,5 +38,8 @@ public sealed record ClusterTopology
     /// <value>For a node that none of them names, each of its devices is a level.</value>
     public IReadOnlyList<FenceLevel>? FenceLevels { get; init; }
 
+    /// <value>Required by routed VIPs.</value>
+    public BgpRouting? Routing { get; init; }
+
     public Alerts Alerts { get; set; } = new();
 }

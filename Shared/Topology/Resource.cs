@@ -91,6 +91,13 @@ public sealed record IpResource : Resource
     /// <value>5 by default. Gratuitous ARP or unsolicited ND packets after a start.</value>
     public int ArpBurst { get; set; } = 5;
 
+    /// <value>True: the routing daemon announces it, in place of gratuitous ARP.</value>
+    public bool? Routed { get; init; }
+
+    /// <summary>The interface that gets the VIP; null: the one in its network.</summary>
+    [JsonIgnore]
+    public string? Device => Routed == true ? BgpRouting.RouteDevice : Interface;
+
     [JsonIgnore]
     public override string Identity => "ip " + Address;
 

@@ -100,7 +100,7 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
                 : resource as IpResource;
             if (need is null || !IPAddress.TryParse(need.Address, out var address))
                 continue;
-            if (need.Interface is not null || !provided.Any(network => network.Contains(address)))
+            if (need.Device is not null || !provided.Any(network => network.Contains(address)))
                 yield return (need, certain);
             if (resource is RouteResource { Via: null } onLink && IPNetwork.TryParse(onLink.Destination, out var reached))
                 provided.Add(reached);

@@ -65,7 +65,7 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
         {
             if (!IPAddress.TryParse(resource.Address, out var address) || own?.Contains(address) == true)
                 continue;
-            _held[address] = resource.Interface;
+            _held[address] = resource.Device;
             _retired.Remove(address);
         }
 

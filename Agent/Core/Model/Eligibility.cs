@@ -34,6 +34,12 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
 
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
+    /// <summary>
+    /// For a group with a routed VIP: the node cannot announce it. That travels as the lowest weight and not as a state, because the
+    /// node remains the last resort.
+    /// </summary>
+    public bool IsUnrouted => Weight == -MostWeight;
+
     /// <summary>By group. A group that is eligible and has no weight is left out.</summary>
     public static IReadOnlyDictionary<string, Eligibility> Of(ClusterTopology topology, IEnumerable<ConditionReport> conditions)
     {
@@ -49,12 +55,14 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     {
         EligibilityState.Faulted => GroupConditions.Of(group).ElementAtOrDefault(Cause)?.Name,
         EligibilityState.Unready => group.Resources.ElementAtOrDefault(Cause)?.Name,
-        _ => null,
+        _ => IsUnrouted ? BgpRouting.VipsOf(group).FirstOrDefault()?.Name : null,
     };
 
     private static Eligibility Of(Group group, List<ConditionReport> conditions)
     {
         var weight = (int)Math.Clamp(conditions.Sum(condition => (long)condition.Weight), -MostWeight, MostWeight);
+        if (conditions.RemoveAll(condition => condition is { RulesOut: true, Kind: ConditionReport.RoutingKind }) > 0)
+            weight = -MostWeight;
         if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)
             return new(EligibilityState.Faulted, weight, Position(GroupConditions.Of(group).Select(c => c.Name), fault.Name));
         if (conditions.Find(condition => condition.RulesOut) is { } lack)

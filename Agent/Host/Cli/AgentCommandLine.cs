@@ -52,6 +52,7 @@ public static class AgentCommandLine
         SelfTestCommand.Build(),
         ReportCommand.Build(time),
         CheckConfigCommand.Build(),
+        RoutingConfigCommand.Build(),
         ProbeCommand.Build(time),
         UdpEchoCommand.Build(),
     };

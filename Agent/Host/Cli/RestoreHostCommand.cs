@@ -7,6 +7,7 @@ using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -51,6 +52,8 @@ internal static class RestoreHostCommand
 
         if (kernel.Gate.Supported)
             kernel.Gate.Remove();
+        kernel.Links.Remove(BgpRouting.RouteDevice);
+        kernel.Links.Remove(BgpRouting.ClaimDevice);
         if (HostRestoration.Run(kernel, state) is { Count: > 0 } refused)
             throw new AgentException($"The host was not fully restored: {string.Join("; ", refused)}. Fix that and run this again.");
     }

@@ -36,6 +36,8 @@ internal static class StatusText
             Line(text, "check", $"{check.Service} {check.RealServer} {check.State.ToString().ToLowerInvariant()}: {check.Detail}");
         if (report.Checks.Count > MostChecks)
             Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
+        foreach (var peering in report.Routing?.Peerings ?? [])
+            Line(text, "peering", $"{peering.Name} with {peering.Neighbour}: {peering.State}, BFD {peering.Bfd ?? "off"}");
         foreach (var ping in report.Pings)
             Line(text, "ping", $"{ping.Group} {(ping.Reachable ? "answers" : "DOES NOT ANSWER")}");
         foreach (var finding in report.Preflight

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
@@ -42,6 +43,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly VipFilterControl _gate;
     private readonly DuplicateWatch _duplicates;
     private readonly NewVips _newVips;
+    private readonly RoutingWatch _routing;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
     private readonly NodeFencing _fencing;
@@ -67,7 +69,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new VipFilterControl(_inheritance, _lease, Events);
-        (_duplicates, _newVips) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts));
+        (_duplicates, _newVips, _routing) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts), ComposeRouting(parts));
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
         {
@@ -91,7 +93,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
 
-        _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates);
+        _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates, _routing);
         _observer = ComposeObserver(parts);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
@@ -153,6 +155,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _pings.Dispose();
         _replicas.Dispose();
         _newVips.Dispose();
+        _routing.Dispose();
         _conditions.Dispose();
         _hooks.Dispose();
         _duplicates.Dispose();
@@ -190,6 +193,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
         return vips;
     }
 
+    private RoutingWatch ComposeRouting(DaemonParts parts) =>
+        new(parts.Identity.Node, parts.Kernel, _keeper, Events, () => _conditions?.LookSoon());
+
     private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
@@ -210,12 +216,13 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             Rating = copies.Rate,
             Access = _fencing.Unfencing.Look,
+            Routing = _routing.Conditions,
         };
     }
 
     private StatusReporter ComposeStatus(DaemonParts parts, NodeCommands commands) => new(
         parts.IncarnationText, Memory, _loop, _board, _counters,
-        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events),
+        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events, _routing),
         new NodeWarnings(parts.State, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
         {
             Disk = _diskWatch,

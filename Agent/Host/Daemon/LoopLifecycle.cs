@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Fencing;
@@ -15,7 +16,8 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Starts and ends the loop, with the watchdog and the kernel watch that exist only while it runs.</summary>
 internal sealed class LoopLifecycle(
-    DaemonParts daemon, LoopParts parts, AgentMemory memory, ConditionWatch conditions, DuplicateWatch duplicates) : IDisposable
+    DaemonParts daemon, LoopParts parts, AgentMemory memory, ConditionWatch conditions, DuplicateWatch duplicates, RoutingWatch routing)
+    : IDisposable
 {
     /// <summary>Nothing runs here before the loop's first turn, which a busy machine may reach later than its watchdog allows.</summary>
     private static readonly TimeSpan LongestLoopStart = TimeSpan.FromMinutes(1);
@@ -124,6 +126,7 @@ internal sealed class LoopLifecycle(
     private void FollowAddresses(ClusterTopology topology)
     {
         parts.Keeper.Ownership.AllowFor(TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs));
+        routing.Follow(topology);
         parts.NewVips?.Follow(topology);
     }
 }

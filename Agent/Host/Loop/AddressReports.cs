@@ -29,7 +29,7 @@ internal sealed class AddressReports(string node, LoopParts parts)
             reports.Add(new AddressReport
             {
                 Address = resource.Address,
-                Interface = held.GetValueOrDefault(address) ?? resource.Interface ?? _routed.GetValueOrDefault(resource.Address),
+                Interface = held.GetValueOrDefault(address) ?? resource.Device ?? _routed.GetValueOrDefault(resource.Address),
                 Set = held.ContainsKey(address),
                 GateOpen = open,
                 GateRemainingMs = open && parts.Gate.Supported ? (parts.Lease.End - now).TotalMilliseconds : null,
@@ -52,7 +52,7 @@ internal sealed class AddressReports(string node, LoopParts parts)
         if (_resolving || now < _resolveAt)
             return;
         _resolveAt = now + ResolveInterval;
-        var unnamed = _vips.Select(v => v.Resource).Where(r => r.Interface is null).ToList();
+        var unnamed = _vips.Select(v => v.Resource).Where(r => r.Device is null).ToList();
         if (unnamed.Count == 0)
             return;
         _resolving = true;

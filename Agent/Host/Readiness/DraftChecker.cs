@@ -33,6 +33,7 @@ internal sealed class DraftChecker(IKernel kernel, AddressOwnership ownership, T
         var complete = await Task.WhenAll(
             RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()), found, end),
             RunAsync(() => observing ? [] : network.TakenAddresses(ownership, Probes, out probed), found, end),
+            RunAsync(() => DraftRouting.Check(draft.Routes, kernel), found, end),
             RunAsync(() => new DraftFiles(draft, end).Missing(), found, end));
         return new CommandResult(Ok: true)
         {

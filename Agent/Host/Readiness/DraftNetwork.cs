@@ -13,7 +13,7 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
 {
     public IEnumerable<DraftFinding> Interfaces()
     {
-        var needs = draft.Groups.SelectMany(group => HostNeeds.Of(group.Group).Join(
+        var needs = draft.Groups.SelectMany(group => HostNeeds.Of(group.Group).Where(need => need.Address.Routed != true).Join(
             group.Changes, need => need.Address.Name, change => group.Group.Resources[change.Index].Name,
             (need, change) => (need.Address, need.Certain, At: PointerOf(group, change)), StringComparer.Ordinal)).ToList();
         foreach (var ((need, certain, at), place) in needs.Zip(ServiceAddresses.ResolveAll(needs.ConvertAll(n => n.Address), kernel)))

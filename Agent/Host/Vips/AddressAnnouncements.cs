@@ -134,7 +134,8 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
     }
 
     // Asked before each packet: a thread that was held up must not announce an address that may be elsewhere by now.
-    private bool Allowed(HeldAddress address) => address is { Service: not null, MissingSince: null } && lease.Holds;
+    private bool Allowed(HeldAddress address) =>
+        address is { Service: not null, MissingSince: null } && !RouteClaims.IsRouted(address.Address) && lease.Holds;
 
     private void Report(List<HeldAddress> sent, Func<HeldAddress, int> count)
     {

@@ -46,6 +46,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _log = log;
         Ownership = new AddressOwnership(kernel, lease);
         _lifetimes = new AddressLifetimes(kernel, lease);
+        Claims = new RouteClaims(kernel, lease, _lifetimes);
         _announcements = new AddressAnnouncements(kernel, lease, events, _worker, log);
         _upkeep = new AddressUpkeep(kernel, lease, events, _lifetimes, _announcements, log);
         _watch = new AddressWatch(kernel, _worker, Changed, log);
@@ -61,6 +62,8 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     internal IEnumerable<InterfaceAddress> Added => All.Where(a => a is { MissingSince: null, Foreign: false }).Select(a => a.Address);
 
     internal AddressOwnership Ownership { get; }
+
+    internal RouteClaims Claims { get; }
 
     /// <value>Why an address must not be added; null: it may.</value>
     internal Func<IPAddress, Sentence?> Veto { get; set; } = _ => null;
@@ -132,6 +135,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _worker.Post(() =>
         {
             _announcements.Begin(serving);
+            Claims.Begin(serving);
             InspectAt(LeaseClock.Now + Settling);
         });
     }
@@ -189,6 +193,9 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
             RenewInTime();
         }
 
+        // Last, so that the daemon sends one withdrawal and no update before it.
+        foreach (var (vip, refusal) in Claims.End(addresses))
+            refusals[vip] = refusal.Said;
         Report(EventKind.AddressRemoved, removed, refusals);
         done(refusals);
     });
@@ -308,6 +315,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _lifetimes.Expect(held.Count(a => a.IPv6));
         _upkeep.Inspect(held);
         _upkeep.Renew(held);
+        Claims.Renew();
     }
 
     private void RenewLater()

@@ -27,6 +27,9 @@ internal sealed class AddressLifetimes(IKernel kernel, LeaseClock lease)
     /// <summary>How many IPv6 addresses are held, or about to be. Only the filter makes longer lifetimes safe.</summary>
     public void Expect(int ipv6) => _spread = kernel.Gate.Supported ? GateLease.IPv6RenewalSeconds(ipv6) : 1;
 
+    /// <summary>How much longer than usual the address outlasts a lease, because it is renewed less often.</summary>
+    public TimeSpan Extension(HeldAddress held) => RenewInterval * (held.IPv6 ? _spread - 1 : 0);
+
     /// <summary>Adds or renews them. The answer has the refusal of each, or null, at its place.</summary>
     public List<KernelException?> Write(IEnumerable<HeldAddress> addresses)
     {
@@ -47,7 +50,8 @@ internal sealed class AddressLifetimes(IKernel kernel, LeaseClock lease)
         {
             Deprecated = !held.Preferred,
             NoPrefixRoute = held.NoPrefixRoute,
-            Metric = held.Address.PrefixLength == (held.IPv6 ? 128 : 32) ? 0 : Metric,
+            // FRR prefers the claim of a routed VIP only if the VIP itself has a higher metric.
+            Metric = held.Address.PrefixLength == (held.IPv6 ? 128 : 32) && !RouteClaims.IsRouted(held.Address) ? 0 : Metric,
         };
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Vips;
 
@@ -40,6 +41,8 @@ internal static class AddressProbe
     private static Dictionary<IPAddress, string> OnLink(
         IKernel kernel, string name, List<IPAddress> addresses, IReadOnlyList<InterfaceAddress> own)
     {
+        if (name == BgpRouting.RouteDevice)
+            return []; // it has no neighbours to ask
         // A host that also answers for this node's own address is a proxy, and its answers prove nothing.
         List<IPAddress> controls = [.. own.Where(a => a.Interface == name && !a.Address.IsIPv6LinkLocal).Select(a => a.Address)
             .Except(addresses).Where(a => addresses.Exists(asked => asked.AddressFamily == a.AddressFamily))

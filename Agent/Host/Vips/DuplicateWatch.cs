@@ -73,7 +73,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     {
         if (_turns.Count == 0)
         {
-            foreach (var address in keeper.Held)
+            foreach (var address in keeper.Held.Where(address => !RouteClaims.IsRouted(address)))
                 _turns.Enqueue(address);
         }
 

@@ -39,7 +39,7 @@ internal sealed partial class ForeignAddresses(IKernel kernel, AddressKeeper kee
     /// <exception cref="KernelException">The links cannot be read.</exception>
     public static List<InterfaceAddress> Among(IEnumerable<InterfaceAddress> addresses, IEnumerable<IpResource> vips, IKernel kernel)
     {
-        var declared = vips.ToLookup(vip => IPAddress.Parse(vip.Address), vip => vip.Interface);
+        var declared = vips.ToLookup(vip => IPAddress.Parse(vip.Address), vip => vip.Device);
         var found = addresses.Where(a => declared.Contains(a.Address)).ToList();
         if (found.Count == 0)
             return found;

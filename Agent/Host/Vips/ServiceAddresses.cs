@@ -29,7 +29,7 @@ public static class ServiceAddresses
         ArgumentNullException.ThrowIfNull(kernel);
         var parsed = resources
             .Select(r => (Resource: r, Address: IPAddress.TryParse(r.Address, out var address) ? address : null)).ToList();
-        var unnamed = parsed.Where(p => p.Resource.Interface is null).Select(p => p.Address).OfType<IPAddress>().Distinct().ToList();
+        var unnamed = parsed.Where(p => p.Resource.Device is null).Select(p => p.Address).OfType<IPAddress>().Distinct().ToList();
         try
         {
             var links = kernel.Links.List().DistinctBy(l => l.Name, StringComparer.Ordinal)
@@ -56,7 +56,7 @@ public static class ServiceAddresses
             {
                 networks.TryAdd(placed.Network(), link);
             }
-            else if (places[i].Resource is { Interface: null } vip && IPAddress.TryParse(vip.Address, out var address)
+            else if (places[i].Resource is { Device: null } vip && IPAddress.TryParse(vip.Address, out var address)
                 && networks.FirstOrDefault(network => network.Key.Contains(address)).Value is { } earlier)
             {
                 var links = new Dictionary<string, Link>(StringComparer.Ordinal) { [earlier.Name] = earlier };
@@ -95,7 +95,7 @@ public static class ServiceAddresses
     {
         if (address is null)
             return new ResolvedAddress(resource, null, null, $"{resource.Address} is not a valid address");
-        if ((resource.Interface ?? routed[address]) is not { } name)
+        if ((resource.Device ?? routed[address]) is not { } name)
         {
             return new ResolvedAddress(resource, null, null,
                 $"no interface of this node has a network that holds {address}; name one in the resource {resource.Name}");

@@ -1,11 +1,15 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Linux.Gate;
 
 /// <param name="Home">The interface on which the VIP is set when this node owns it; null while there is none.</param>
 /// <param name="Served">This node is a real server for it (DR or TUN) and needs no lease to take the directors' packets and reply.</param>
-internal readonly record struct FilteredVip(HostLink? Home, bool Served);
+/// <param name="Inlet">
+/// Set for a served VIP that is routed. Routers can deliver it on any interface, so only this device and the directors' MACs pass.
+/// </param>
+internal readonly record struct FilteredVip(HostLink? Home, bool Served, HostLink? Inlet);
 
 /// <summary>A plan applied to a host: what both layers of the filter are made from.</summary>
 internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vips, IReadOnlyList<PhysicalAddress> Directors)
@@ -13,17 +17,20 @@ internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vi
     public static readonly GateLayout Empty = new(new Dictionary<IPAddress, FilteredVip>(), []);
 
     public static GateLayout Of(GatePlan plan, HostSurvey host) => new(
-        plan.Held.ToDictionary(held => held.Key, held => new FilteredVip(host.HomeOf(held.Key, held.Value), host.Serves(held.Key))),
+        plan.Held.ToDictionary(held => held.Key, held => new FilteredVip(host.HomeOf(held.Key, held.Value),
+            host.ServedOn(held.Key) is not null, held.Value == BgpRouting.RouteDevice ? host.ServedOn(held.Key) : null)),
         [.. plan.Directors.Where(director => director.GetAddressBytes().Length == GateTable.Directors.KeyLength).Distinct()]);
 
     /// <summary>The interfaces on which clients could reach a served VIP directly.</summary>
     public IEnumerable<string> ServedInterfaces() =>
         Vips.Values.Where(vip => vip is { Served: true, Home: not null }).Select(vip => vip.Home!.Name).Distinct(StringComparer.Ordinal);
 
+    public IEnumerable<string> Inlets() => Vips.Values.Select(vip => vip.Inlet?.Name).OfType<string>().Distinct(StringComparer.Ordinal);
+
     /// <summary>Both give the same nftables rules, which name no interface but those of served VIPs.</summary>
     public bool SameRules(GateLayout other) =>
         Vips.Count == other.Vips.Count
-        && Vips.All(vip => other.Vips.TryGetValue(vip.Key, out var same) && same.Served == vip.Value.Served)
+        && Vips.All(vip => other.Vips.TryGetValue(vip.Key, out var same) && (same.Served, same.Inlet) == (vip.Value.Served, vip.Value.Inlet))
         && Directors.ToHashSet().SetEquals(other.Directors)
         && ServedInterfaces().ToHashSet(StringComparer.Ordinal).SetEquals(other.ServedInterfaces());
 }

@@ -18,7 +18,7 @@ internal sealed class HostSurvey
     private const ushort PortKind = 4; // linux/if_link.h IFLA_INFO_SLAVE_KIND
 
     private readonly Dictionary<string, HostLink> _byName = new(StringComparer.Ordinal);
-    private readonly HashSet<IPAddress> _served = [];
+    private readonly Dictionary<IPAddress, HostLink> _served = [];
     private readonly (IPNetwork Network, HostLink Link)[] _networks;
 
     private HostSurvey(List<HostLink> links, List<HostAddress> addresses)
@@ -34,7 +34,7 @@ internal sealed class HostSurvey
                 continue;
             // The agent's own VIPs always have a lifetime.
             if (link.Silent && permanent)
-                _served.Add(address.Address);
+                _served[address.Address] = link.Loopback ? _served.GetValueOrDefault(address.Address, link) : link;
             else if (!link.Silent && address.PrefixLength is not (32 or 128))
                 networks.Add((new IPNetwork(address.Address, address.PrefixLength), link));
         }
@@ -48,7 +48,8 @@ internal sealed class HostSurvey
         new(route.Collect(LinkMessage.WriteDump, ReadLink, "list links"),
             route.Collect(AddressMessage.WriteDump, ReadAddress, "list addresses"));
 
-    public bool Serves(IPAddress address) => _served.Contains(address);
+    /// <summary>The device that has a real server's copy of the VIP, a tunnel rather than the loopback; null: none.</summary>
+    public HostLink? ServedOn(IPAddress address) => _served.GetValueOrDefault(address);
 
     public HostLink? HomeOf(IPAddress address, string? named)
     {

@@ -66,12 +66,20 @@ internal static class LinkMessage
         }
     }
 
-    public static void WriteUp(NetlinkRequest request, uint sequence, string name, bool up)
+    public static void WriteDelete(NetlinkRequest request, uint sequence, int index)
     {
+        var writer = request.Writer();
+        using (writer.Message(RouteConstants.DeleteLink, NetlinkConstants.Request | NetlinkConstants.Acknowledge, sequence))
+            writer.Header(new LinkHeader { Index = index });
+    }
+
+    public static void WriteUp(NetlinkRequest request, uint sequence, string name, bool up, bool noArp = false)
+    {
+        var changed = RouteConstants.FlagUp | (noArp ? RouteConstants.FlagNoArp : 0);
         var writer = request.Writer();
         using (writer.Message(RouteConstants.NewLink, NetlinkConstants.Request | NetlinkConstants.Acknowledge, sequence))
         {
-            writer.Header(new LinkHeader { Flags = up ? RouteConstants.FlagUp : 0, Change = RouteConstants.FlagUp });
+            writer.Header(new LinkHeader { Flags = up ? changed : 0, Change = changed });
             writer.Put(RouteConstants.LinkName, name);
         }
     }

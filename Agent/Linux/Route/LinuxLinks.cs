@@ -9,6 +9,30 @@ internal sealed class LinuxLinks(NetlinkClient route) : ILinks
 {
     public IReadOnlyList<Link> List() => route.Collect(LinkMessage.WriteDump, LinkMessage.Read, "list links");
 
+    public void KeepDummy(string name)
+    {
+        var (link, asked) = (Find(name), $"create the device {name}");
+        if (link is { Up: true, NoArp: true })
+            return;
+        if (link is null)
+        {
+            var answer = route.Request((request, sequence) => LinkMessage.WriteCreate(request, sequence, name, "dummy"), asked);
+            if (answer.Errno == Errno.NotSupported) // a bridge without ports serves on a kernel without the dummy driver
+                answer = route.Request((request, sequence) => LinkMessage.WriteCreate(request, sequence, name, "bridge"), asked);
+            if (answer.Errno != Errno.Exists)
+                answer.OrThrow(asked);
+        }
+
+        route.Request((request, sequence) => LinkMessage.WriteUp(request, sequence, name, up: true, noArp: true), asked).OrThrow(asked);
+    }
+
+    public void Remove(string name)
+    {
+        var asked = $"delete the device {name}";
+        if (Find(name) is { } link)
+            route.Request((request, sequence) => LinkMessage.WriteDelete(request, sequence, link.Index), asked).OrThrow(asked);
+    }
+
     public void Watch(Action<Link> changed, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(changed);

@@ -31,6 +31,8 @@ internal static class HaresourcesExport
             file.UnsaidWhen(group.Failback is not null, $"Failback of {group.Name} alone: auto_failback applies to all groups.");
         }
 
+        file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),
+            $"Routed VIPs are written as ordinary VIPs, which no routing daemon announces.");
         file.Unsaid($"heartbeat does not monitor what runs: monitors, thresholds and what happens on a failure are left out.");
         return file.File("haresources");
     }

@@ -59,6 +59,8 @@ internal static class KeepalivedExport
             !IsInstance(g) && (g.Notify is [_, ..] || g.Resources.Any(r => r is IpResource or RouteResource or RuleResource)))
             .Select(g => g.Name).ToList();
         file.UnsaidWhen(omitted.Count > 0, $"Groups that are disabled or have no VIP are left out: {string.Join(", ", omitted)}.");
+        file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),
+            $"Routed VIPs are written as ordinary VIPs, which no routing daemon announces.");
         file.UnsaidWhen(others.Count > 0,
             $"keepalived moves addresses and routes only; nothing starts or stops {string.Join(", ", others)}. A notify script could.");
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,

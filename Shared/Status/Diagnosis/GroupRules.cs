@@ -12,6 +12,7 @@ internal static class GroupRules
     {
         var deciding = view.Deciding.Select(r => r.Node).ToHashSet(StringComparer.Ordinal);
         var failing = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing).Select(c => (r, c)))
+            .Where(found => found.c.Kind != ConditionReport.RoutingKind)
             .ToLookup(found => found.c.Group, StringComparer.Ordinal);
         foreach (var group in view.Groups)
         {
@@ -32,6 +33,7 @@ internal static class GroupRules
         "standby" => Keys(c.Node, ProblemCode.NodeStandby),
         "maintenance" => Keys(c.Node, ProblemCode.NodeMaintenance),
         "ping-lost" => Keys(c.Node, ProblemCode.PingLost),
+        "host" => Keys(c.Node, ProblemCode.RoutingDown),
         _ => [],
     });
 

@@ -18,7 +18,7 @@ internal static class VerdictRules
         ProblemCode.NodeLost, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NodePartitioned, ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
-        ProblemCode.CloneIncomplete,
+        ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown, ProblemCode.CloneIncomplete,
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NotBalanced,

@@ -26,7 +26,8 @@ internal static class WarningRules
         NodeWarning.LeftOver or NodeWarning.DuplicateAddress or NodeWarning.UnorderedCopy or NodeWarning.ReplicaFrozen
             or NodeWarning.ReplicaSplit => Critical,
         NodeWarning.DiskRefuses or NodeWarning.StateUnwritable or NodeWarning.ForeignAddress or NodeWarning.CopyAdopted
-            or NodeWarning.FailoverDelayed or NodeWarning.WatchdogRefused or NodeWarning.Cloned or NodeWarning.ReplicaDegraded => Warning,
+            or NodeWarning.FailoverDelayed or NodeWarning.WatchdogRefused or NodeWarning.Cloned or NodeWarning.ReplicaDegraded
+            or NodeWarning.GracefulRestart => Warning,
         _ => Info,
     };
 }

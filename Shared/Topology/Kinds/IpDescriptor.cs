@@ -14,6 +14,7 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
         ["IpResource.label"] = "An address label, such as eth0:0.",
         ["IpResource.broadcast"] = "For IPv4: the broadcast address.",
         ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a takeover.",
+        ["IpResource.routed"] = "Announce the VIP through the routing daemon instead of ARP, so that it can move between networks.",
     };
 
     protected override ResourceTraits Traits(IpResource ip) => ResourceTraits.NetworkOnly;
@@ -26,6 +27,7 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
         if (ip.Label is { Length: 0 or > 15 })
             findings.Error(at + "/label", "label-form", $"A label has 1 to 15 characters, e.g. eth0:0.");
         findings.Range(at + "/arpBurst", ip.ArpBurst, 1, 60);
+        BgpRules.Check(ip, topology, at, findings);
         if (AddressForm.Check(ip.Address, at + "/address", findings) is not { } address)
             return;
         if (IPAddress.IsLoopback(address) || Multicasting.IsGroup(address)
@@ -52,6 +54,6 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
     private static string[] Address(IpResource ip)
     {
         var prefix = ip.PrefixLength ?? (ip.Address.Contains(':', StringComparison.Ordinal) ? 128 : 32);
-        return [string.Create(CultureInfo.InvariantCulture, $"{ip.Address}/{prefix}"), .. Option("dev", ip.Interface)];
+        return [string.Create(CultureInfo.InvariantCulture, $"{ip.Address}/{prefix}"), .. Option("dev", ip.Device)];
     }
 }

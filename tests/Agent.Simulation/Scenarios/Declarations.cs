@@ -84,6 +84,11 @@ internal sealed class Declarations
         known.Add("{group} forgets failures after {time...}", (d, a) => d.Group(a[0], group => group with { FailureTimeoutMs = Words.Ms(a[1]) }));
         known.Add("{group} has failback on", (d, a) => d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.On } }));
         known.Add("{group} has failback off", (d, a) => d.Group(a[0], group => group with { Failback = new Failback() }));
+        known.Add("{group} is routed", (d, a) =>
+        {
+            d.Topology = d.Topology with { Routing = new BgpRouting { Daemon = BgpDaemon.Bird } };
+            d.Group(a[0], g => g with { Resources = [.. g.Resources.Select(r => r is IpResource ip ? ip with { Routed = true } : r)] });
+        });
         known.Add("{group} tracks a script with weight {number}", (d, a) => d.Group(a[0], group => group with
         {
             Conditions = [new ScriptCondition { Name = "check", Command = ["check"], Weight = Words.Number(a[1]) }],

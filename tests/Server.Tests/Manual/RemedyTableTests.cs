@@ -34,6 +34,7 @@ public sealed class RemedyTableTests
         "constraint" => RiskRemedies.Constraint(Node),
         "pinned" => RiskRemedies.Pinned,
         "last-real-server" => RiskRemedies.LastRealServer,
+        "single-router" => RiskRemedies.SingleRouter,
         "other" => RiskRemedies.Other,
         _ => null,
     });

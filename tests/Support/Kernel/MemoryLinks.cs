@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Interop;
 
@@ -16,6 +17,14 @@ internal sealed class MemoryLinks(IReadOnlyList<Link> links) : ILinks
     {
         lock (_lock)
             return [.. _links];
+    }
+
+    public void KeepDummy(string name)
+    {
+        if (Find(name) is var link && link is { Up: true })
+            return;
+        var index = link?.Index ?? List().Max(other => other.Index) + 1;
+        Set(new Link(index, name, PhysicalAddress.None, Up: true, Carrier: true, Loopback: false) { NoArp = true });
     }
 
     public Link? Find(string name) => List().FirstOrDefault(link => link.Name == name);

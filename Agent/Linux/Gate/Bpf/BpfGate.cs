@@ -69,8 +69,9 @@ internal sealed unsafe class BpfGate : IDisposable
             Write(key, 0);
         foreach (var (address, vip) in layout.Vips)
         {
-            var flags = (open.Contains(address) ? GatePrograms.Open : 0) | (vip.Served ? GatePrograms.Served : 0);
-            Write(address, BpfCall.Pair((uint)flags, (uint)(vip.Home?.Index ?? 0)));
+            var flags = (open.Contains(address) ? GatePrograms.Open : 0) | (vip.Served ? GatePrograms.Served : 0)
+                | (vip.Inlet is null ? 0 : GatePrograms.Routed);
+            Write(address, BpfCall.Pair((uint)flags, (uint)((vip.Inlet ?? vip.Home)?.Index ?? 0)));
         }
     }
 

@@ -20,6 +20,9 @@ internal sealed class GatePrograms
     public const int Open = 1;
     public const int Served = 2;
 
+    /// <summary>The index is that of <see cref="FilteredVip.Inlet"/> instead.</summary>
+    public const int Routed = 8;
+
     /// <summary>In the deadline's map value the linger time follows the end of the lease, both in nanoseconds.</summary>
     public const short LingerOffset = sizeof(long);
 
@@ -89,7 +92,12 @@ internal sealed class GatePrograms
         _code.Jump(Pass);
 
         _code.Label("served");
+        _code.JumpIf(R7, AnyBit, Routed, "routed");
         _code.JumpIf(R0, NotEqual, R9, Pass);
+        _code.Jump("director");
+        _code.Label("routed");
+        _code.JumpIf(R0, Equal, R9, Pass);
+        _code.Label("director");
         ClearKey();
         _code.Store(One, Frame, Key, DirectorMark);
         Read(LinkHeader, offset: 6, to: -6, length: 6);

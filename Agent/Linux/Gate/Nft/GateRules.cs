@@ -68,14 +68,26 @@ internal static class GateRules
             rule.MatchSet(PacketHeader.Link, etherSource, GateTable.Directors);
         });
         foreach (var name in layout.ServedInterfaces())
+            Add(batch, ip.To, NftConstants.Drop, rule => rule.Match(PacketMeta.InName, Padded(name)));
+        foreach (var name in layout.Inlets())
         {
-            var padded = new byte[16]; // IFNAMSIZ
-            System.Text.Encoding.UTF8.TryGetBytes(name, padded, out _);
-            Add(batch, ip.To, NftConstants.Drop, rule => rule.Match(PacketMeta.InName, padded));
+            Add(batch, ip.To, NftConstants.Accept, rule =>
+            {
+                rule.MatchSet(ip, ip.Destination, ip.Routed);
+                rule.Match(PacketMeta.InName, Padded(name));
+            });
         }
 
+        Add(batch, ip.To, NftConstants.Drop, rule => rule.MatchSet(ip, ip.Destination, ip.Routed));
         Add(batch, ip.To, NftConstants.Accept, rule => rule.MatchSet(ip, ip.Destination, ip.Served));
         Add(batch, ip.To, NftConstants.Drop, _ => { });
+    }
+
+    private static byte[] Padded(string name)
+    {
+        var padded = new byte[16]; // IFNAMSIZ
+        System.Text.Encoding.UTF8.TryGetBytes(name, padded, out _);
+        return padded;
     }
 
     private static void WriteFrom(NftBatch batch, IpVersion ip)

@@ -16,7 +16,7 @@ internal sealed record NftSet(NftFamily Family, string Name, uint Id, uint KeyTy
 /// <summary>The sets, chains and header offsets for one version of IP.</summary>
 /// <param name="Protocol">NFPROTO_IPV4 or NFPROTO_IPV6.</param>
 internal sealed record IpVersion(
-    byte Protocol, uint Source, uint Destination, string To, string From, NftSet Held, NftSet Open, NftSet Served);
+    byte Protocol, uint Source, uint Destination, string To, string From, NftSet Held, NftSet Open, NftSet Served, NftSet Routed);
 
 /// <summary>What the tables <c>inet clusterportal</c> and <c>arp clusterportal</c> are made of.</summary>
 internal static class GateTable
@@ -24,9 +24,9 @@ internal static class GateTable
     public const string Name = "clusterportal";
 
     public static readonly IpVersion V4 =
-        new(2, Source: 12, Destination: 16, "to4", "from4", Four("held4", 1), Four("open4", 2), Four("served4", 3));
+        new(2, Source: 12, Destination: 16, "to4", "from4", Four("held4", 1), Four("open4", 2), Four("served4", 3), Four("routed4", 12));
     public static readonly IpVersion V6 =
-        new(10, Source: 8, Destination: 24, "to6", "from6", Six("held6", 4), Six("open6", 5), Six("served6", 6));
+        new(10, Source: 8, Destination: 24, "to6", "from6", Six("held6", 4), Six("open6", 5), Six("served6", 6), Six("routed6", 13));
     public static readonly NftSet Directors = new(NftFamily.Inet, "directors", 7, KeyType: 9, KeyLength: 6);
     public static readonly NftSet ArpHeld = Four("held4", 8) with { Family = NftFamily.Arp };
     public static readonly NftSet ArpOpen = Four("open4", 9) with { Family = NftFamily.Arp };
@@ -38,7 +38,8 @@ internal static class GateTable
     public static readonly IpVersion[] Versions = [V4, V6];
     public static readonly NftSet[] OpenSets = [V4.Open, V6.Open, ArpOpen];
     public static readonly NftSet[] HeldSets = [V4.Held, V6.Held, ArpHeld];
-    public static readonly NftSet[] Sets = [.. HeldSets, .. OpenSets, V4.Served, V6.Served, Directors, Lease, ArpLease];
+    public static readonly NftSet[] Sets =
+        [.. HeldSets, .. OpenSets, V4.Served, V6.Served, V4.Routed, V6.Routed, Directors, Lease, ArpLease];
 
     private static NftSet Four(string name, uint id) => new(NftFamily.Inet, name, id, KeyType: 7, KeyLength: 4);
 

@@ -15,7 +15,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     private const long Tolerance = 2 * TimeSpan.TicksPerMillisecond;
 
     private const int BytesForRules = 32 * 1024;
-    private const int BytesForAVip = 128;
+    private const int BytesForAVip = 160;
     private const int BytesForAnInterface = 512;
 
     private NftBatch _batch = new(socket, GateTable.Name, BytesForRules);
@@ -45,7 +45,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     {
         _layout = layout;
         var needed = BytesForRules + ((layout.Vips.Count + layout.Directors.Count) * BytesForAVip)
-            + (layout.ServedInterfaces().Count() * BytesForAnInterface);
+            + ((layout.ServedInterfaces().Count() + (4 * layout.Inlets().Count())) * BytesForAnInterface);
         if (needed > _batch.Capacity)
             _batch = new NftBatch(socket, GateTable.Name, needed * 2);
         SetTimeout(Change.Rewrite, end);
@@ -164,6 +164,8 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
             batch.Elements(NftConstants.NewElement, set, open);
         foreach (var ip in GateTable.Versions)
             batch.Elements(NftConstants.NewElement, ip.Served, _layout.Vips.Where(vip => vip.Value.Served).Select(vip => vip.Key));
+        foreach (var ip in GateTable.Versions)
+            batch.Elements(NftConstants.NewElement, ip.Routed, _layout.Vips.Where(v => v.Value.Inlet is not null).Select(v => v.Key));
         foreach (var director in _layout.Directors)
             batch.Element(NftConstants.NewElement, GateTable.Directors, director.GetAddressBytes());
     }

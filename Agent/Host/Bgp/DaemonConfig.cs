@@ -1,0 +1,90 @@
+using System.Net;
+using System.Net.Sockets;
+using static ClusterPortal.Shared.Topology.BgpRouting;
+
+namespace ClusterPortal.Agent.Host.Bgp;
+
+/// <summary>Writes the configuration with which BIRD or FRR announces the routed VIPs, over external BGP.</summary>
+/// <param name="peers">Empty: only the lines to add to an existing configuration.</param>
+internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAddress> peers, IPAddress? routerId, bool bfd)
+{
+    private const string Policy = "clusterportal";
+
+    public IEnumerable<string> Bird()
+    {
+        if (peers.Count > 0)
+            yield return $"router id {routerId};\nlog syslog all;\nprotocol device {{}}";
+        if (peers.Count > 0 && bfd)
+            yield return """protocol bfd { interface "*" { interval 300 ms; multiplier 3; }; }""";
+        yield return $$"""
+            filter {{Policy}}_claim { if ifname = "{{ClaimDevice}}" then preference = 250; accept; }
+            protocol direct {{Policy}}_vips {
+              interface "{{RouteDevice}}", "{{ClaimDevice}}";
+              ipv4 { import filter {{Policy}}_claim; };
+              ipv6 { import filter {{Policy}}_claim; };
+            }
+            # Each BGP channel needs: export filter {{Policy}};
+            filter {{Policy}} {
+              if proto != "{{Policy}}_vips" then reject;
+              if ifname != "{{ClaimDevice}}" then bgp_path.prepend({{localAs}});
+              accept;
+            }
+            """;
+        foreach (var (i, peer) in peers.Index())
+        {
+            yield return $$"""
+                protocol bgp router{{i + 1}} {
+                  local as {{localAs}};
+                  neighbor {{peer}} as {{peerAs}};
+                  bfd {{(bfd ? "on" : "off")}};
+                  hold time 9;
+                  graceful restart off;
+                  connect delay time 1;
+                  connect retry time 5;
+                  error wait time 1, 10;
+                  {{Family(peer)}} { import none; export filter {{Policy}}; };
+                }
+                """;
+        }
+    }
+
+    /// <summary>Metric and origin are BIRD's, so that nodes with either daemon compare equally at the router.</summary>
+    public IEnumerable<string> Frr()
+    {
+        yield return $"""
+            route-map {Policy} permit 10
+             match interface {ClaimDevice}
+             set metric 0
+             set origin igp
+            exit
+            route-map {Policy} permit 20
+             match interface {RouteDevice}
+             set metric 0
+             set origin igp
+             set as-path prepend {localAs}
+            exit
+            """;
+        if (peers.Count > 0)
+            yield return $"route-map {Policy}-in deny 10\nexit";
+        yield return $"router bgp {localAs}";
+        if (peers.Count > 0)
+            yield return $" bgp router-id {routerId}\n no bgp ebgp-requires-policy\n no bgp default ipv4-unicast\n timers bgp 3 9";
+        foreach (var (i, peer) in peers.Index())
+        {
+            yield return $" neighbor {peer} remote-as {peerAs}\n neighbor {peer} description router{i + 1}";
+            yield return $" neighbor {peer} timers connect 5" + (bfd ? $"\n neighbor {peer} bfd" : "");
+        }
+
+        foreach (var family in (string[])["ipv4", "ipv6"])
+        {
+            yield return $" address-family {family} unicast\n  redistribute connected route-map {Policy}";
+            foreach (var peer in peers.Where(peer => Family(peer) == family))
+                yield return $"  neighbor {peer} activate\n  neighbor {peer} route-map {Policy}-in in";
+            yield return " exit-address-family";
+        }
+
+        yield return "exit";
+    }
+
+    private static string Family(IPAddress peer) => peer.AddressFamily == AddressFamily.InterNetworkV6 ? "ipv6" : "ipv4";
+}

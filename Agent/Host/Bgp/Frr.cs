@@ -1,0 +1,63 @@
+using System.Net;
+using System.Text.Json;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Bgp;
+
+/// <summary>
+/// The socket on which vtysh talks to bgpd, which spares a process for each poll. A command ends with a NUL, and its answer with three
+/// NULs and a status byte.
+/// </summary>
+internal sealed class Frr : RoutingDaemon
+{
+    public override List<BgpSession> Sessions()
+    {
+        using var neighbours = Ask("show bgp neighbors json");
+        return [.. Members(neighbours.RootElement).Where(neighbour => Text(neighbour.Value, "bgpState") is not null).Select(Session)];
+    }
+
+    public override IEnumerable<IPNetwork> Exports(PeeringReport peering)
+    {
+        (string Name, bool Carried)[] families = [("ipv4", peering.CarriesIpv4), ("ipv6", peering.CarriesIpv6)];
+        foreach (var (family, _) in families.Where(family => family.Carried))
+        {
+            using var routes = Ask($"show bgp {family} unicast neighbors {peering.Name} advertised-routes json");
+            foreach (var route in Members(At(routes.RootElement, "advertisedRoutes")))
+            {
+                if (IPNetwork.TryParse(route.Name, out var network))
+                    yield return network;
+            }
+        }
+    }
+
+    protected override bool IsComplete(ReadOnlySpan<byte> answer) => answer is [.., 0, 0, 0, _];
+
+    private static BgpSession Session(JsonProperty neighbour)
+    {
+        var (fields, state) = (neighbour.Value, Text(neighbour.Value, "bgpState")!);
+        var report = new PeeringReport(neighbour.Name, Text(fields, "bgpNeighborAddr") ?? neighbour.Name, state)
+        {
+            CarriesIpv4 = Carries("ipv4Unicast"),
+            CarriesIpv6 = Carries("ipv6Unicast"),
+            RouterId = state == "Established" ? Text(fields, "remoteRouterId") : null,
+            Bfd = Text(fields, "peerBfdInfo", "status"),
+        };
+        string?[] aliases = [Text(fields, "nbrDesc"), Text(fields, "peerGroup")];
+        return new(report, [.. aliases.OfType<string>()], Text(fields, "gracefulRestartInfo", "localGrMode") is "Restart" or "Restart*");
+
+        bool Carries(string family) => state == "Established"
+            && At(fields, "neighborCapabilities", "multiprotocolExtensions", family, "advertisedAndReceived").ValueKind
+                == JsonValueKind.True;
+    }
+
+    private static JsonElement At(JsonElement value, params string[] path) => path.Aggregate(value, (parent, name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default);
+
+    private static string? Text(JsonElement value, params string[] path) =>
+        At(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+
+    private static List<JsonProperty> Members(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
+
+    private JsonDocument Ask(string command) => JsonDocument.Parse(Exchange(command + "\0").AsMemory(..^4));
+}

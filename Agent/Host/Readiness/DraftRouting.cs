@@ -1,0 +1,29 @@
+using System.Net;
+using ClusterPortal.Agent.Host.Bgp;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Readiness;
+
+/// <summary>Compares a draft's routed VIPs with this host's routing daemon and networks.</summary>
+internal static class DraftRouting
+{
+    /// <exception cref="KernelException">The routes cannot be read.</exception>
+    public static IEnumerable<DraftFinding> Check(DraftRoutes? draft, IKernel kernel)
+    {
+        if (draft is null)
+            yield break;
+        var reading = DaemonReading.Take(draft.Routing);
+        var lacks = draft.Vips.Select(vip => vip.Contains(':', StringComparison.Ordinal)).Distinct().Select(reading.Lack);
+        if (lacks.FirstOrDefault(lack => lack is not null) is { } first)
+            yield return new("/routing", DraftFinding.RoutingDown, Sentence.Text(first), DraftEffect.None);
+        var connected = draft.Vips.Zip(kernel.Addresses.InterfacesFor([.. draft.Vips.Select(IPAddress.Parse)]))
+            .Where(vip => vip.Second is not (null or BgpRouting.RouteDevice or BgpRouting.ClaimDevice));
+        foreach (var (vip, name) in connected.DistinctBy(vip => vip.Second, StringComparer.Ordinal))
+        {
+            yield return new("/routing", DraftFinding.RoutedOnLink,
+                Sentence.Text($"the routed VIP {vip} is in a network of {name}"), DraftEffect.None);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.Bgp;
+
+/// <summary>
+/// examples/routed-vip.yaml: three nodes in three networks, a BIRD router with ECMP, and a client behind it. Each node's daemon runs the
+/// file that routing-config prints. The observer asks every node directly, so no route can hide a second owner.
+/// </summary>
+internal sealed class RoutedCluster : AgentCluster
+{
+    public const int Router = 4;
+    public const string Vip4 = "192.0.2.100";
+    public const string Vip6 = "2001:db8:100::1";
+
+    private const int Client = 5;
+    private const int Flows = 32;
+    private const int Port = 8080;
+    private static readonly int[] Nodes = [1, 2, 3];
+
+    private readonly BgpDaemon _daemon;
+    private readonly TemporaryFolder _daemons = new();
+    private readonly NamespaceThread _client;
+    private readonly Socket[] _servers;
+
+    public RoutedCluster(BgpDaemon daemon)
+        : base(hosts: Router)
+    {
+        (_daemon, Observed) = (daemon, IPAddress.Parse(Vip4));
+        Tool.Run("chmod", "755", _daemons[""]); // FRR gives up root
+        foreach (var host in Nodes)
+            Connect(host, "eth0");
+        Connect(Client, "eth1");
+        Run(Router, "cd /proc/sys/net; echo 1 | tee ipv4/ip_forward ipv6/conf/all/forwarding ipv?/fib_multipath_hash_policy; "
+            + "echo 0 | tee ipv4/conf/*/send_redirects ipv4/conf/*/rp_filter");
+        _client = new NamespaceThread(Network.Host(Client));
+        _servers = Array.ConvertAll(Nodes, Listen);
+        Directory.CreateDirectory(_daemons["own"]);
+        Wrapper = host => ["sh", "-c", "mount --bind \"$0\" \"$1\" && shift && exec \"$@\"", Home(host), _daemons["own"]];
+    }
+
+    public void Start(Func<ClusterTopology, ClusterTopology>? change = null)
+    {
+        StartRouter();
+        Array.ForEach(Nodes, StartDaemon);
+        var example = CanonicalJson.Read(Yaml.ToJson(File.ReadAllText(Example())));
+        var topology = example with
+        {
+            Timing = new Timing { KeepaliveMs = 500, WarntimeMs = 2_000, DeadtimeMs = 4_000, InitdeadMs = 60_000 },
+            Routing = RoutingOf(_daemons["own"]),
+        };
+        Wait.Until(() => AskRouter("show protocols").Split("Established").Length == 7, () => AskRouter("show protocols"), pauseMs: 200);
+        StartAll(change?.Invoke(topology) ?? topology);
+    }
+
+    public BgpRouting RoutingOf(string folder) =>
+        new() { Daemon = _daemon, Socket = Path.Combine(folder, _daemon == BgpDaemon.Bird ? "bird.ctl" : "bgpd.vty") };
+
+    public string Home(int host) => Directory.CreateDirectory(_daemons[$"{host}"]).FullName;
+
+    public void SignalDaemon(int host, string signal) => Run(host, $"kill -{signal} $(cat {Home(host)}/bgpd.pid)");
+
+    public string AskRouter(string command) => Run(Router, $"birdc -s {Home(Router)}/bird.ctl '{command}'");
+
+    /// <summary>Edits BIRD's file with sed, or gives FRR these commands.</summary>
+    public void Reconfigure(int host, string bird, params string[] frr) => Run(host, $"cd {Home(host)}; " + (_daemon == BgpDaemon.Bird
+        ? $"sed -i '{bird}' conf; birdc -s bird.ctl configure"
+        : $"vtysh --vty_socket . --config_dir . -c configure {string.Join(' ', frr.Select(line => $"-c '{line}'"))}"));
+
+    /// <summary>Until every flow of both families reaches this node through the router.</summary>
+    public void WaitForService(int host)
+    {
+        WaitForOwner(host);
+        Until(() => Serves(host), $"clients do not reach host {host}");
+    }
+
+    public bool Serves(int host) => Enumerable.Range(0, Flows).All(flow => Reaches(flow % 2 == 0 ? Vip4 : Vip6, _servers[host - 1]));
+
+    protected override void Dispose(bool disposing)
+    {
+        Array.ForEach(_servers, server => server.Dispose());
+        _client.Dispose();
+        using (_daemons)
+            base.Dispose(disposing);
+    }
+
+    private static string Example([CallerFilePath] string here = "") => Path.GetFullPath(here + "/../../../../examples/routed-vip.yaml");
+
+    private void Connect(int host, string device)
+    {
+        Run(Router, $"ip address add 10.0.{host}.1/24 dev {device}; ip address add 2001:db8:{host}::1/64 dev {device} nodad");
+        Run(host, $"ip address add 10.0.{host}.11/24 dev {device}; ip address add 2001:db8:{host}::11/64 dev {device} nodad; "
+            + $"ip route add default via 10.0.{host}.1; ip route add default via 2001:db8:{host}::1");
+    }
+
+    private void StartRouter()
+    {
+        File.WriteAllLines(Path.Combine(Home(Router), "conf"),
+        [
+            "router id 10.0.5.1; protocol device {}",
+            "protocol bfd { interface \"*\" { interval 1 s; multiplier 9; }; }", // a busy machine must not end a session
+            "protocol kernel { merge paths on; ipv4 { export all; }; }",
+            "protocol kernel { merge paths on; ipv6 { export all; }; }",
+            .. Nodes.SelectMany(host => new[] { Session(host, 4, $"10.0.{host}.11"), Session(host, 6, $"2001:db8:{host}::11") }),
+        ]);
+        StartBird(Router);
+
+        static string Session(int host, int family, string address) =>
+            $"protocol bgp node{host}v{family} {{ local as 65000; neighbor {address} as 65001; passive; bfd on; error wait time 1, 2; "
+            + $"ipv{family} {{ import all; export none; }}; }}";
+    }
+
+    private void StartBird(int host) => Run(host, $"cd {Home(host)}; bird -c $PWD/conf -s $PWD/bird.ctl -P $PWD/bgpd.pid");
+
+    private void StartDaemon(int host)
+    {
+        Run(host, $"{string.Join(' ', AgentProgram.Command)} routing-config {(_daemon == BgpDaemon.Bird ? "bird" : "frr")} --as 65001 "
+            + $"--peer-as 65000 --router-id 10.0.{host}.11 --peer 10.0.{host}.1 --peer 2001:db8:{host}::1 >{Home(host)}/conf");
+        if (_daemon == BgpDaemon.Bird)
+        {
+            StartBird(host);
+            return;
+        }
+
+        Run(host, $$"""
+            cd {{Home(host)}}; touch vtysh.conf; chown -R frr:frr .
+            start() { d=$1; shift; /usr/lib/frr/$d -d -P 0 -f /dev/null -i $PWD/$d.pid -z $PWD/zserv --vty_socket $PWD "$@" >>log 2>&1; }
+            start zebra; start bfdd --bfdctl $PWD/bfdd.sock; start bgpd
+            vtysh --vty_socket . --config_dir . -f conf
+            """);
+    }
+
+    private Socket Listen(int host)
+    {
+        using var thread = new NamespaceThread(Network.Host(host));
+        var server = thread.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp));
+        server.Bind(new IPEndPoint(IPAddress.IPv6Any, Port));
+        server.Listen();
+        return server;
+    }
+
+    private bool Reaches(string vip, Socket server)
+    {
+        while (server.Poll(0, SelectMode.SelectRead))
+            server.Accept().Dispose();
+        using var client = _client.Run(() => new Socket(SocketType.Stream, ProtocolType.Tcp) { Blocking = false });
+        try
+        {
+            client.Connect(IPAddress.Parse(vip), Port);
+        }
+        catch (SocketException)
+        {
+            // It is under way, or there is no route. The server shows which.
+        }
+
+        return server.Poll(TimeSpan.FromMilliseconds(200), SelectMode.SelectRead);
+    }
+}

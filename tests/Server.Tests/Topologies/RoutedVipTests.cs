@@ -1,0 +1,86 @@
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Tests.Manual;
+using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Topologies;
+
+public sealed class RoutedVipTests
+{
+    private static readonly string Text = File.ReadAllText(Path.Combine(ManualPage.Root, "examples/routed-vip.yaml"));
+    private static readonly ClusterTopology Example = CanonicalJson.Read(Yaml.ToJson(Text));
+    private static readonly ClusterTopology Empty = Example with { Routing = null, Groups = [] };
+    private static readonly string[] Vips = ["192.0.2.100", "2001:db8:100::1"];
+
+    [Theory]
+    [InlineData("routing: { daemon: bird }", "", "/groups/0/resources/0/routed")]
+    [InlineData("routed: true", "routed: true, interface: eth0", "/groups/0/resources/0/interface")]
+    [InlineData("routed: true", "routed: true, prefixLength: 32", "/groups/0/resources/1/prefixLength")]
+    [InlineData("daemon: bird", "daemon: bird, peerings: [\"a'; down\"]", "/routing/peerings/0")]
+    [InlineData("daemon: bird", "daemon: bird, socket: bird.ctl", "/routing/socket")]
+    public void A_wrong_field_is_named(string from, string to, string pointer)
+    {
+        var topology = CanonicalJson.Read(Yaml.ToJson(Text.Replace(from, to, StringComparison.Ordinal)));
+        Assert.Equal(pointer, TopologyRules.Check(topology).First(problem => problem.Severity == "error").Pointer);
+    }
+
+    [Fact]
+    public void An_older_agent_is_not_given_the_new_fields()
+    {
+        Assert.DoesNotContain("routing", CanonicalJson.Write(Empty), StringComparison.Ordinal);
+        Assert.Null(OlderAgents.Refusal(Empty, Example, Served()));
+        var mixed = Served().With("node3", report => report with { AgentVersion = "0.2.0" });
+        Assert.EndsWith("Upgrade node3 first.", OlderAgents.Refusal(Empty, Example, mixed)?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_nodes_check_new_VIPs_and_changed_peerings()
+    {
+        Assert.Equal(Vips, new DraftNeeds(Empty, Example).Of("node2")?.Routes?.Vips);
+        Assert.Null(new DraftNeeds(Example, Example).Of("node2"));
+        Assert.NotNull(new DraftNeeds(Example, Example with { Routing = Example.Routing! with { Peerings = ["tor"] } }).Of("node2"));
+    }
+
+    [Fact]
+    public void A_VIP_without_a_route_is_an_outage_below_its_cause()
+    {
+        Assert.Equal("good", ClusterView.Of(Served()).Verdict.Grade);
+        var view = ClusterView.Of(Served().With("node1", report => report with
+        {
+            Routing = new(true, [new("tor", "10.0.1.1", "Active")], [], Vips),
+            Conditions = [new() { Group = "vip", Name = "vip", Kind = "routing", State = ConditionState.Failing, RulesOut = true }],
+        }));
+        Assert.Equal(["peering-down", "routing-down", "not-announced"], view.Problems.Select(problem => problem.Code));
+        Assert.Equal(("bad", "not-announced"), (view.Verdict.Grade, view.Verdict.Data["reason"]));
+    }
+
+    [Fact]
+    public void A_peering_is_unknown_only_if_no_node_has_it()
+    {
+        var status = Served(unknown: "typo") with { Topology = Example with { Routing = Example.Routing! with { Peerings = ["typo"] } } };
+        Assert.Equal("peering-unknown", Assert.Single(ClusterView.Of(status).Problems).Code);
+        Assert.Empty(ClusterView.Of(status.With("node2", report => report with { Routing = Peered("10.0.2.1") })).Problems);
+    }
+
+    [Fact]
+    public void Readiness_names_the_only_router()
+    {
+        Assert.Contains(ReadinessCheck.Of(Served(), Example).Risks, risk => risk is { Reason: "single-router", Name: "10.0.1.1" });
+        Assert.Empty(SingleRouters.Of(Served().With("node2", report => report with { Routing = Peered("10.0.2.1") }), Example));
+    }
+
+    private static RoutingReport Peered(string router, params string[] unknown) =>
+        new(true, [new("tor", router, "Established") { CarriesIpv4 = true, CarriesIpv6 = true }], unknown, []);
+
+    private static ClusterStatus Served(params string[] unknown) => Example.Nodes.Aggregate(Pictures.Healthy(Example, "node1"),
+        (status, node) => status.With(node.Name, report => report with
+        {
+            AgentVersion = "0.3.0",
+            MaxGroups = 255,
+            Routing = Peered("10.0.1.1", unknown),
+            Addresses = [.. Vips.Select(vip => new AddressReport { Address = vip, Set = node.Name == "node1", GateOpen = true })],
+        }));
+}
