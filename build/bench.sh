@@ -13,6 +13,7 @@ bench() {
   [ "${1:-}" != portal ] || { shift; bench_portal "$@"; return; }
   [ "${1:-}" != checks ] || { bench_checks "${2:-}"; return; }
   [ "${1:-}" != import ] || { bench_import; return; }
+  [ "${1:-}" != routed ] || { bench_routed "${2:-3}"; return; }
   [ "${1:-}" = failover ] || fail "$usage"
   shift
   [[ ${1:-} != [0-9]* ]] || { runs=$1; shift; }
@@ -114,6 +115,19 @@ bench_addresses() { # RUNS COUNT
   install_packages "keepalived|stands beside the product in the figures|have keepalived"
   build_agent_and_probes
   CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" addresses "$1" "$2" 4 6
+}
+
+# Routed VIPs beside keepalived with the same routing daemons, then active-active directors in the lab.
+bench_routed() { # RUNS
+  [[ $1 =~ ^[1-9][0-9]?$ ]] || fail "\"$1\" is not a number of runs: 1 to 99."
+  is_root || fail "Network namespaces of several hosts need root."
+  check_sdk
+  prepare_machine
+  build_agent_and_probes
+  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" routed "$1"
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" -c Release -v quiet -nologo
+  lab -t 900 -- env "CLUSTERPORTAL_AGENT=$agent_program" dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+    --TestCaseFilter:FullyQualifiedName~ActiveActiveBenchmark "--logger:console;verbosity=detailed"
 }
 
 bench_ready() { ended "$1" || [ -e "$2/run/complete" ]; }

@@ -133,6 +133,7 @@ stage_agent() {
   install "$built/$name" "$1/usr/sbin/"
   install -D -m 0644 -t "$1/usr/lib/systemd/system" "$built"/*.service
   install -D -m 0644 "$packaging/agent/needrestart.conf" "$1/etc/needrestart/conf.d/$name.conf"
+  install -D -t "$1/usr/lib/clusterportal" "$packaging"/agent/cloud/*
 }
 
 stage_server() {

@@ -104,7 +104,7 @@ static_checks() {
   dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
   shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
   shellcheck build/machines/{boot,qemu-root,client,arm64-init}
-  shellcheck build/packaging/{link,install.sh,*/setup,server/clusterportal-server}
+  shellcheck build/packaging/{link,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
 }
 

@@ -41,7 +41,7 @@ public sealed partial class ClusterNode
     {
         if (_hadLease)
         {
-            var running = string.Join(", ", _groups.Table.All.Where(g => !g.Idle).Select(g => g.Name));
+            var running = string.Join(", ", _groups.Table.All.Where(g => !g.Idle && g.NeedsLease).Select(g => g.Name));
             _step.Emit(EventKind.LeaseLost, EventSeverity.Error, ("groups", running), ("reason", reason.Code()));
             _step.Changed = true;
         }

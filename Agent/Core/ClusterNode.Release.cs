@@ -22,7 +22,7 @@ public sealed partial class ClusterNode
     private Instant LeaseEnforcedAt => Instant.Max(LeaseEnd, _releasedLeaseEnd) + _addressesLinger + LeaseMath.Margin;
 
     private Instant ReleaseDeadline =>
-        !_hadLease && _groups.Table.Running > 0 && LeaseEnforcedAt > _step.Now ? LeaseEnforcedAt : Instant.Never;
+        !_hadLease && _groups.Table.AnyNeedsLease && LeaseEnforcedAt > _step.Now ? LeaseEnforcedAt : Instant.Never;
 
     private void LeaveWhenExcluded()
     {
@@ -35,7 +35,7 @@ public sealed partial class ClusterNode
             _groups.Control.StopAll(StopReason.Excluded);
 
         var stranded = _quorum.Exclusive && LeaseEnd <= _step.Now && !_views.Installed && !_quorum.Quorate(_connectivity.Agreed);
-        var releases = (excluded || stranded) && (_groups.Table.Running == 0 || LeaseEnforcedAt <= _step.Now);
+        var releases = (excluded || stranded) && (!_groups.Table.AnyNeedsLease || LeaseEnforcedAt <= _step.Now);
         if (releases == _released)
             return;
         (_released, _step.Changed) = (releases, true);

@@ -39,6 +39,11 @@ public interface ILinks
     /// <summary>Creates a device that only holds addresses, and brings it up. One that is there and up is left alone.</summary>
     void KeepDummy(string name);
 
+    /// <summary>Creates a macvlan device in bridge mode. It stays down, so that it sends nothing before it is configured.</summary>
+    void AddMacvlan(string name, Link parent, PhysicalAddress address);
+
+    void SetUp(string name);
+
     /// <summary>One that is not there is no error.</summary>
     void Remove(string name);
 

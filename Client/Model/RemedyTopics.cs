@@ -41,6 +41,8 @@ public static class RemedyTopics
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,
         ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced => ProblemCode.RoutingDown,
+        ProblemCode.TablesDiffer => ProblemCode.FewerDirectors,
+        ProblemCode.AttachUnknown or ProblemCode.ProbePortClosed => ProblemCode.NotAttached,
         _ => code,
     };
 

@@ -27,9 +27,15 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
                 ? (Sentence)$"A new network replaces part of a route. Clients behind that route would get no replies from any VIP." : null,
             .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
             .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
+            .. delta.After.Groups.Select(group => OfCloud(group, impacts)),
         ];
         return [.. caveats.OfType<Sentence>().Take(ProblemLimits.Most).Select(Sentence.Text)];
     }
+
+    private static Sentence? OfCloud(Group group, IReadOnlyList<Impact> impacts) =>
+        group.Resources.OfType<IpResource>().Any(group.IsInCloud) && impacts.Any(i => i.Group == group.Name && i.To is not null)
+            ? (Sentence)$"The downtime of {group.Name} does not include the time that the cloud takes to redirect its traffic."
+            : null;
 
     private static Sentence? OfConditions(Group before, Group after)
     {

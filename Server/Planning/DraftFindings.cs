@@ -54,7 +54,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
             if (list == "conditions" && At(group.Conditions ?? [], j) is { Weight: 0, Reverse: false }
                 && group.Resources is [var first, ..])
                 yield return (node, first.Name);
-            else if (list == "resources" && rest is not ["syncDaemon", ..] && At(group.Resources, j) is { } resource
+            else if (list == "resources" && rest is not ["syncDaemon" or "attach", ..] && At(group.Resources, j) is { } resource
                 && (finding.Effect == DraftEffect.Fails || NothingProvides(group.Name, resource.Name, unmet[finding.Pointer])))
                 yield return (node, resource.Name);
         }
@@ -83,7 +83,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
 
     private static ValidationProblem Warning(DraftFinding finding, string nodes)
     {
-        var advice = finding switch
+        Sentence advice = finding switch
         {
             { Effect: DraftEffect.MayFail } => (Sentence)$"The start fails unless an earlier resource or another group provides it.",
             { Code: DraftFinding.AddressOwn or DraftFinding.AddressInUse } =>
@@ -91,6 +91,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
             { Code: DraftFinding.RouteShadowed } => (Sentence)$"Clients behind that route would get no replies. Check the prefix length.",
             { Code: DraftFinding.RoutingDown } => $"Routers would not learn the VIP from there. Set up the routing daemon first.",
             { Code: DraftFinding.RoutedOnLink } => $"Hosts in that network would not follow a failover. Choose an address outside it.",
+            { Code: DraftFinding.InUse } => $"Choose another one, or release it there first.",
             _ => (Sentence)$"Correct the name, or prepare the nodes first.",
         };
         return ValidationProblem.Of(finding.Pointer, finding.Code, $"On {nodes}, {finding.Detail}. {advice}", "warning");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Placement;
@@ -53,7 +54,8 @@ internal sealed class DraftNeeds
             Groups(topology, node).SelectMany(g => BgpRouting.VipsOf(g.Group)).Select(vip => vip.Address);
     }
 
-    private static Group Bare(Group group) => new() { Name = group.Name, Resources = group.Resources, Constraints = group.Constraints };
+    private static Group Bare(Group group) =>
+        new() { Name = group.Name, Resources = group.Resources, Constraints = group.Constraints, ProbePort = group.ProbePort };
 
     private static string Text(Resource resource) => JsonSerializer.Serialize(resource, ContractJson.Default.Resource);
 
@@ -105,12 +107,18 @@ internal sealed class DraftNeeds
                 yield return new($"{at}/conditions/{i}/interface", DraftNeedKind.Interface, link.Interface);
         }
 
+        if (group.ProbePort is { } port)
+            yield return new(at + "/probePort", DraftNeedKind.Port, port.ToString(CultureInfo.InvariantCulture));
         foreach (var (i, hook) in (group.Notify ?? []).Index().Where(h => Applies(h.Item.Nodes) && h.Item.Command.Count > 0))
             yield return new($"{at}/notify/{i}/command", DraftNeedKind.Program, hook.Command[0]);
         foreach (var (i, resource) in group.Resources.Index())
         {
             if (resource is DirectorResource { SyncDaemon: { } sync })
                 yield return new($"{at}/resources/{i}/syncDaemon/interface", DraftNeedKind.Interface, sync.Interface);
+            if (resource is IpResource { Attach: [var attach, ..] })
+                yield return new($"{at}/resources/{i}/attach", DraftNeedKind.Program, attach);
+            if (resource is IpResource { VirtualMac: { } mac })
+                yield return new($"{at}/resources/{i}/virtualMac/device", DraftNeedKind.NewInterface, mac.Device);
         }
 
         bool Applies(IReadOnlyList<string> nodes) => nodes.Count == 0 || nodes.Contains(node, StringComparer.Ordinal);

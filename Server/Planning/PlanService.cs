@@ -122,7 +122,8 @@ public sealed class PlanService(
             Timing = timing,
             Readiness = action is not null ? null : Standing.Mark(
                 await readiness.AfterAsync(status, before, topology, predicted.Groups, cancellationToken), status.Readiness),
-            Notes = [.. predicted.Notes, .. planner.Restarts(), .. Unstaged(staging), .. LongLeases(timing), .. review.Notes],
+            Notes = [.. predicted.Notes, .. planner.Restarts(), .. Unstaged(staging), .. LongLeases(timing), .. review.Notes,
+                .. AnycastNotes.Of(before, topology)],
         };
     }
 

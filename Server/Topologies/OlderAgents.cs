@@ -11,7 +11,7 @@ public static class OlderAgents
 {
     private const int FirstLimit = 64;
 
-    private static readonly Version FirstRouted = new(0, 3);
+    private static readonly Version Third = new(0, 3);
 
     /// <summary>Why the cluster may not take this change yet; null: it may.</summary>
     public static PortalError? Refusal(ClusterTopology before, ClusterTopology after, ClusterStatus status)
@@ -19,18 +19,30 @@ public static class OlderAgents
         ArgumentNullException.ThrowIfNull(before);
         ArgumentNullException.ThrowIfNull(after);
         ArgumentNullException.ThrowIfNull(status);
-        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status) ?? Unrouted(before, after, status);
+        return TooManyGroups(before, after, status) ?? Unreadable(before, after, status) ?? TooNew(before, after, status);
     }
 
-    private static PortalError? Unrouted(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    private static PortalError? TooNew(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
-        var older = status.Nodes.Where(n => n.Enrolled && Version.TryParse(n.Report?.AgentVersion, out var its) && its < FirstRouted)
+        var older = status.Nodes.Where(n => n.Enrolled && Version.TryParse(n.Report?.AgentVersion, out var its) && its < Third)
             .Select(n => n.Name).ToList();
-        return older.Count == 0 || NamesRouting(before) || !NamesRouting(after) ? null
-            : PortalError.Of(Codes.Conflict, $"Older agents cannot read routing or routed. Upgrade {string.Join(", ", older)} first.");
+        var added = older.Count == 0 ? "" : string.Join(", ", NewerFields(after).Except(NewerFields(before), StringComparer.Ordinal));
+        return added.Length == 0 ? null
+            : PortalError.Of(Codes.Conflict, $"Agents older than 0.3.0 cannot read {added}. Upgrade {string.Join(", ", older)} first.");
+    }
 
-        static bool NamesRouting(ClusterTopology topology) => topology.Routing is not null
-            || topology.Groups.Any(group => group.Resources.Any(resource => resource is IpResource { Routed: not null }));
+    private static IEnumerable<string> NewerFields(ClusterTopology topology)
+    {
+        var vips = topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>()).ToList();
+        (string Name, bool IsSet)[] fields =
+        [
+            ("routing", topology.Routing is not null),
+            ("routed", vips.Exists(vip => vip.Routed is not null)),
+            ("attach", vips.Exists(vip => vip.Attach is not null)),
+            ("virtualMac", vips.Exists(vip => vip.VirtualMac is not null)),
+            ("probePort", topology.Groups.Any(group => group.ProbePort is not null)),
+        ];
+        return fields.Where(one => one.IsSet).Select(one => one.Name);
     }
 
     /// <summary>A node without a report does not count: a dead one must not block the changes that deal with its loss.</summary>

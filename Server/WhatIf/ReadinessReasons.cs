@@ -29,6 +29,8 @@ internal static class ReadinessReasons
     {
         if (topology.Nodes.Count == 1)
             return ("one-node", RiskRemedies.OneNode);
+        if (topology.Groups.Any(declared => declared.Name == group && declared.IsActiveActive()))
+            return ("last-director", RiskRemedies.LastDirector);
         var plan = outcome.Reports.OrderByDescending(r => r.Membership.Quorate).SelectMany(r => r.Placement)
             .FirstOrDefault(p => p.Group == group);
         if (outcome.After[group].Any() || !outcome.Reports.Any(r => r.Membership.Quorate))

@@ -44,6 +44,12 @@ public enum DraftNeedKind
     [JsonStringEnumMemberName("program")] Program,
     [JsonStringEnumMemberName("unit")] Unit,
     [JsonStringEnumMemberName("device")] Device,
+
+    /// <summary>A TCP port that must be free.</summary>
+    [JsonStringEnumMemberName("port")] Port,
+
+    /// <summary>The name of an interface that the agent will create.</summary>
+    [JsonStringEnumMemberName("new-interface")] NewInterface,
 }
 
 /// <param name="Complete">False: the node reached a limit of time or size, and may lack more.</param>
@@ -61,6 +67,7 @@ public sealed record DraftFinding(string Pointer, string Code, string Detail, Dr
     public const string RouteShadowed = "route-shadowed";
     public const string RoutingDown = "routing-down";
     public const string RoutedOnLink = "routed-on-link";
+    public const string InUse = "in-use";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }

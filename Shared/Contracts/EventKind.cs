@@ -142,11 +142,23 @@ public static class EventKind
     /// <summary>Another program removed a route of a running group, and the agent added it again (group, resource, destination).</summary>
     public const string RouteRestored = "route-restored";
 
-    /// <summary>peering.</summary>
+    /// <summary>A BGP session has ended (peering).</summary>
     public const string PeeringDown = "peering-down";
 
-    /// <summary>peering.</summary>
+    /// <summary>A BGP session is established (peering).</summary>
     public const string PeeringUp = "peering-up";
+
+    /// <summary>The routing daemon exports a VIP of this node (address).</summary>
+    public const string RouteAnnounced = "route-announced";
+
+    /// <summary>The node has given a routed VIP up, or its daemon no longer exports it (address).</summary>
+    public const string RouteWithdrawn = "route-withdrawn";
+
+    /// <summary>The attach command has pointed a VIP at this node (address).</summary>
+    public const string AddressAttached = "address-attached";
+
+    /// <summary>The attach command has begun to fail (address, reason).</summary>
+    public const string AttachFailed = "attach-failed";
 
     /// <summary>The replica record now excludes these nodes' copies from promotion (group, resource, nodes).</summary>
     public const string ReplicaStale = "replica-stale";

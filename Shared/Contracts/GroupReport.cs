@@ -86,5 +86,8 @@ public sealed record AddressReport
     /// <value>The kernel answers for it.</value>
     public bool GateOpen { get; init; }
 
+    /// <value>True: it belongs to an active-active group, so other nodes hold it too.</value>
+    public bool? Anycast { get; init; }
+
     public double? GateRemainingMs { get; init; }
 }

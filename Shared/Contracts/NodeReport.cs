@@ -47,6 +47,9 @@ public sealed record NodeReport
     /// <value>Null: the node may hold no routed VIP.</value>
     public RoutingReport? Routing { get; init; }
 
+    /// <value>The probe ports and attached VIPs of the groups that run here; null: none.</value>
+    public IReadOnlyList<CloudReport>? Cloud { get; init; }
+
     /// <value>Services, mounts, machines and routes that run here, or could not be stopped.</value>
     public IReadOnlyList<ResourceReport> Resources { get; init; } = [];
 

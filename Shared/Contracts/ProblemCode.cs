@@ -46,4 +46,10 @@ public static class ProblemCode
     public const string PeeringDown = "peering-down";
     public const string PeeringUnknown = "peering-unknown";
     public const string NotAnnounced = "not-announced";
+    public const string FewerDirectors = "fewer-directors";
+    public const string TablesDiffer = "tables-differ";
+
+    public const string NotAttached = "not-attached";
+    public const string AttachUnknown = "attach-unknown";
+    public const string ProbePortClosed = "probe-port-closed";
 }

@@ -28,6 +28,7 @@ public static class ReportState
             Checks = b.Checks,
             Pings = b.Pings,
             Routing = b.Routing,
+            Cloud = b.Cloud,
             Resources = b.Resources,
             ResourceFailures = b.ResourceFailures,
             ResourceTimes = b.ResourceTimes,
@@ -52,7 +53,7 @@ public static class ReportState
         && All(a.ResourceFailures, b.ResourceFailures)
         && All(a.ResourceTimes, b.ResourceTimes)
         && All(a.Conditions, b.Conditions)
-        && Same(a.Routing, b.Routing)
+        && Same(a.Routing, b.Routing) && All(a.Cloud, b.Cloud)
         && All(a.FenceDevices, b.FenceDevices, static (x, y) => y == x with { At = y.At })
         && All(a.Warnings, b.Warnings)
         && All(a.KeyIds, b.KeyIds)

@@ -56,6 +56,12 @@ public static class NodeMetrics
             r => (r.Routing?.Peerings ?? []).Select(p => Sample.Of(p.IsUp(), ("peering", p.Name)))),
         Of("clusterportal_unannounced_vips", "Routed VIPs that the node holds but does not announce",
             r => [new(r.Routing?.Unannounced.Count)]),
+        Of("clusterportal_vip_anycast", "1 for each held VIP that every director announces",
+            r => r.Addresses.Where(a => a is { Set: true, Anycast: true }).Select(a => new Sample(1, ("vip", a.Address)))),
+        Of("clusterportal_vip_attached", "1 if the cloud has confirmed that it delivers the VIP to the node",
+            r => (r.Cloud ?? []).Where(c => c.Address is not null).Select(c => Sample.Of(IsReady(c), ("vip", c.Address!)))),
+        Of("clusterportal_probe_port_open", "1 if the owner listens on the group's probe port",
+            r => (r.Cloud ?? []).Where(c => c.Address is null).Select(c => Sample.Of(IsReady(c), ("group", c.Group)))),
         Of("clusterportal_vip_held", "1 for each VIP that the node answers for",
             r => r.Addresses.Where(a => a is { Set: true, GateOpen: true }).Select(a => new Sample(1, ("vip", a.Address)))),
     ];
@@ -99,6 +105,8 @@ public static class NodeMetrics
 
     private static Sample Deadlines(NodeReport report, Func<LatenessBucket, bool> which) =>
         new(report.LoopLateness.Count == 0 ? null : report.LoopLateness.Where(which).Sum(b => (double)b.Count));
+
+    private static bool IsReady(CloudReport report) => report.State == CloudState.Ready;
 
     private static string Mode(NodeReport report) => report switch
     {

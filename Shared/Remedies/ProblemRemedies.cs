@@ -57,6 +57,13 @@ internal static class ProblemRemedies
 
     public static Sentence ExportVips => $"Compare the daemon's export policy with the output of \"clusterportal-agent routing-config\".";
 
+    public static Sentence AlignTables => $"Check that every director can reach that real server.";
+
+    public static Sentence FixAttach(string node) =>
+        $"Check the cloud's API, and the credentials and permissions on {node}. The agent keeps trying.";
+
+    public static Sentence FreeProbePort => $"Stop the program that uses the port, or change \"probePort\" and the load balancer's probe.";
+
     public static Sentence FindRejection => $"Look for a rejected revision in the events, and upgrade the agent if it is too old.";
 
     public static Sentence FixAppended =>

@@ -42,6 +42,10 @@ public static class RemedyGuide
         ProblemCode.PeeringDown => [CheckPeering],
         ProblemCode.PeeringUnknown => [CorrectPeerings],
         ProblemCode.NotAnnounced => [ExportVips],
+        ProblemCode.FewerDirectors => [MakeAvailable(Node)],
+        ProblemCode.TablesDiffer => [AlignTables],
+        ProblemCode.NotAttached or ProblemCode.AttachUnknown => [FixAttach(Node)],
+        ProblemCode.ProbePortClosed => [FreeProbePort],
         ProblemCode.GroupBlocked =>
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],

@@ -45,6 +45,8 @@ public static class RiskRemedies
 
     public static Sentence SinglePath => $"It is the only heartbeat path. Add a second path on another interface and switch.";
 
+    public static Sentence LastDirector => $"No other director announces the group. Add one, or bring back one that is missing.";
+
     public static Sentence SingleRouter => $"Peer with a second router, or repair the sessions that are down.";
 
     public static Sentence Standby(string node) => $"{node} is on standby and cannot take over. Bring it online.";

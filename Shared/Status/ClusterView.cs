@@ -117,6 +117,10 @@ public sealed class ClusterView
     /// <summary>The nodes that answer for a VIP.</summary>
     public IEnumerable<string> HoldersOf(string address) => _holders[address];
 
+    /// <summary>The holders of a routed VIP whose daemon is not known to withhold its route.</summary>
+    public IEnumerable<string> AnnouncersOf(string address) =>
+        HoldersOf(address).Where(node => ReportOf(node)!.Routing?.Unannounced.Contains(address, StringComparer.Ordinal) != true);
+
     /// <summary>The VIPs that a node answers for.</summary>
     public IEnumerable<string> AddressesOn(string node) => ReportOf(node)?.HeldAddresses() ?? [];
 

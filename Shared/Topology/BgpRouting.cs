@@ -11,6 +11,15 @@ public sealed record BgpRouting
     /// <summary>It announces those on this device with a shorter AS path, which beats the stale route of a previous owner.</summary>
     public const string ClaimDevice = "cp-claim";
 
+    /// <summary>
+    /// The host accepts packets for the addresses on this device, and the daemon does not announce them. The loopback would not serve,
+    /// because FRR prefers it to the other two devices whatever the metric.
+    /// </summary>
+    public const string AcceptDevice = "cp-accept";
+
+    /// <summary>Of an address that is only accepted: above that of an announced one.</summary>
+    public const uint AcceptMetric = 8_192;
+
     public const int MostPeerings = 32;
 
     public required BgpDaemon Daemon { get; init; }

@@ -44,9 +44,15 @@ public sealed record Group
     /// <value>Commands that a node runs after its role in the group has changed; null: none.</value>
     public IReadOnlyList<NotifyHook>? Notify { get; init; }
 
+    /// <value>A TCP port on which only the owner answers, for the health probe of a cloud's load balancer.</value>
+    public int? ProbePort { get; init; }
+
     /// <summary>All of it are clones: it runs on every member that may, and is never moved.</summary>
     [JsonIgnore]
     public bool OnEveryMember => Resources.Count > 0 && Resources.All(resource => resource.OnEveryMember);
+
+    /// <summary>A cloud delivers the VIP. Its network may answer ARP for every address, so a probe proves no duplicate.</summary>
+    public bool IsInCloud(IpResource vip) => ProbePort is not null || vip is { Attach: not null };
 }
 
 /// <param name="Node">The node's name.</param>

@@ -94,9 +94,14 @@ public sealed record IpResource : Resource
     /// <value>True: the routing daemon announces it, in place of gratuitous ARP.</value>
     public bool? Routed { get; init; }
 
+    /// <value>A program that points a cloud's address at this node. It gets <c>attach</c> or <c>check</c>, and the address.</value>
+    public IReadOnlyList<string>? Attach { get; init; }
+
+    public VirtualMac? VirtualMac { get; init; }
+
     /// <summary>The interface that gets the VIP; null: the one in its network.</summary>
     [JsonIgnore]
-    public string? Device => Routed == true ? BgpRouting.RouteDevice : Interface;
+    public string? Device => Routed == true ? BgpRouting.RouteDevice : VirtualMac?.Device ?? Interface;
 
     [JsonIgnore]
     public override string Identity => "ip " + Address;

@@ -45,7 +45,8 @@ public sealed partial class AgentProcess
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
         _needs = new HostNeeds(_addresses.Places, () => null);
         _gate = new VipFilterControl(_filter, _addresses, this);
-        _groups = new GroupRunner(_addresses, _gate, _addresses, _programs, new RunnerPorts(OnLoop, Answer, (_, _) => { }));
+        _groups = new GroupRunner(_addresses, _gate, _addresses, _programs,
+            new RunnerPorts(OnLoop, Answer, (_, _) => { }) { Serving = served => _served[served.Group] = served.Vips });
         Decisions = new DecisionChecker(this);
         _pump = Pump;
         ArmTimer();

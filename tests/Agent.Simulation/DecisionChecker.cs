@@ -93,7 +93,7 @@ internal sealed class DecisionChecker(AgentProcess process)
     {
         foreach (var resource in start.Resources.Skip(start.Keeps))
             _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
-        if (start.LeaseEnd <= process.Machine.Now)
+        if (start.LeaseEnd <= process.Machine.Now && !ActiveActive.Covers(start.Resources))
             throw Broken($"starts {start.Group} without the right to run", 2);
         if (migrated || !RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
             return;

@@ -17,6 +17,8 @@ public sealed partial class Machine
     public bool Serves(IpResource vip)
     {
         ArgumentNullException.ThrowIfNull(vip);
+        if (vip.OnEveryMember)
+            return Link == LinkState.Up && Healthy && Agent!.Anycast.Contains(vip.Address, StringComparer.Ordinal);
         return Link == LinkState.Up && Kernel.Answers(IPAddress.Parse(vip.Address), Now);
     }
 

@@ -7,6 +7,7 @@ using ClusterPortal.Benchmarks.Fleet;
 using ClusterPortal.Benchmarks.Formats;
 using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Probes;
+using ClusterPortal.Benchmarks.Routed;
 using ClusterPortal.Benchmarks.Soak;
 
 // "failover" measures; the others are its probes, each running on one host of the demonstration.
@@ -42,6 +43,9 @@ switch (args)
         return 0;
     case ["soak", var minutes, var ledger, var clockLibrary, .. var scenes]:
         return new MachineSoak(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)), new Ledger(ledger), clockLibrary, Path.GetDirectoryName(ledger)!).Run(scenes);
+    case ["routed", var runs]:
+        RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture));
+        return 0;
     case ["starts", var starts]:
         return StartSoak.Run(int.Parse(starts, CultureInfo.InvariantCulture));
     case ["agent", .. var counts]:
@@ -65,7 +69,7 @@ switch (args)
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| portal SERVER-DLL OPTION... | agent NODES... | starts COUNT | ipvs BARE-LOOP "
+            + "| portal SERVER-DLL OPTION... | agent NODES... | routed RUNS | starts COUNT | ipvs BARE-LOOP "
             + "| echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

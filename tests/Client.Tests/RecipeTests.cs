@@ -15,7 +15,7 @@ public sealed class RecipeTests : Circuit
         var choices = new TheoryData<string, ForwardingMethod>();
         foreach (var recipe in Recipe.All)
         {
-            foreach (var method in recipe.HasServers ? Enum.GetValues<ForwardingMethod>() : [ForwardingMethod.Gate])
+            foreach (var method in recipe.HasServers ? recipe.ForwardingMethods : [ForwardingMethod.Gate])
                 choices.Add(recipe.Key, method);
         }
 

@@ -67,7 +67,8 @@ internal sealed class RevisionHistory
     private static string AsRun(Resource resource) => resource switch
     {
         DirectorResource => resource.Identity,
-        IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Device} {ip.Label} {ip.Broadcast}",
+        IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Device} {ip.Label} {ip.Broadcast} "
+            + $"{ip.Interface} {ip.VirtualMac?.Address} {ip.OnEveryMember}",
         OcfResource { SecretParameters: not null } ocf => AsRun(ocf with { SecretParameters = null }),
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),

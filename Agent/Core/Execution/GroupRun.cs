@@ -19,6 +19,8 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
 
     public RunPhase Phase { get; set; }
 
+    public bool HasStarted { get; set; }
+
     /// <summary>Resources below it are started.</summary>
     public int Started { get; set; }
 
@@ -78,6 +80,9 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>Begins a change of a started group. What runs now keeps running if an appended resource fails.</summary>
     public void BeginChange(uint attempt, RunPhase phase) =>
         (Attempt, Phase, Required, Untouched, Goal) = (attempt, phase, Started, Started, Resources.Count);
+
+    /// <summary>The VIPs among so many of its first resources.</summary>
+    public ServedVips Served(int count) => new(Group, [.. Resources.Take(count).OfType<IpResource>()], HasStarted);
 
     public bool InService(Resource resource) => (Phase == RunPhase.Started && Resources.Take(Started).Contains(resource))
         || (Phase == RunPhase.Starting && Addresses.ContainsKey(resource))

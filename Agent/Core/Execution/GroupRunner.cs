@@ -8,7 +8,11 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// <param name="OnLoop">Runs something on the loop's thread later.</param>
 /// <param name="Answer">An input for the core, from the loop's thread.</param>
 /// <param name="Directing">A group's tables are to be held (true) or may go.</param>
-public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer, Action<string, bool> Directing);
+public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer, Action<string, bool> Directing)
+{
+    /// <value>Must not block.</value>
+    public Action<ServedVips> Serving { get; init; } = _ => { };
+}
 
 /// <summary>
 /// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
@@ -101,7 +105,7 @@ public sealed partial class GroupRunner(
 
     private void Adopt(IReadOnlyList<(Group Group, uint Attempt)> groups)
     {
-        var found = keeper.Locate([.. groups.SelectMany(g => g.Group.Resources.OfType<IpResource>())]);
+        var found = keeper.Locate([.. groups.SelectMany(g => g.Group.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)]);
         var runs = new List<GroupRun>();
         foreach (var (group, attempt) in groups)
         {
@@ -110,6 +114,7 @@ public sealed partial class GroupRunner(
                 Attempt = attempt,
                 Phase = RunPhase.Started,
                 Started = group.Resources.Count,
+                HasStarted = true,
             };
             _runs.Add(group.Name, run);
             runs.Add(run);
@@ -121,6 +126,7 @@ public sealed partial class GroupRunner(
         }
 
         Vips.Adopt(runs);
+        runs.ForEach(run => ports.Serving(run.Served(run.Started) with { Adopted = true }));
     }
 
     public void Stop(StopGroup order)
@@ -216,6 +222,8 @@ public sealed partial class GroupRunner(
         var result = new GroupResult(run.Group, run.Attempt, GroupState.Started, run.Failure?.Resource, run.Failure?.Error);
         run.Resources = run.TrimsTo is { } count ? [.. run.Resources.Take(count)] : run.Resources;
         (run.Phase, run.LeftRunning, run.Restarts, run.TrimsTo, run.Failure) = (RunPhase.Started, false, false, null, null);
+        run.HasStarted = true;
+        ports.Serving(run.Served(run.Started));
         Monitor(run);
         ports.Answer(result with { Running = run.Started });
         if (run.FailedMeanwhile is { } failure && run.Resources.Take(run.Started).Any(resource => resource.Name == failure.Resource))
@@ -228,6 +236,9 @@ public sealed partial class GroupRunner(
         run.Busy = true;
         switch (resource)
         {
+            case IpResource { OnEveryMember: true }: // it needs neither the lease nor the filter, and is announced through Serving
+                StartEnded(run, resource, null, Consecutive(run.Resources.Take(run.Goal).Skip(run.Started)).Count);
+                break;
             case IpResource:
                 Vips.Start(new AddressStep(run, Consecutive(run.Resources.Take(run.Goal).Skip(run.Started)), AddressesStarted));
                 break;
@@ -251,6 +262,8 @@ public sealed partial class GroupRunner(
     {
         if (step.WithoutCarrier is { } name)
             _withoutCarrier.Add((step.Run.Group, name));
+        if (step.Starting)
+            ports.Serving(step.Run.Served(step.Run.Started + step.Resources.Count));
         StartEnded(step.Run, step.Failure?.Resource ?? step.Resources[0], step.Failure?.Error, step.Resources.Count);
     }
 
@@ -282,6 +295,7 @@ public sealed partial class GroupRunner(
     private void StopAll(GroupRun run, (string Resource, Sentence Error)? failure)
     {
         Vips.Close(run, run.Resources);
+        ports.Serving(run.Served(0));
         (run.Phase, run.RestartFrom, run.Failure, run.Untouched) = (RunPhase.Stopping, null, failure, 0);
     }
 
@@ -290,6 +304,7 @@ public sealed partial class GroupRunner(
     {
         from = Math.Min(from, run.RestartFrom ?? from);
         Vips.Close(run, run.Resources.Skip(from));
+        ports.Serving(run.Served(Math.Min(from, run.Started)));
         (run.Phase, run.RestartFrom, run.Untouched) = (RunPhase.Stopping, from, Math.Min(run.Untouched, from));
     }
 
@@ -298,6 +313,9 @@ public sealed partial class GroupRunner(
         run.Busy = true;
         switch (resource)
         {
+            case IpResource { OnEveryMember: true }:
+                StopEnded(run, resource, null, Consecutive(run.Resources.Take(run.Started).Skip(run.RestartFrom ?? 0).Reverse()).Count);
+                break;
             case IpResource:
                 Vips.Stop(new AddressStep(
                     run, Consecutive(run.Resources.Take(run.Started).Skip(run.RestartFrom ?? 0).Reverse()), AddressesStopped));

@@ -12,12 +12,13 @@ namespace ClusterPortal.Agent.Core.Execution;
 public abstract class IdealHost : IEffectHandler
 {
     private readonly GroupRunner _groups;
+    private readonly Dictionary<string, List<IPAddress>> _anycast = new(StringComparer.Ordinal);
 
     protected IdealHost()
     {
         var system = new IdealSystem(this, () => Now);
         var vipFilter = new VipFilterControl(system, system, system);
-        _groups = new GroupRunner(system, vipFilter, system, system, new RunnerPorts(Later, Answer, (_, _) => { }));
+        _groups = new GroupRunner(system, vipFilter, system, system, new RunnerPorts(Later, Answer, (_, _) => { }) { Serving = Announce });
     }
 
     protected abstract Instant Now { get; }
@@ -74,4 +75,11 @@ public abstract class IdealHost : IEffectHandler
     protected abstract void Later(Action action);
 
     protected void Answer(NodeInput result) => Later(() => Take(result));
+
+    private void Announce(ServedVips served)
+    {
+        var vips = served.Vips.Where(vip => vip.OnEveryMember).Select(vip => IPAddress.Parse(vip.Address)).ToList();
+        Serve((_anycast.GetValueOrDefault(served.Group) ?? []).Except(vips), serves: false);
+        Serve(_anycast[served.Group] = vips, serves: true);
+    }
 }

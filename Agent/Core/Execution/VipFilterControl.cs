@@ -44,14 +44,14 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     /// <summary>The last change was refused: starts fail until it succeeds. Readable from any thread.</summary>
     public Sentence? Trouble => _trouble;
 
-    /// <summary>IP resources of the groups a node may run: where there are directors, only they hold addresses.</summary>
+    /// <summary>The VIPs with one owner that a node may hold: where there are directors, only they hold addresses.</summary>
     public static IReadOnlyList<IpResource> VipsOf(ClusterTopology topology, string node)
     {
         ArgumentNullException.ThrowIfNull(topology);
         if (topology.Nodes.FirstOrDefault(n => n.Name == node) is not { } self)
             return [];
         var othersDirect = !self.Roles.Contains(NodeRole.Director) && topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director));
-        return othersDirect ? [] : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>())];
+        return othersDirect ? [] : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)];
     }
 
     public bool IsOpen(IPAddress address) => _open.Contains(address);

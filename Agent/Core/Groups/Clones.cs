@@ -10,6 +10,8 @@ namespace ClusterPortal.Agent.Core.Groups;
 internal sealed class Clones(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, LocalGroups groups, GroupControl control)
 {
+    private readonly Anycast _anycast = new(step, cluster, self, peers);
+
     /// <summary>When a clone that runs nowhere is tried again.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
@@ -25,13 +27,22 @@ internal sealed class Clones(
             if (declared.Unmanaged == true)
                 continue;
             var local = groups.Get(declared.Name);
-            var wanted = Wanted(declared, local);
+            var (isAnycast, hasLease) = (declared.IsActiveActive(), leaseEnd > step.Now);
+            var wanted = (!isAnycast || Announces(declared, local, hasLease)) && Wanted(declared, local);
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
-            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && leaseEnd > step.Now && !AnotherStartsFirst(declared))
+            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && (hasLease || isAnycast) && !AnotherStartsFirst(declared))
                 control.TryStart(local, declared, leaseEnd);
             else if (!wanted && local.State == GroupState.Started && !(Standby && groups.IsNeeded(local)))
                 control.Stop(local, Standby ? StopReason.Standby : StopReason.Ordered);
         }
+    }
+
+    private bool Announces(Group declared, LocalGroup local, bool hasLease)
+    {
+        var runs = _anycast.ShouldRun(declared, local, hasLease, out var wakeAt);
+        if (wakeAt > step.Now)
+            NextDeadline = Instant.Min(NextDeadline, wakeAt);
+        return runs;
     }
 
     private bool Wanted(Group declared, LocalGroup local) =>

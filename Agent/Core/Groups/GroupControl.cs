@@ -83,6 +83,8 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
         {
             if ((group.State is not (GroupState.Starting or GroupState.Started) && !group.StillRuns) || groups.IsLeftAlone(group))
                 continue;
+            if (!group.NeedsLease && reason is StopReason.LeaseLost or StopReason.FilterExpired or StopReason.Excluded)
+                continue;
             Stop(group, reason);
             any = true;
         }

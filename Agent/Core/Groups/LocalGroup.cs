@@ -45,6 +45,9 @@ internal sealed class LocalGroup(string name)
     /// <summary>It has a resource that the kernel does not end with the lease.</summary>
     public bool OutlivesLease { get; private set; }
 
+    /// <summary>False for an active-active group, whose copies are its normal state.</summary>
+    public bool NeedsLease => !ActiveActive.Covers(Resources);
+
     /// <summary>Numbers starts and stops, so that the result of an older one is ignored.</summary>
     public uint Attempt { get; private set; }
 
@@ -100,6 +103,9 @@ internal sealed class LocalGroup(string name)
     public Group? Declared { get; set; }
 
     public Eligibility Eligibility { get; set; }
+
+    /// <summary>Of an active-active group that a fitter director runs too: when it stops here, if that lasts.</summary>
+    public Instant? WithdrawsAt { get; set; }
 
     /// <summary>The role that the notify hooks were last run for.</summary>
     public NotifyEvent? Notified { get; set; }

@@ -33,6 +33,8 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
         }
     }
 
+    public bool AnyNeedsLease => Array.Exists(_all, group => group is { Idle: false, NeedsLease: true });
+
     /// <summary>Nothing is left but what maintenance leaves alone.</summary>
     public bool AllStopped => Array.TrueForAll(_all, group => group.Idle || IsLeftAlone(group));
 
@@ -74,7 +76,7 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
 
     /// <summary>A peer reports a group as running that also runs here.</summary>
     public bool AnyRunsIn(ImmutableArray<GroupEntry> reports) =>
-        reports.Any(report => !report.Idle && Find(report.Group) is { Idle: false });
+        reports.Any(report => !report.Idle && Find(report.Group) is { Idle: false, NeedsLease: true });
 
     public bool IsUnmanaged(LocalGroup group) => cluster.Maintenance || cluster.Group(group.Name)?.Unmanaged == true;
 

@@ -37,6 +37,9 @@ internal sealed class ExportCheck
         return [.. _missingSince.Where(vip => now >= vip.Value + Grace).Select(vip => vip.Key)];
     }
 
+    /// <summary>Those that the daemon exported when it was last asked; null: it did not say.</summary>
+    public List<IPAddress>? Confirmed(IEnumerable<IPAddress> held) => _exported is null ? null : [.. held.Where(_exported.Contains)];
+
     private static HashSet<IPAddress> HostRoutes(IEnumerable<IPNetwork> networks) =>
         [.. networks.Where(network => network.PrefixLength is 32 or 128).Select(network => network.BaseAddress)];
 }

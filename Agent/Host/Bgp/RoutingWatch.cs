@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -11,7 +12,8 @@ namespace ClusterPortal.Agent.Host.Bgp;
 
 /// <summary>Keeps the devices of routed VIPs, and polls the routing daemon on a thread of its own. Safe from any thread.</summary>
 /// <param name="changed">The conditions have changed. Must not block.</param>
-internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper keeper, EventLog events, Action changed) : IDisposable
+internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper keeper, AnycastVips anycast, EventLog events, Action changed)
+    : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly Findings Nothing = new(RouteHealth.Unknown, RouteHealth.Unknown, null, []);
@@ -19,6 +21,7 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     private readonly ExportCheck _exports = new();
     private volatile Wanted? _wanted;
     private volatile Findings _found = Nothing;
+    private List<IPAddress> _announced = [];
     private Worker? _worker;
 
     /// <value>Null: the node may hold no routed VIP.</value>
@@ -64,6 +67,8 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     {
         var (before, next) = (_found, LeaseClock.Now + Interval);
         var after = _found = _wanted is { } wanted ? Look(wanted, before) : Nothing;
+        if (after.Report is null)
+            LogRoutes([]);
         foreach (var peering in after.Report?.Peerings ?? [])
         {
             if (before.Report?.Peerings.FirstOrDefault(old => old.Name == peering.Name)?.IsUp() == !peering.IsUp())
@@ -81,7 +86,13 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     private Findings Look(Wanted wanted, Findings before)
     {
         var (refusal, reading) = (KeepDevices(), DaemonReading.Take(wanted.Routing));
-        var missing = _exports.Missing(wanted.Routing, reading, [.. keeper.Held.Where(RouteClaims.IsRouted).Select(a => a.Address)]);
+        List<IPAddress> held =
+        [
+            .. keeper.Held.Where(RouteClaims.IsRouted).Select(vip => vip.Address),
+            .. anycast.Reports.Where(vip => vip.Set).Select(vip => IPAddress.Parse(vip.Address)),
+        ];
+        var missing = _exports.Missing(wanted.Routing, reading, held);
+        LogRoutes(_exports.Confirmed(held) ?? _announced);
         return new(
             before.Ipv4.After(refusal ?? reading.Lack(ipv6: false), LeaseClock.Now),
             before.Ipv6.After(refusal ?? reading.Lack(ipv6: true), LeaseClock.Now),
@@ -91,12 +102,20 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
                 .Select(session => NodeWarning.Of(NodeWarning.GracefulRestart, $"{session.Report.Name}"))]);
     }
 
+    private void LogRoutes(List<IPAddress> announced)
+    {
+        AddressEvents.Emit(events, EventKind.RouteWithdrawn, EventSeverity.Info, _announced.Except(announced).ToList());
+        AddressEvents.Emit(events, EventKind.RouteAnnounced, EventSeverity.Info, announced.Except(_announced).ToList());
+        _announced = announced;
+    }
+
     private Sentence? KeepDevices()
     {
         try
         {
             kernel.Links.KeepDummy(BgpRouting.RouteDevice);
             kernel.Links.KeepDummy(BgpRouting.ClaimDevice);
+            kernel.Links.KeepDummy(BgpRouting.AcceptDevice);
             return null;
         }
         catch (KernelException e)

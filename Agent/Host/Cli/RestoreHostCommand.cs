@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;
 
@@ -44,7 +45,8 @@ internal static class RestoreHostCommand
         if (new CutOverFile(state).Load().Record is { Observing: true })
             return; // all that is on the host belongs to the predecessor
         using var kernel = new LinuxKernel();
-        if (ActiveVip(kernel, state) is { } vip)
+        var vips = DeclaredVips(state);
+        if (ActiveVip(kernel, state, vips) is { } vip)
         {
             throw new AgentException($"Nothing was changed: the VIP {vip} is on this host, so another program may be serving it. "
                 + "If a killed agent left it there, start and stop the agent, then run this again.");
@@ -54,6 +56,10 @@ internal static class RestoreHostCommand
             kernel.Gate.Remove();
         kernel.Links.Remove(BgpRouting.RouteDevice);
         kernel.Links.Remove(BgpRouting.ClaimDevice);
+        kernel.Links.Remove(BgpRouting.AcceptDevice);
+        var links = kernel.Links.List();
+        foreach (var link in links.Where(link => vips.Any(one => one.VirtualMac is not null && VirtualMacs.Matches(link, one, links))))
+            kernel.Links.Remove(link.Name);
         if (HostRestoration.Run(kernel, state) is { Count: > 0 } refused)
             throw new AgentException($"The host was not fully restored: {string.Join("; ", refused)}. Fix that and run this again.");
     }
@@ -71,16 +77,15 @@ internal static class RestoreHostCommand
         }
     }
 
-    private static IPAddress? ActiveVip(LinuxKernel kernel, StateDirectory state)
-    {
-        if (state.ReadIdentity() is not { } identity || state.ReadRevision() is not { } revision
-            || RevisionAcceptance.Judge(revision, held: null, identity).Topology is not { } topology)
-        {
-            return null;
-        }
+    private static IReadOnlyList<IpResource> DeclaredVips(StateDirectory state) =>
+        state.ReadIdentity() is { } identity && state.ReadRevision() is { } revision
+            && RevisionAcceptance.Judge(revision, held: null, identity).Topology is { } topology
+            ? VipFilterControl.VipsOf(topology, identity.Node)
+            : [];
 
-        var vips = VipFilterControl.VipsOf(topology, identity.Node)
-            .Select(vip => IPAddress.TryParse(vip.Address, out var address) ? address : IPAddress.None).ToHashSet();
+    private static IPAddress? ActiveVip(LinuxKernel kernel, StateDirectory state, IReadOnlyList<IpResource> declared)
+    {
+        var vips = declared.Select(vip => IPAddress.TryParse(vip.Address, out var address) ? address : IPAddress.None).ToHashSet();
         var silent = new DirectorMemory(state.DirectorFile).Notes.Addresses;
         return kernel.Addresses.List()
             .Where(a => a.Interface != "lo" && !silent.Contains($"{a.Address} {a.Interface}"))

@@ -39,8 +39,8 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
     /// <value>More built-in conditions: the groups that must wait until this node is unfenced.</value>
     public Func<ClusterTopology, IReadOnlyList<Group>, IReadOnlyList<ConditionReport>> Access { get; init; } = (_, _) => [];
 
-    /// <value>More built-in conditions: the groups whose routed VIPs this node cannot announce.</value>
-    internal Func<IReadOnlyList<Group>, IEnumerable<ConditionReport>> Routing { get; init; } = _ => [];
+    /// <value>More built-in conditions: the groups whose traffic this node cannot attract or forward.</value>
+    internal Func<IReadOnlyList<Group>, IEnumerable<ConditionReport>> Delivery { get; init; } = _ => [];
 
     /// <value>By the name of a promotable clone.</value>
     public Func<string, CopyRating> Rating { get; init; } = _ => new(Score: null, []);
@@ -143,7 +143,7 @@ public sealed class ConditionWatch(string node, IKernel kernel, HostNeeds needs,
         _host =
         [
             .. needs.Look(_groups, LeaseClock.Now), .. PromotionScores.Of(_groups, Rating), .. Access(_topology!, _groups),
-            .. Routing(_groups),
+            .. Delivery(_groups),
         ];
         Publish();
     }

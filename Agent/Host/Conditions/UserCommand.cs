@@ -21,14 +21,7 @@ internal static class UserCommand
             call = call with { Arguments = [.. asUser, program, .. call.Arguments.Skip(1)] };
         }
 
-        var end = ProgramRun.Run(call, longest, cancellation);
-        return end switch
-        {
-            { Ok: true } => null,
-            { Trouble: { } trouble } => trouble,
-            { Said: "" } => $"exit status {end.ExitCode}",
-            _ => $"exit status {end.ExitCode}: {end.Said}",
-        };
+        return ProgramRun.Run(call, longest, cancellation).Failure;
     }
 
     private static string? PrimaryGroup(string user, TimeSpan longest, CancellationToken cancellation)

@@ -22,7 +22,8 @@ internal static class StatusText
             return Observing(text, observed, report.Warnings);
         Line(text, "partition", $"{string.Join(' ', membership.Partition)} ({membership.Votes} of {membership.VotesTotal} votes, {membership.VotesNeeded} needed: partition {(membership.Quorate ? "with" : "WITHOUT")} quorum)");
         Line(text, "coordinator", membership.Coordinator ?? "none");
-        Line(text, "lease", membership.MayRun ? string.Create(CultureInfo.InvariantCulture, $"{membership.LeaseRemainingMs:0} ms left") : "none: nothing runs here");
+        Line(text, "lease", membership.MayRun ? string.Create(CultureInfo.InvariantCulture, $"{membership.LeaseRemainingMs:0} ms left")
+            : report.Addresses.Any(a => a.Anycast == true) ? "none: only active-active groups run here" : "none: nothing runs here");
         foreach (var peer in report.Peers)
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
@@ -38,6 +39,8 @@ internal static class StatusText
             Line(text, "check", $"and {report.Checks.Count - MostChecks} more: status --json has all");
         foreach (var peering in report.Routing?.Peerings ?? [])
             Line(text, "peering", $"{peering.Name} with {peering.Neighbour}: {peering.State}, BFD {peering.Bfd ?? "off"}");
+        foreach (var cloud in report.Cloud ?? [])
+            Line(text, "cloud", $"{cloud.Group} {cloud.Address ?? "probe port"}: {cloud.State} {cloud.Detail}".TrimEnd());
         foreach (var ping in report.Pings)
             Line(text, "ping", $"{ping.Group} {(ping.Reachable ? "answers" : "DOES NOT ANSWER")}");
         foreach (var finding in report.Preflight

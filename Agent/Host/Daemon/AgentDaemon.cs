@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
@@ -43,7 +42,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly VipFilterControl _gate;
     private readonly DuplicateWatch _duplicates;
     private readonly NewVips _newVips;
-    private readonly RoutingWatch _routing;
+    private readonly VipDelivery _delivery;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
     private readonly NodeFencing _fencing;
@@ -69,7 +68,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
         _gate = new VipFilterControl(_inheritance, _lease, Events);
-        (_duplicates, _newVips, _routing) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts), ComposeRouting(parts));
+        (_duplicates, _newVips, _delivery) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts), ComposeDelivery(parts));
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
         {
@@ -93,7 +92,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
 
-        _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates, _routing);
+        _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates, _delivery);
         _observer = ComposeObserver(parts);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
         var commands = new NodeCommands(Memory, _loop, _board, _director, time);
@@ -155,7 +154,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _pings.Dispose();
         _replicas.Dispose();
         _newVips.Dispose();
-        _routing.Dispose();
+        _delivery.Dispose();
         _conditions.Dispose();
         _hooks.Dispose();
         _duplicates.Dispose();
@@ -193,12 +192,13 @@ internal sealed class AgentDaemon : IAsyncDisposable
         return vips;
     }
 
-    private RoutingWatch ComposeRouting(DaemonParts parts) =>
-        new(parts.Identity.Node, parts.Kernel, _keeper, Events, () => _conditions?.LookSoon());
+    private VipDelivery ComposeDelivery(DaemonParts parts) =>
+        new(parts, _keeper, _lease, Events, _board, () => _conditions?.LookSoon());
 
     private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
+            CanBeProbed = vip => _delivery.CanBeProbed(vip),
             Foreign = new ForeignAddresses(parts.Kernel, _keeper,
                 () => Memory.Topology is { } topology && !_inheritance.IsPending
                     ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : [],
@@ -216,13 +216,13 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             Rating = copies.Rate,
             Access = _fencing.Unfencing.Look,
-            Routing = _routing.Conditions,
+            Delivery = groups => _delivery.Conditions(groups).Concat(_director.DeadServices(groups)),
         };
     }
 
     private StatusReporter ComposeStatus(DaemonParts parts, NodeCommands commands) => new(
         parts.IncarnationText, Memory, _loop, _board, _counters,
-        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events, _routing),
+        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events, _delivery),
         new NodeWarnings(parts.State, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
         {
             Disk = _diskWatch,
@@ -282,6 +282,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             return _relayServer.Take(message, now);
         },
         Directing = _director.Directing,
+        Serving = _delivery.Serve,
         HandOverConnections = _director.HandOver,
         Notify = _hooks.Run,
         ReplicaChanged = _replicas.Take,

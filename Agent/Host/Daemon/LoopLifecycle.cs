@@ -1,6 +1,5 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Fencing;
@@ -16,7 +15,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Starts and ends the loop, with the watchdog and the kernel watch that exist only while it runs.</summary>
 internal sealed class LoopLifecycle(
-    DaemonParts daemon, LoopParts parts, AgentMemory memory, ConditionWatch conditions, DuplicateWatch duplicates, RoutingWatch routing)
+    DaemonParts daemon, LoopParts parts, AgentMemory memory, ConditionWatch conditions, DuplicateWatch duplicates, VipDelivery delivery)
     : IDisposable
 {
     /// <summary>Nothing runs here before the loop's first turn, which a busy machine may reach later than its watchdog allows.</summary>
@@ -126,7 +125,7 @@ internal sealed class LoopLifecycle(
     private void FollowAddresses(ClusterTopology topology)
     {
         parts.Keeper.Ownership.AllowFor(TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs));
-        routing.Follow(topology);
+        delivery.Follow(topology);
         parts.NewVips?.Follow(topology);
     }
 }

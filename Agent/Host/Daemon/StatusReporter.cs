@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Directing;
@@ -18,7 +17,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The parts outside the loop that each contribute a section to the status report.</summary>
 internal sealed record StatusSources(
     Director Director, PingWatch Pings, ProgramRunner Programs, ConditionWatch Conditions, FenceWatch FenceDevices, MachineWatch Machine,
-    Observer Observer, EventLog Events, RoutingWatch Routing);
+    Observer Observer, EventLog Events, VipDelivery Delivery);
 
 /// <summary>Completes the loop's latest report to this node's status. Safe from any thread.</summary>
 internal sealed class StatusReporter(
@@ -42,6 +41,7 @@ internal sealed class StatusReporter(
             counters[name] = value;
         var report = latest
             ?? new NodeReport { Node = memory.Identity.Node, Incarnation = incarnation, Sequence = 0, At = default, AgentVersion = "" };
+        report = sources.Delivery.AddTo(report);
         return report with
         {
             Sequence = Interlocked.Increment(ref _reports),
@@ -53,7 +53,6 @@ internal sealed class StatusReporter(
             Table = sources.Director.Report,
             Checks = sources.Director.Checks,
             Pings = sources.Pings.Reports,
-            Routing = sources.Routing.Report,
             Resources = sources.Programs.Reports,
             ResourceFailures = sources.Programs.Failures,
             ResourceTimes = sources.Programs.Times.All,
@@ -64,7 +63,7 @@ internal sealed class StatusReporter(
                 ? [ring.SendWith, .. ring.Keys.Select(k => (int)k.Id).Where(id => id != ring.SendWith)]
                 : [],
             LoopLateness = loop.Current?.Lateness.Buckets ?? [],
-            Warnings = [.. report.Warnings, .. warnings.Collect(), .. sources.Routing.Warnings],
+            Warnings = [.. report.Warnings, .. warnings.Collect()],
             Preflight = (memory.Topology, latest, loop.Current) is ({ } topology, { Peers: var peers }, { } current)
                 ? [.. sources.Machine.Findings, Preflight.OfPorts(topology, peers, current.PathWarnings)]
                 : [.. sources.Machine.Findings.Where(f => f.Check != PreflightCheck.Daemons || !sources.Observer.Observing)],

@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -160,6 +161,10 @@ public sealed partial class Director : IAsyncDisposable
     /// <summary>Why a failback of the group to this node should wait; null: it need not. Safe from any thread.</summary>
     internal Sentence? FailbackWaitsFor(string group) => _readiness.WaitsFor(group);
 
+    /// <summary>Safe from any thread.</summary>
+    internal IEnumerable<ConditionReport> DeadServices(IReadOnlyList<Group> groups) =>
+        DeadServiceCondition.Of(groups, Volatile.Read(ref _declared), _health);
+
     /// <summary>Sends the connections of a group that has just stopped here to the other directors. Does not block.</summary>
     /// <returns>False: the group has no connection sync, and <paramref name="done"/> is not called.</returns>
     internal bool HandOver(string group, Action done)
@@ -231,7 +236,8 @@ public sealed partial class Director : IAsyncDisposable
         _own = own;
         var interfaces = new Dictionary<IPAddress, string?>();
         _plan = ForwardingPlan.For(_declared, Active, own, address =>
-            interfaces.TryGetValue(address, out var known) ? known : interfaces[address] = _kernel.Addresses.InterfaceFor(address));
+            interfaces.TryGetValue(address, out var known) ? known : interfaces[address] = _kernel.Addresses.InterfaceFor(address))
+            .WithQuietParents(VirtualMacs.Of(_topology!, _node));
     }
 
     private void SeeTemplateExpiry() =>

@@ -21,6 +21,7 @@ internal sealed partial class FailbackReadiness(
     private readonly Dictionary<string, Wait> _waits = new(StringComparer.Ordinal);
     private Dictionary<string, (SyncDaemon? Sync, List<VirtualService> Services)>? _groups;
     private volatile Dictionary<string, Sentence>? _reasons; // replaced, never changed
+    private HashSet<string> _activeActive = new(StringComparer.Ordinal);
     private bool _quorate = true;
     private bool _written; // once for all groups of a round
     private long _checksSince = long.MinValue;
@@ -33,6 +34,7 @@ internal sealed partial class FailbackReadiness(
     public void Follow(DeclaredServices services, bool hasSync)
     {
         var before = _groups;
+        _activeActive = services.All.Where(s => s.Group.IsActiveActive()).Select(s => s.Group.Name).ToHashSet(StringComparer.Ordinal);
         _groups = services.All.GroupBy(s => s.Group.Name, StringComparer.Ordinal).ToDictionary(
             same => same.Key,
             same => (same.Select(s => s.Director.SyncDaemon).FirstOrDefault(d => hasSync && d is not null),
@@ -88,11 +90,13 @@ internal sealed partial class FailbackReadiness(
     private static bool IsChecked(VirtualService service) =>
         service.RealServers.Any(r => (r.Check ?? service.Check).Type is not (CheckType.On or CheckType.Off));
 
+    private bool LacksQuorum(string group) => !_quorate && !_activeActive.Contains(group);
+
     private Sentence? Reason(string name, Wait wait, Instant now)
     {
         if (!_groups!.TryGetValue(name, out var group) || (group.Sync is null && !group.Services.Exists(IsChecked)))
             return null;
-        if (!_quorate)
+        if (LacksQuorum(name))
             return $"waiting for quorum";
         if (wait.CheckedAt is null)
         {
@@ -124,7 +128,7 @@ internal sealed partial class FailbackReadiness(
 
     private bool IsOverdue(string group, Wait wait, Sentence reason, Instant now)
     {
-        if (!_quorate || now < (wait.Until ??= now + LongestWait))
+        if (LacksQuorum(group) || now < (wait.Until ??= now + LongestWait))
             return false;
         LogOverdue(group, LongestWait.TotalSeconds, reason);
         return true;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Directing;
 
@@ -113,7 +114,11 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         var known = !Changes.Addresses.Add(Word(address));
         if (!known)
             memory.Write();
-        kernel.Addresses.Set(address, lifetime: null);
+        if (address.Interface == BgpRouting.AcceptDevice)
+            kernel.Links.KeepDummy(address.Interface);
+        var setting = new AddressSetting(address, Lifetime: null) { Metric = address.Interface == "lo" ? 0 : BgpRouting.AcceptMetric };
+        if (kernel.Addresses.SetAll([setting]) is [{ } refusal])
+            throw refusal;
         if (known)
             _drift.Add($"{address.Address} is missing on {address.Interface}");
     }

@@ -54,7 +54,8 @@ public sealed record ForwardingPlan
                 foreach (var address in Virtual(declared))
                 {
                     var end = server.Forwarding is ForwardingMethod.Ipip ? End(address, key.Address, server.Tunnel ?? new Tunnel()) : null;
-                    silent.Add(new InterfaceAddress(end?.Device ?? "lo", address, address.GetAddressBytes().Length * 8));
+                    silent.Add(new InterfaceAddress(end?.Device ?? SilentDevice(declared, address, directs),
+                        address, address.GetAddressBytes().Length * 8));
                     if (end is null)
                         continue;
                     tunnels.Add(end);
@@ -95,12 +96,37 @@ public sealed record ForwardingPlan
             : declared.Group.Resources.OfType<IpResource>().Select(r => IPAddress.Parse(r.Address)).FirstOrDefault(a => a.AddressFamily == server.AddressFamily && interfaceFor(a) == name);
     }
 
+    /// <summary>The parents of virtual MACs must neither answer ARP for their VIPs nor ask in their name.</summary>
+    internal ForwardingPlan WithQuietParents(IEnumerable<IpResource> vips)
+    {
+        var settings = new SortedDictionary<string, string>(Settings.ToDictionary(StringComparer.Ordinal), StringComparer.Ordinal);
+        foreach (var vip in vips)
+            (settings[$"net/ipv4/conf/{vip.Interface}/arp_ignore"], settings[$"net/ipv4/conf/{vip.Interface}/arp_announce"]) = ("1", "2");
+        return this with { Settings = settings };
+    }
+
+    private static string SilentDevice(DeclaredService declared, IPAddress vip, bool directs) =>
+        directs && BgpRouting.VipsOf(declared.Group).Any(routed => IPAddress.Parse(routed.Address).Equals(vip))
+            ? BgpRouting.AcceptDevice
+            : "lo";
+
+    /// <summary>Routers move flows between directors, so each must schedule packets of connections that it has not seen open.</summary>
+    private static void ShareFlows(DeclaredService declared, SortedDictionary<string, string> settings)
+    {
+        settings[declared.Service.Protocol == IpvsProtocol.Sctp ? "net/ipv4/vs/sloppy_sctp" : "net/ipv4/vs/sloppy_tcp"] = "1";
+        settings["net/ipv4/vs/schedule_icmp"] = "1";
+        if (declared.Director.SyncDaemon is not null)
+            (settings["net/ipv4/vs/sync_threshold"], settings["net/ipv4/vs/sync_refresh_period"]) = ("0\t0", "2");
+    }
+
     private static void Direct(DeclaredService declared, SortedDictionary<string, string> settings, Func<IPAddress, string?> interfaceFor)
     {
         if (declared.Service.RealServers.Any(r => r.Forwarding is ForwardingMethod.Masq))
             settings[declared.Key.Ipv6 ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward"] = "1";
         if (declared.Director.Conntrack is { } conntrack)
             settings["net/ipv4/vs/conntrack"] = conntrack ? "1" : "0";
+        if (declared.Group.IsActiveActive())
+            ShareFlows(declared, settings);
         if (declared.Key.Ipv6)
             return;
         // A client must not be told to speak to a real server itself. The interface's own setting counts beside that of all.

@@ -30,7 +30,8 @@ public sealed class SyncDaemons(IIpvs ipvs, ISet<IpvsSyncState> owned)
             .. from g in topology.Groups
                from d in g.Resources.OfType<DirectorResource>()
                where d.SyncDaemon is not null
-               group Daemon(d.SyncDaemon!, running.Contains(g.Name)) by running.Contains(g.Name) into same
+               from master in g.IsActiveActive() ? [true, false] : new[] { running.Contains(g.Name) }
+               group Daemon(d.SyncDaemon!, master) by master into same
                select same.First(),
         ];
     }

@@ -70,7 +70,7 @@ public sealed partial class AgentLoop : IDisposable
         };
         _groups = new GroupRunner(
             parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
-            new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing));
+            new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing) { Serving = parts.Serving });
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
         _thread = new Thread(Run) { Name = "loop", IsBackground = true };

@@ -60,6 +60,9 @@ public sealed record LoopParts
     /// <value>A group's tables are to be held (true) or may go.</value>
     public required Action<string, bool> Directing { get; init; }
 
+    /// <value>Must return at once.</value>
+    public Action<ServedVips> Serving { get; init; } = _ => { };
+
     /// <value>Passes on the connections of a stopped group. If it returns true, it calls back from another thread, promptly.</value>
     internal Func<string, Action, bool>? HandOverConnections { get; init; }
 

@@ -47,6 +47,15 @@ public sealed record ProgramEnd(int? ExitCode, string Output, string Errors, Sen
     /// <value>Why it failed: its trouble, or else its own words.</value>
     public Sentence Reason => Trouble ?? Sentence.Verbatim(Said);
 
+    /// <value>The same with its exit status; null if it succeeded.</value>
+    public Sentence? Failure => this switch
+    {
+        { Ok: true } => null,
+        { Trouble: { } trouble } => trouble,
+        { Said: "" } => $"exit status {ExitCode}",
+        _ => $"exit status {ExitCode}: {Said}",
+    };
+
     /// <summary>
     /// The end of a program's text on one line, without control characters: it goes into logs, terminals and the database.
     /// </summary>

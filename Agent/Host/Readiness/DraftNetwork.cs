@@ -1,5 +1,8 @@
+using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Cloud;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
@@ -15,7 +18,8 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
     {
         var needs = draft.Groups.SelectMany(group => HostNeeds.Of(group.Group).Where(need => need.Address.Routed != true).Join(
             group.Changes, need => need.Address.Name, change => group.Group.Resources[change.Index].Name,
-            (need, change) => (need.Address, need.Certain, At: PointerOf(group, change)), StringComparer.Ordinal)).ToList();
+            (need, change) => (Address: need.Address with { VirtualMac = null }, need.Certain, At: PointerOf(group, change)),
+            StringComparer.Ordinal)).ToList();
         foreach (var ((need, certain, at), place) in needs.Zip(ServiceAddresses.ResolveAll(needs.ConvertAll(n => n.Address), kernel)))
         {
             var effect = certain ? DraftEffect.Fails : DraftEffect.MayFail;
@@ -27,7 +31,7 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
         foreach (var need in draft.Needs)
         {
             if (Trouble(need, links) is { } trouble)
-                yield return new(need.Pointer, DraftFinding.InterfaceMissing, Sentence.Text(trouble), DraftEffect.Fails);
+                yield return new(need.Pointer, CodeOf(need), Sentence.Text(trouble), DraftEffect.Fails);
         }
     }
 
@@ -60,7 +64,9 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
         var vips = Vips(change => change.NewAddress);
         var foreign = vips.Count == 0 ? [] : ownership.Read().Foreign;
         var own = ForeignAddresses.Among(foreign, vips.Select(vip => vip.Place.Resource), kernel).ToLookup(a => a.Address);
+        var inCloud = draft.Groups.SelectMany(one => AddressProbe.AsProbed(one.Group).Where(one.Group.IsInCloud)).ToHashSet();
         List<InterfaceAddress> asked = [.. vips.Where(vip => probes && vip.Place.State == LinkState.Up)
+            .Where(vip => !inCloud.Contains(vip.Place.Resource))
             .Select(vip => vip.Place.Address!).Where(place => !own.Contains(place.Address))];
         var answers = AddressProbe.Run(kernel, asked, foreign);
         complete = asked.TrueForAll(answers.ContainsKey);
@@ -80,6 +86,22 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
             findings.Add(new(at + "/address", code, Sentence.Text(detail), DraftEffect.Fails));
     }
 
+    private static string CodeOf(DraftNeed need) =>
+        need.Kind is DraftNeedKind.Port or DraftNeedKind.NewInterface ? DraftFinding.InUse : DraftFinding.InterfaceMissing;
+
+    private static Sentence? PortTrouble(int port)
+    {
+        try
+        {
+            ProbePort.Bind(port).Dispose();
+            return null;
+        }
+        catch (SocketException e)
+        {
+            return ProbePort.Refusal(port, e);
+        }
+    }
+
     private static string PointerOf(DraftGroup group, DraftChange change) =>
         JsonPointer.Append(group.Pointer + "/resources", change.Index);
 
@@ -87,6 +109,8 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
     {
         DraftNeedKind.Interface =>
             AddressPlace.TroubleOf(need.Name, ServiceAddresses.StateOf(links.FirstOrDefault(l => l.Name == need.Name))),
+        DraftNeedKind.NewInterface when links.Any(link => link.Name == need.Name && link.Lower == 0) => VirtualMacs.IsTaken(need.Name),
+        DraftNeedKind.Port when ushort.TryParse(need.Name, CultureInfo.InvariantCulture, out var port) => PortTrouble(port),
         DraftNeedKind.Network when kernel.Addresses.InterfaceFor(IPAddress.Parse(need.Name)) is null =>
             (Sentence)$"no interface is on the network of {need.Name}",
         DraftNeedKind.Address when IPAddress.TryParse(need.Name.Split('%')[0], out var address)
@@ -97,7 +121,7 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
     private List<(string At, ResolvedAddress Place)> Vips(Func<DraftChange, bool> wanted)
     {
         var groups = draft.Groups.Where(group => group.Changes.Any(wanted)).ToList();
-        var places = ServiceAddresses.ResolveAhead([.. groups.SelectMany(group => group.Group.Resources.OfType<IpResource>())], kernel);
+        var places = ServiceAddresses.ResolveAhead([.. groups.SelectMany(group => AddressProbe.AsProbed(group.Group))], kernel);
         return [.. groups.SelectMany(group => group.Changes.Where(wanted)
                 .Select(change => (At: PointerOf(group, change), group.Group.Resources[change.Index].Name)))
             .Join(places, vip => vip.Name, place => place.Resource.Name, (vip, place) => (vip.At, place), StringComparer.Ordinal)];

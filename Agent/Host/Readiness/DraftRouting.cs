@@ -19,7 +19,7 @@ internal static class DraftRouting
         if (lacks.FirstOrDefault(lack => lack is not null) is { } first)
             yield return new("/routing", DraftFinding.RoutingDown, Sentence.Text(first), DraftEffect.None);
         var connected = draft.Vips.Zip(kernel.Addresses.InterfacesFor([.. draft.Vips.Select(IPAddress.Parse)]))
-            .Where(vip => vip.Second is not (null or BgpRouting.RouteDevice or BgpRouting.ClaimDevice));
+            .Where(vip => vip.Second is not (null or BgpRouting.RouteDevice or BgpRouting.ClaimDevice or BgpRouting.AcceptDevice));
         foreach (var (vip, name) in connected.DistinctBy(vip => vip.Second, StringComparer.Ordinal))
         {
             yield return new("/routing", DraftFinding.RoutedOnLink,

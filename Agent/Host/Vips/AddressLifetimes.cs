@@ -19,7 +19,7 @@ internal sealed class AddressLifetimes(IKernel kernel, LeaseClock lease)
     /// Keeps the route to a VIP's network apart from, and behind, the route of the node's own address. With the same metric an IPv4 VIP's
     /// route could come first, and an IPv6 VIP would give its short lifetime to the route of an autoconfigured address.
     /// </summary>
-    private const uint Metric = 4_096;
+    public const uint Metric = 4_096;
 
     private int _spread = 1;
     private int _turn;

@@ -35,6 +35,10 @@ internal static class AddressProbe
             .ToDictionary(one => one.address, one => one.Answers.Result.GetValueOrDefault(one.address.Address));
     }
 
+    /// <summary>A probe from a virtual MAC would draw the owner's traffic, so it is sent from the parent interface.</summary>
+    public static IEnumerable<IpResource> AsProbed(Group group) =>
+        group.Resources.OfType<IpResource>().Select(vip => vip with { VirtualMac = null });
+
     public static string Describe(IEnumerable<PhysicalAddress> hardware) => string.Join(", ", hardware
         .Select(one => string.Join(':', one.GetAddressBytes().Select(b => b.ToString("x2", null)))).Order(StringComparer.Ordinal));
 

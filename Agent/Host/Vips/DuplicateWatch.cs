@@ -41,6 +41,8 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     /// <summary>The duplicates on this host itself, which no probe finds.</summary>
     internal ForeignAddresses? Foreign { get; init; }
 
+    internal Func<InterfaceAddress, bool> CanBeProbed { get; init; } = _ => true;
+
     public void Start()
     {
         _worker.Post(Ask);
@@ -73,7 +75,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     {
         if (_turns.Count == 0)
         {
-            foreach (var address in keeper.Held.Where(address => !RouteClaims.IsRouted(address)))
+            foreach (var address in keeper.Held.Where(CanBeProbed))
                 _turns.Enqueue(address);
         }
 

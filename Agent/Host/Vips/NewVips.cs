@@ -129,15 +129,19 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
     {
         var waiting = _new;
         var groups = topology.Groups.Where(group => !group.Disabled && Planner.IsCandidate(topology, group, node)).ToList();
-        var places = ServiceAddresses.ResolveAhead([.. groups.SelectMany(group => group.Resources.OfType<IpResource>())], kernel)
+        var places = ServiceAddresses.ResolveAhead([.. groups.SelectMany(AddressProbe.AsProbed)], kernel)
             .Where(place => waiting.GetValueOrDefault(AddressOf(place.Resource)) is { OwnOn: null }).ToList();
         var ready = places.Where(place => place.State == LinkState.Up).Select(place => place.Address!)
             .OrderBy(place => waiting[place.Address].ProbedAt.Ticks).ToList();
-        var answers = (Probes ? AddressProbe.Run(kernel, ready, own) : ready.Distinct().ToDictionary(place => place, _ => (string?)null))
+        var inCloud = groups.SelectMany(group => group.Resources.OfType<IpResource>().Where(group.IsInCloud)).Select(AddressOf).ToHashSet();
+        var isAsked = ready.ToLookup(place => Probes && !inCloud.Contains(place.Address));
+        var answers = AddressProbe.Run(kernel, isAsked[true], own)
+            .Concat(isAsked[false].Select(place => KeyValuePair.Create(place, (string?)null)))
             .DistinctBy(answer => answer.Key.Address).ToDictionary(answer => answer.Key.Address, answer => answer.Value);
         // The group itself may create the interface, so its start cannot wait for a probe.
-        var required = groups.SelectMany(HostNeeds.Of).Where(need => need.Certain).Select(need => need.Address).ToHashSet();
-        var later = places.Where(place => place.State != LinkState.Up && !required.Contains(place.Resource))
+        var required = groups.SelectMany(HostNeeds.Of).Where(need => need.Certain).Select(need => need.Address.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        var later = places.Where(place => place.State != LinkState.Up && !required.Contains(place.Resource.Name))
             .Select(place => AddressOf(place.Resource)).ToHashSet();
         var now = LeaseClock.Now;
         Change(topology, (address, finding) => !answers.TryGetValue(address, out var hardware)

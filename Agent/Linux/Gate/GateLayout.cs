@@ -16,6 +16,8 @@ internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vi
 {
     public static readonly GateLayout Empty = new(new Dictionary<IPAddress, FilteredVip>(), []);
 
+    public IReadOnlyList<int> Ports { get; init; } = [];
+
     public static GateLayout Of(GatePlan plan, HostSurvey host) => new(
         plan.Held.ToDictionary(held => held.Key, held => new FilteredVip(host.HomeOf(held.Key, held.Value),
             host.ServedOn(held.Key) is not null, held.Value == BgpRouting.RouteDevice ? host.ServedOn(held.Key) : null)),
@@ -29,7 +31,7 @@ internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vi
 
     /// <summary>Both give the same nftables rules, which name no interface but those of served VIPs.</summary>
     public bool SameRules(GateLayout other) =>
-        Vips.Count == other.Vips.Count
+        Vips.Count == other.Vips.Count && Ports.SequenceEqual(other.Ports)
         && Vips.All(vip => other.Vips.TryGetValue(vip.Key, out var same) && (same.Served, same.Inlet) == (vip.Value.Served, vip.Value.Inlet))
         && Directors.ToHashSet().SetEquals(other.Directors)
         && ServedInterfaces().ToHashSet(StringComparer.Ordinal).SetEquals(other.ServedInterfaces());

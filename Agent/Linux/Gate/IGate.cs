@@ -22,6 +22,9 @@ public interface IGate
     /// <summary>Filters these VIPs, replacing what earlier processes left. What is open and stays in the plan stays open.</summary>
     void Install(GatePlan plan);
 
+    /// <summary>These TCP ports are reachable, on any address, only until the lease ends. Only nftables enforces that.</summary>
+    void GuardPorts(IReadOnlyList<int> ports);
+
     /// <summary>Opens VIPs and moves the end of the lease. False, and none is opened, when the lease has ended or is about to.</summary>
     bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd);
 

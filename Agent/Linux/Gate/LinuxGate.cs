@@ -30,6 +30,7 @@ internal sealed class LinuxGate : IGate, IDisposable
     private volatile GatePlan? _plan;
     private HostSurvey _host = HostSurvey.Empty;
     private GateLayout _layout = GateLayout.Empty;
+    private IReadOnlyList<int> _ports = [];
     private long _end;
     private volatile bool _anyOpen;
     private volatile KernelException? _renewalRefused;
@@ -104,6 +105,16 @@ internal sealed class LinuxGate : IGate, IDisposable
                 _notices.Wake(); // the next repair tries again
                 throw;
             }
+        }
+    }
+
+    public void GuardPorts(IReadOnlyList<int> ports)
+    {
+        lock (_stateLock)
+        {
+            _ports = ports;
+            if (_plan is not null)
+                Apply(null, null, rewrite: false);
         }
     }
 
@@ -315,7 +326,7 @@ internal sealed class LinuxGate : IGate, IDisposable
         {
             var current = _plan = plan ?? _plan!;
             _host = host ?? _host;
-            var layout = GateLayout.Of(current, _host);
+            var layout = GateLayout.Of(current, _host) with { Ports = _ports };
             _tablesStale |= rewrite || !layout.SameRules(_layout);
             _layout = layout;
             _open.RemoveWhere(address => !layout.Vips.ContainsKey(address));

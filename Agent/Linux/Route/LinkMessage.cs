@@ -66,6 +66,27 @@ internal static class LinkMessage
         }
     }
 
+    public static void WriteMacvlan(NetlinkRequest request, uint sequence, string name, int parent, PhysicalAddress address)
+    {
+        const ushort data = 2, mode = 1; // linux/if_link.h IFLA_INFO_DATA, IFLA_MACVLAN_MODE
+        const uint bridge = 4; // in private mode, the parent would miss the broadcasts of an owner with the same MAC address
+        const ushort flags = NetlinkConstants.Request | NetlinkConstants.Acknowledge | NetlinkConstants.Create | NetlinkConstants.Exclusive;
+        var writer = request.Writer();
+        using (writer.Message(RouteConstants.NewLink, flags, sequence))
+        {
+            writer.Header(default(LinkHeader));
+            writer.Put(RouteConstants.LinkName, name);
+            writer.Put(RouteConstants.LinkLower, (uint)parent);
+            writer.Put(RouteConstants.LinkHardwareAddress, address.GetAddressBytes());
+            using (writer.Nest(RouteConstants.LinkInfo))
+            {
+                writer.Put(RouteConstants.LinkKind, "macvlan");
+                using (writer.Nest(data))
+                    writer.Put(mode, bridge);
+            }
+        }
+    }
+
     public static void WriteDelete(NetlinkRequest request, uint sequence, int index)
     {
         var writer = request.Writer();

@@ -1,3 +1,4 @@
+using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Linux.Interop;
 using ClusterPortal.Agent.Linux.Netlink;
 using ClusterPortal.Agent.Linux.Time;
@@ -24,6 +25,19 @@ internal sealed class LinuxLinks(NetlinkClient route) : ILinks
         }
 
         route.Request((request, sequence) => LinkMessage.WriteUp(request, sequence, name, up: true, noArp: true), asked).OrThrow(asked);
+    }
+
+    public void AddMacvlan(string name, Link parent, PhysicalAddress address)
+    {
+        var asked = $"create the device {name}";
+        route.Request((request, sequence) => LinkMessage.WriteMacvlan(request, sequence, name, parent.Index, address), asked)
+            .OrThrow(asked);
+    }
+
+    public void SetUp(string name)
+    {
+        var asked = $"bring {name} up";
+        route.Request((request, sequence) => LinkMessage.WriteUp(request, sequence, name, up: true), asked).OrThrow(asked);
     }
 
     public void Remove(string name)

@@ -34,7 +34,8 @@ public static class MapLayout
     {
         var hulls = new List<MapHull>();
         var nodes = new List<MapNode>();
-        var (width, rowBottom) = (0.0, -FieldGap);
+        var view = ClusterView.Of(status, now);
+        var (width, rowBottom) = (0.0, (MapUpstreams.Any(view) ? MapUpstreams.RowHeight : 0) - FieldGap);
         var fields = Fields(status, now).ToList();
         foreach (var row in Rows(fields.ConvertAll(f => Place(status, f, alone: fields.Count == 1, now))))
         {
@@ -56,10 +57,13 @@ public static class MapLayout
         List<Box> strip = [.. services.SelectMany(s => s.Servers.Select(r => r.Box).Append(s.Box).Append(s.Rest?.Box ?? s.Box))];
         if (restOfServices is { } others)
             strip.Add(others.Box);
-        var full = strip.Select(b => b.Right).Append(width).Append(MinWidth).Max();
+        var full = strip.Select(b => b.Right).Append(width).Append(MinWidth).Append(MapUpstreams.Width(view)).Max();
         nodes = nodes.ConvertAll(n => n with { Box = Moved(n.Box, (full - width) / 2) });
         hulls = hulls.ConvertAll(h => h with { Box = Moved(h.Box, (full - width) / 2) });
-        return new MapModel(full, strip.Select(b => b.Bottom).Append(rowBottom).Max() + 2, hulls, MapLinks.Of(status, nodes, now), nodes, services, restOfServices);
+        return new MapModel(full, strip.Select(b => b.Bottom).Append(rowBottom).Max() + 2, hulls, MapLinks.Of(status, nodes, now), nodes, services, restOfServices)
+        {
+            Upstreams = MapUpstreams.Of(view, nodes, full),
+        };
     }
 
     private static Box Moved(Box box, double right) => box with { X = box.X + right };
@@ -133,10 +137,15 @@ public static class MapLayout
     {
         var declared = status.Topology.Nodes.FirstOrDefault(n => n.Name == node.Name) ?? new Node { Name = node.Name };
         var held = ClusterView.Of(status, now).AddressesOn(node.Name).ToList();
+        var macs = status.Topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>())
+            .Where(vip => vip.VirtualMac is not null && held.Contains(vip.Address)).Select(vip => vip.VirtualMac!.Address);
+        held = [.. held.Union(macs, StringComparer.Ordinal)];
+        var share = MapUpstreams.Share(ClusterView.Of(status, now), node.Name);
         var (grade, word) = NodeStanding.Of(status, node, now);
         return new MapNode(
-            new Box(0, 0, NodeWidth, NodeHeight + (held.Count * BadgeHeight)),
-            node.Name, grade, word, node.Name == coordinator, declared.Priority, declared.Votes, held);
+            new Box(0, 0, NodeWidth, NodeHeight + ((held.Count + (share is null ? 0 : 1)) * BadgeHeight)),
+            node.Name, grade, word, node.Name == coordinator, declared.Priority, declared.Votes, held)
+        { Share = share };
     }
 
     private static MapHull Hull(Box box, int number, MembershipReport word, IReadOnlyList<MapNode> members) =>

@@ -9,7 +9,20 @@ public sealed record MapModel(
     IReadOnlyList<MapLink> Links,
     IReadOnlyList<MapNode> Nodes,
     IReadOnlyList<MapService> Services,
-    MapRest? RestOfServices);
+    MapRest? RestOfServices)
+{
+    public IReadOnlyList<MapUpstream> Upstreams { get; init; } = [];
+}
+
+/// <summary>A router, or the cloud, above the nodes to which it delivers traffic.</summary>
+/// <param name="Router">Null: the cloud.</param>
+public sealed record MapUpstream(Box Box, string? Router, IReadOnlyList<MapFeed> Feeds)
+{
+    public string Grade => Feeds.All(feed => feed.IsUp) ? "good" : Feeds.Any(feed => feed.IsUp) ? "warn" : "bad";
+}
+
+/// <param name="Shape">SVG path data.</param>
+public sealed record MapFeed(string Node, bool IsUp, string Shape);
 
 public readonly record struct Box(double X, double Y, double Width, double Height)
 {
@@ -30,7 +43,11 @@ public sealed record MapHull(Box Box, int Number, bool Quorate, int Votes, int V
 
 /// <param name="State">Word: member, coordinator, no-quorum, standby, maintenance, silent, agent-away, not-enrolled, never.</param>
 /// <param name="Badges">Virtual addresses it answers for.</param>
-public sealed record MapNode(Box Box, string Name, string Grade, string State, bool Coordinator, int Priority, int Votes, IReadOnlyList<string> Badges);
+public sealed record MapNode(Box Box, string Name, string Grade, string State, bool Coordinator, int Priority, int Votes, IReadOnlyList<string> Badges)
+{
+    /// <value>Its percentage of the packets for active-active services; null: it has none of those, or there is no traffic.</value>
+    public int? Share { get; init; }
+}
 
 /// <summary>One heartbeat path between two nodes.</summary>
 /// <param name="Shape">SVG path data.</param>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Model.Recipes;
@@ -50,7 +49,4 @@ public class LvsRecipe : Recipe
     }
 
     private static bool IsNat(RecipeAnswers answers) => answers.Forwarding is ForwardingMethod.Masq;
-
-    /// <summary>Text that is not a number becomes an invalid port, which validation reports.</summary>
-    private static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Client.Model.Editing;
 using ClusterPortal.Shared.Topology;
 
@@ -9,7 +10,7 @@ public abstract class Recipe
     public static readonly IReadOnlyList<Recipe> All =
     [
         new FloatingIpRecipe(), new HaproxyRecipe(), new LvsRecipe(), new LvsNfsRecipe(),
-        new WebNfsRecipe(), new DatabaseRecipe(), new VirtualMachineRecipe(),
+        new WebNfsRecipe(), new DatabaseRecipe(), new VirtualMachineRecipe(), new RoutedVipRecipe(), new ActiveActiveRecipe(), new CloudRecipe(), new VirtualMacRecipe(),
     ];
 
     private const string Path = "lan";
@@ -26,6 +27,11 @@ public abstract class Recipe
 
     public virtual int MaxHosts => 16;
 
+    /// <summary>Its VIP is routed, so it asks for the routing daemon.</summary>
+    public virtual bool IsRouted => false;
+
+    public virtual IReadOnlyList<ForwardingMethod> ForwardingMethods => Enum.GetValues<ForwardingMethod>();
+
     public IReadOnlyList<RecipeField> Fields(RecipeAnswers answers) =>
         [.. Questions(answers), .. Fences(answers) ? [RecipeField.BmcUser, RecipeField.BmcPassword] : Array.Empty<RecipeField>()];
 
@@ -34,7 +40,7 @@ public abstract class Recipe
     public bool IsTwoNode(RecipeAnswers answers) => Voters(answers) == 2 && !ProtectsData;
 
     /// <summary>The key of a text that says what is still to be answered; null if nothing is.</summary>
-    public string? Missing(RecipeAnswers answers)
+    public virtual string? Missing(RecipeAnswers answers)
     {
         var hosts = Hosts(answers).ToList();
         if (answers.Name.Length == 0 || Fields(answers).Any(f => !f.Optional && answers.Get(f).Length == 0))
@@ -56,6 +62,7 @@ public abstract class Recipe
             : new Quorum { Policy = QuorumPolicy.Witness, Witness = answers.Witness.Name },
         Paths = [new HeartbeatPath { Name = Path, Kind = PathKind.Unicast }],
         Nodes = Nodes(answers),
+        Routing = IsRouted ? new BgpRouting { Daemon = answers.Daemon } : null,
         FenceDevices = Fences(answers) ? [.. Hosts(answers).Select(host => FenceDevice(host, answers))] : [],
     }, node => Machines(answers).First(m => m.Name == node.Name).SecondAddress));
 
@@ -77,6 +84,9 @@ public abstract class Recipe
         : new IpResource { Name = name, Address = text };
 
     protected static IpResource Vip(RecipeAnswers answers) => Ip("vip", answers.Get(RecipeField.Vip));
+
+    /// <summary>Text that is not a number becomes an invalid port, which validation reports.</summary>
+    protected static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;
 
     private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
 

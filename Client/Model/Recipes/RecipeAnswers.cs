@@ -19,6 +19,8 @@ public sealed class RecipeAnswers
 
     public ForwardingMethod Forwarding { get; set; } = ForwardingMethod.Gate;
 
+    public BgpDaemon Daemon { get; set; }
+
     public bool AcceptSplitRisk { get; set; }
 
     public string Typed(RecipeField question) => _typed.GetValueOrDefault(question) ?? question.Default;

@@ -8,7 +8,7 @@ namespace ClusterPortal.Client.Model.Recipes;
 public sealed class RecipeErrors(Recipe recipe, RecipeAnswers answers, FormProblems errors)
 {
     public IReadOnlyList<ValidationProblem> Of(RecipeField question) =>
-        [.. errors.Under("").Where(e => FileSystemName.MatchesSimpleExpression(question.Fills, ChangePlace.Named(e.Pointer, errors.Root)))];
+        [.. errors.Under("").Where(error => QuestionOf(ChangePlace.Named(error.Pointer, errors.Root)) == question)];
 
     public IReadOnlyList<ValidationProblem> OfName(RecipeMachine machine) => errors.Under(Node(machine) + "/name");
 
@@ -22,4 +22,8 @@ public sealed class RecipeErrors(Recipe recipe, RecipeAnswers answers, FormProbl
         [.. errors.At(Node(machine) + "/addresses"), .. errors.Under(Node(machine) + "/addresses/1")];
 
     private string Node(RecipeMachine machine) => $"/nodes/{recipe.Machines(answers).ToList().IndexOf(machine)}";
+
+    /// <summary>The VIP's question comes first and covers its whole resource, so a later question takes precedence.</summary>
+    private RecipeField? QuestionOf(string place) =>
+        recipe.Fields(answers).LastOrDefault(question => FileSystemName.MatchesSimpleExpression(question.Fills, place));
 }

@@ -6,6 +6,7 @@ namespace ClusterPortal.Client.Model.Recipes;
 public sealed record RecipeField(string Key, string Fills, string Example = "")
 {
     public static readonly RecipeField Vip = new("Vip", "*/resources/vip/*", "192.0.2.100/24");
+    public static readonly RecipeField Interface = new("Interface", "*/resources/vip/interface") { Default = "eth0" };
     public static readonly RecipeField Export = new("Export", "*/device", "192.0.2.30:/html");
     public static readonly RecipeField DocumentRoot = new("DocumentRoot", "*/directory") { Default = "/var/www/html" };
     public static readonly RecipeField Unit = new("Unit", "*/unit") { Default = "apache2" };

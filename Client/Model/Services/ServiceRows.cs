@@ -46,7 +46,7 @@ public static class ServiceRows
         var nodes = status.Topology.Nodes.SelectMany(node => node.Addresses, (node, at) => (at.Address, node.Name))
             .ToLookup(node => node.Address, node => node.Name, StringComparer.Ordinal);
         var rows = status.Topology.VirtualServices
-            .Select(s => Declared(s, directors.Find(d => d.Answers(s)) ?? directors.Find(d => d.Service(s) is not null), seesAll, nodes))
+            .Select(s => Declared(s, directors, seesAll, nodes))
             .Select(row => seesAll && HasNoDirector(view, row) ? row with { Servers = [.. row.Servers.Select(WithoutDirector)] } : row)
             .ToList();
         foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
@@ -54,11 +54,16 @@ public static class ServiceRows
         return rows;
     }
 
-    /// <param name="director">Who holds the service's address; else whoever has the service in a table, the newest word first.</param>
-    private static ServiceRow Declared(VirtualService service, DirectorWord? director, bool seesAll, ILookup<string, string> nodes)
+    /// <summary>From whoever holds the service's address; else from whoever has it in a table, the newest report first.</summary>
+    private static ServiceRow Declared(VirtualService service, List<DirectorWord> directors, bool seesAll, ILookup<string, string> nodes)
     {
+        var director = directors.Find(d => d.Answers(service)) ?? directors.Find(d => d.Service(service) is not null);
         var fresh = director?.Fresh ?? seesAll;
-        var report = director?.Service(service);
+        var others = directors.FindAll(d => d != director && d.Fresh && d.Answers(service) && d.Service(service) is not null);
+        var report = director?.Service(service) is not { } first ? null
+            : others.Aggregate(first, (sum, d) => DirectorSum.Of(sum, d.Service(service)!, d.Node.Report!.Table.SyncDaemons.Count > 0));
+        var names = director is null ? null
+            : string.Join(", ", others.Append(director).Select(d => d.Node.Name).Order(StringComparer.Ordinal));
         var checks = (director?.Checks(service) ?? []).ToLookup(c => c.RealServer, StringComparer.Ordinal);
         var lines = (report?.Destinations ?? []).ToLookup(d => d.Remote, StringComparer.Ordinal);
         var local = service.Fwmark?.ToString(CultureInfo.InvariantCulture) ?? Endpoint(service.Address ?? "", service.Port);
@@ -77,7 +82,7 @@ public static class ServiceRows
             local,
             report?.Scheduler ?? service.Scheduler,
             report?.Flags ?? "",
-            director?.Node.Name,
+            names,
             director?.Node.Report!.Table.Kind ?? TableKind.None,
             director is null ? null : ReadAt(director.Node, report),
             fresh,

@@ -33,6 +33,8 @@ internal static class HaresourcesExport
 
         file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),
             $"Routed VIPs are written as ordinary VIPs, which no routing daemon announces.");
+        file.UnsaidWhen(topology.Groups.Any(g => g.Resources.OfType<IpResource>().Any(v => v.VirtualMac is not null || g.IsInCloud(v))),
+            $"Virtual MAC addresses, probe ports and attach commands are left out.");
         file.Unsaid($"heartbeat does not monitor what runs: monitors, thresholds and what happens on a failure are left out.");
         return file.File("haresources");
     }

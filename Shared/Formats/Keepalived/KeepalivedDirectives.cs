@@ -65,7 +65,7 @@ internal static class KeepalivedDirectives
         ($"The agent does not set IPVS timeouts. Run ipvsadm --set at boot.", "lvs_timeouts"),
         ($"The agent sends gratuitous ARP after a move or a link change, and every 20 s.",
             "vrrp_garp_master_refresh garp_master_refresh vrrp_garp_extra_if garp_extra_if"),
-        ($"There is no virtual MAC address. A VIP uses its owner's MAC address, and clients learn of a move by gratuitous ARP.",
+        ($"Only IPv4 VIPs on the interface of use_vmac get a virtual MAC. Others use their owner's MAC address.",
             "use_vmac use_vmac_addr vmac_addr use_ipvlan"),
         ($"keepalived may drop packets to the VIPs in this mode. The agent accepts them; use a firewall rule to drop them.",
             "no_accept vrrp_strict strict_mode"),

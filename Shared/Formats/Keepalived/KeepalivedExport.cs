@@ -61,6 +61,8 @@ internal static class KeepalivedExport
         file.UnsaidWhen(omitted.Count > 0, $"Groups that are disabled or have no VIP are left out: {string.Join(", ", omitted)}.");
         file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),
             $"Routed VIPs are written as ordinary VIPs, which no routing daemon announces.");
+        file.UnsaidWhen(topology.Groups.Any(g => g.Resources.OfType<IpResource>().Any(v => v.VirtualMac is not null || g.IsInCloud(v))),
+            $"Virtual MAC addresses, probe ports and attach commands are left out.");
         file.UnsaidWhen(others.Count > 0,
             $"keepalived moves addresses and routes only; nothing starts or stops {string.Join(", ", others)}. A notify script could.");
         file.UnsaidWhen(topology.Quorum.Policy is not QuorumPolicy.TwoNode,

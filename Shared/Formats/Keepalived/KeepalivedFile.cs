@@ -29,7 +29,7 @@ internal sealed class KeepalivedFile(SourceFile source, string? id)
     /// <value>What can be tracked, by the keyword that tracks it and its name, with the number of instances before its definition.</value>
     public Dictionary<(string Keyword, string Name), (NodeCondition Condition, int Position)> Trackers { get; } = [];
 
-    /// <value>The interfaces that keepalived creates for use_vmac and use_ipvlan, each with the one below it.</value>
+    /// <value>The interfaces that keepalived creates for use_vmac and use_ipvlan, each with the one that replaces it.</value>
     public Dictionary<string, string> VirtualInterfaces { get; } = new(StringComparer.Ordinal);
 
     public List<ImportedService> Services { get; } = [];

@@ -35,6 +35,12 @@ internal static class KeepalivedInstances
         instance.Priority = block.Last("priority")?.Number(1, 255) ?? (instance.StartsAsMaster ? VrrpInstance.Owner : 100);
         foreach (var statement in block.Block)
             Take(instance, statement);
+        foreach (var statement in block.Block.Where(s => s.Name is "use_vmac" or "use_ipvlan"))
+        {
+            if (!KeepalivedVirtualMac.Apply(instance, statement))
+                KeepalivedDirectives.Other(statement, Taken);
+        }
+
         Preemption(instance, block);
         Adverts(instance, block);
         var entries = block.Block.Where(s => s.Name == "virtual_ipaddress").SelectMany(s => s.Block).ToList();
@@ -77,11 +83,12 @@ internal static class KeepalivedInstances
                 instance.File.Globals.Daemon ??= (statement, instance.Name);
                 statement.Line.Applied($"A setting of the group.");
                 break;
+            case "use_vmac" or "use_ipvlan": // after the addresses, which may follow it
+                break;
             case var name when Settings.Contains(name, StringComparer.Ordinal):
                 statement.Line.Applied($"A setting of the group.");
                 break;
             default:
-                VirtualInterface(instance, statement);
                 if (!instance.Tracking.Take(statement))
                     KeepalivedDirectives.Other(statement, Taken);
                 break;
@@ -109,17 +116,6 @@ internal static class KeepalivedInstances
             entry.Line.Error(entry.Words[0].Column, $"{entry.Name} is not an IP address.");
         if (entry.Words.Count > 1 && entry.Value is not ("min_ttl" or "max_ttl"))
             entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
-    }
-
-    private static void VirtualInterface(VrrpInstance instance, Statement statement)
-    {
-        if (statement.Name is not ("use_vmac" or "use_ipvlan") || instance.Interface is not { } below)
-            return;
-        var name = statement.Value == "name" ? statement.Word(2) : statement.Word(1);
-        instance.File.VirtualInterfaces.TryAdd(
-            KeepalivedValues.IsInterface(name) ? name!
-                : FormattableString.Invariant($"{instance.File.Globals.VmacPrefix}.{instance.RouterId}"),
-            below);
     }
 
     /// <summary>keepalived clears nopreempt and preempt_delay where they contradict other settings.</summary>

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -19,7 +20,8 @@ internal static class GroupRules
             List<Finding> faults = group.Enabled.Disabled ? []
                 : [.. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group)];
             var outage = OutageRules.Of(view, group, faults);
-            Finding?[] others = group.IsWanted && outage is null or { Code: ProblemCode.AddressNowhere }
+            Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
+                && outage is null or { Code: ProblemCode.AddressNowhere }
                 ? [Incomplete(group, faults), NoStandby(group, faults), Pinned(view, group)] : [];
             foreach (var finding in faults.Append(Twice(view, group)).Append(outage).Concat(others).OfType<Finding>())
                 yield return finding;

@@ -34,7 +34,8 @@ internal sealed class ProblemList
         return
         [
             .. revisions, .. NodeRules.Of(view), .. WarningRules.Of(view), .. QuorumRules.Of(view), .. GroupRules.Of(view),
-            .. RouteRules.Of(view), .. ServiceRules.Of(view), .. PortalRules.Agents(view),
+            .. RouteRules.Of(view), .. DirectorRules.Of(view), .. CloudRules.Of(view),
+            .. ServiceRules.Of(view), .. PortalRules.Agents(view),
         ];
     }
 

@@ -14,7 +14,7 @@ internal static class QuorumRules
     public static IEnumerable<Finding> Of(ClusterView view)
     {
         if (!view.HasQuorum)
-            yield return NoQuorum(view);
+            yield return DirectorRules.ServeEverything(view) ? NoQuorum(view) with { Severity = Warning } : NoQuorum(view);
         else if (Twice(view) is { } twice)
             yield return twice;
         if (Coordination.HeldUpBy(view.Status.Topology, view.Deciding) is [_, ..] nodes)

@@ -52,7 +52,7 @@ internal static class RouteRules
         where report.Routing is { Unannounced.Count: > 0 }
         let silent = report.Routing!.Unannounced.Intersect(report.HeldAddresses(), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal)
         from held in view.Groups
-        let vips = held.Addresses.Where(silent.Contains).ToList()
+        let vips = held.Addresses.Where(vip => silent.Contains(vip) && !view.AnnouncersOf(vip).Any()).ToList()
         where vips.Count > 0
         select new Finding(ProblemCode.NotAnnounced, Critical, SubjectKind.Group, held.Name,
             $"{report.Node} holds {Some(vips)}, but its routing daemon confirms no announcement to a router.",

@@ -19,7 +19,9 @@ internal static class VerdictRules
         ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NodePartitioned, ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
         ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown, ProblemCode.CloneIncomplete,
+        ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.TablesDiffer,
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
+        ProblemCode.FewerDirectors,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,
         ProblemCode.NotBalanced,
     ];
@@ -43,11 +45,15 @@ internal static class VerdictRules
                 data["reason"] = "not-balanced";
         }
 
+        if (word is ProblemCode.NoQuorum or "split" && view.Reports.Any(r => !r.Membership.Quorate && r.Addresses.Any(IsAnycast)))
+            data["reason"] = "active-active";
         var grade = worst is null ? "good"
             : word is "blind" or "waiting-for-agents" ? "unknown"
             : worst.Severity == ProblemSeverity.Critical ? "bad" : "warn";
         return new(grade, word, data);
     }
+
+    private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };
 
     private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
     {
@@ -104,6 +110,7 @@ internal static class VerdictRules
         var isPin = problem.Code == ProblemCode.GroupPinned;
         var preferred = isPin ? problem.Data["preferred"] : problem.Subject;
         var address = view.Groups
+            .Where(g => !g.Declared.OnEveryMember)
             .Where(g => g.IsWanted && (isPin ? g.Name : ClusterJudge.Preferred(view.Status.Topology, g.Declared)) == problem.Subject)
             .SelectMany(g => g.Addresses).FirstOrDefault(a => view.HoldersOf(a).Any(node => node != preferred));
         return address is null ? null

@@ -38,7 +38,7 @@ internal sealed class CommandDescriptor : ResourceDescriptor<CommandResource>
     protected override string NamelessIdentity(CommandResource command) =>
         string.Join('\0', ["command", .. command.Start, "", .. command.Stop]);
 
-    private static void Program(IReadOnlyList<string> command, string at, Findings findings)
+    public static void Program(IReadOnlyList<string> command, string at, Findings findings)
     {
         if (command.Count == 0 || !command[0].StartsWith('/'))
             findings.Error(at, "not-absolute",

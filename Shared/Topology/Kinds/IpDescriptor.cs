@@ -15,13 +15,17 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
         ["IpResource.broadcast"] = "For IPv4: the broadcast address.",
         ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a takeover.",
         ["IpResource.routed"] = "Announce the VIP through the routing daemon instead of ARP, so that it can move between networks.",
+        ["IpResource.attach"] = "A program and its arguments, which make a cloud deliver the VIP to the owner.",
+        ["IpResource.virtualMac"] = "A MAC address that moves with an IPv4 VIP, for routers that ignore gratuitous ARP.",
+        ["VirtualMac.address"] = "A unicast MAC address that is unique in the network, such as 00:00:5e:00:01:33.",
+        ["VirtualMac.device"] = "The name of the macvlan device that the agent creates, such as vrrp.51.",
     };
 
     protected override ResourceTraits Traits(IpResource ip) => ResourceTraits.NetworkOnly;
 
     protected override void Check(IpResource ip, ClusterTopology topology, string at, Findings findings)
     {
-        if (ip.OnEveryMember)
+        if (ip is { OnEveryMember: true, Routed: not true })
             findings.Error(at + "/clone", "clone-address", $"A VIP cannot be cloned: every member would answer for it at once.");
         Names.Interface(ip.Interface, at + "/interface", findings);
         if (ip.Label is { Length: 0 or > 15 })
@@ -40,7 +44,8 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
             findings.Error(at + "/broadcast", "no-broadcast", $"IPv6 has no broadcast.");
     }
 
-    protected override IpResource WithSecrets(IpResource ip, SecretPlaces.Fields secrets) => ip;
+    protected override IpResource WithSecrets(IpResource ip, SecretPlaces.Fields secrets) =>
+        ip.Attach is { } command ? ip with { Attach = secrets.Arguments(command, "attach") } : ip;
 
     protected override IpResource WithInterfaces(IpResource ip, InterfaceNames names) =>
         ip with { Interface = names.Of(ip.Interface), Label = names.Label(ip.Label) };

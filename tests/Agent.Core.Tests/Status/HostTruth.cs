@@ -90,6 +90,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 || _nodes.Any(m => m.Agent?.Report().Groups.Any(g => g.Group == problem.Subject && g.State == GroupState.Blocked) == true),
             ProblemCode.AddressTwice or ProblemCode.GroupTwice => Declared(problem.Subject).Resources.Any(IsTwice),
             ProblemCode.CloneIncomplete => problem.Nodes.Any(n => !Runs(cluster[n], Declared(problem.Subject), byAgent: true)),
+            ProblemCode.FewerDirectors => problem.Nodes.All(n => !Runs(cluster[n], Declared(problem.Subject), byAgent: true)),
             ProblemCode.GroupIncomplete => !Runs(cluster[problem.Nodes[0]], Declared(problem.Subject), byAgent: true)
                 && Has(cluster[problem.Nodes[0]], Declared(problem.Subject).Resources[0]),
             ProblemCode.GroupFailed => problem.Nodes.All(n => HasFailed(cluster[n])),

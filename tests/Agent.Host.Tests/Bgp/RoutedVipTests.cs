@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using static ClusterPortal.Agent.Host.Tests.Bgp.RoutedCluster;
+using static ClusterPortal.Tests.Support.RoutedCluster;
 
 namespace ClusterPortal.Agent.Host.Tests.Bgp;
 
@@ -23,6 +23,38 @@ public sealed class RoutedVipTests
     [Trait("Suite", "soak")]
     public void Faults_of_FRR_are_named_and_stop_nothing() => NamesFaults(BgpDaemon.Frr);
 
+    [RootFact]
+    [Trait("Suite", "extended")]
+    public void With_BIRD_anycast_outlasts_quorum_and_a_restart_but_not_a_hang() => Anycasts(BgpDaemon.Bird);
+
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public void With_FRR_anycast_outlasts_quorum_and_a_restart_but_not_a_hang() => Anycasts(BgpDaemon.Frr);
+
+    private static void Anycasts(BgpDaemon daemon)
+    {
+        using var cluster = new RoutedCluster(daemon);
+        cluster.Start(topology => topology with
+        {
+            Groups = [.. topology.Groups.Select(g => g with { Resources = [.. g.Resources.Select(r => r with { OnEveryMember = true })] })],
+        });
+        cluster.Until(() => cluster.NextHops() is [1, 2, 3], "not all nodes announce");
+        Tool.Signal(cluster[3], "TERM");
+        cluster.Until(() => cluster[3].HasExited, "the agent does not stop");
+        Assert.DoesNotContain(Vip4, cluster.Run(3, "ip address show " + BgpRouting.RouteDevice), StringComparison.Ordinal);
+        cluster.Until(() => cluster.NextHops() is [1, 2] && AnswersDirectly(cluster, 3), "a withdrawn node drops late packets");
+
+        Tool.Signal(cluster[2], "STOP");
+        cluster.Until(() => cluster.NextHops() is [1] && cluster.Serves(1), "the hung agent's routes stay");
+        cluster.WaitForStatus(1, "only active-active groups run here");
+        cluster.Order(1, "restart");
+        cluster.WaitForStarts(1, 3);
+        cluster.Until(() => cluster.Report(1).Addresses is [{ Set: true }, { Set: true }], "the new process does not keep the VIPs");
+        Assert.Matches(@"Import withdraws: +0 ", cluster.AskRouter("show protocols all node1v4"));
+        Tool.Signal(cluster[2], "CONT");
+        cluster.Until(() => cluster.NextHops() is [1, 2], "the agent that woke does not announce again");
+    }
+
     private static void FailsOver(BgpDaemon daemon)
     {
         using var cluster = new RoutedCluster(daemon);
@@ -32,8 +64,9 @@ public sealed class RoutedVipTests
 
         // As on directors that are also real servers: these copies never expire, so only the filter keeps them silent.
         cluster.Until(() => cluster.Run(3, "nft list ruleset").Contains(Vip4, StringComparison.Ordinal), "host 3 has no filter");
-        cluster.Run(1, $"ip address add {Vip4}/32 dev lo");
-        cluster.Run(3, $"ip address add {Vip4}/32 dev lo");
+        var device = daemon == BgpDaemon.Bird ? "lo" : $"{BgpRouting.AcceptDevice} metric {BgpRouting.AcceptMetric}";
+        cluster.Run(1, $"ip address add {Vip4}/32 dev {device}");
+        cluster.Run(3, $"ip address add {Vip4}/32 dev {device}");
         cluster.Until(() => Routes(cluster).Split("as_path: 65001 65001").Length == 3, "the claims do not end");
         Assert.Empty(cluster.Report(1).Routing!.Unannounced);
         Assert.DoesNotContain(cluster.Report(1).Warnings, warning => warning != NodeWarning.LoopLate);
@@ -90,7 +123,7 @@ public sealed class RoutedVipTests
     private static string Routes(RoutedCluster cluster) => cluster.AskRouter("show route all");
 
     /// <summary>As over a stale route.</summary>
-    private static bool AnswersDirectly(RoutedCluster cluster, int host) => cluster.Run(Router,
+    private static bool AnswersDirectly(RoutedCluster cluster, int host) => cluster.Run(cluster.Router,
         $"ip route add {Vip4} via 10.0.{host}.11 metric 1; ping -c1 -W0.3 {Vip4} || true; ip route del {Vip4} metric 1")
         .Contains(" 1 received", StringComparison.Ordinal);
 }

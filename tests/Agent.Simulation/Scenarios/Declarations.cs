@@ -117,6 +117,8 @@ internal sealed class Declarations
             d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = Words.Ms(a[1]) } }));
         known.Add("{resource} has a start timeout of {time...}", (d, a) =>
             d.Each(a[0], resource => resource with { StartTimeoutMs = Words.Ms(a[1]) }));
+        known.Add("{group} is active-active", (d, a) =>
+            d.Group(a[0], group => group with { Resources = [.. group.Resources.Select(r => r with { OnEveryMember = true })] }));
         known.Add("{group} is unmanaged", (d, a) => d.Group(a[0], group => group with { Unmanaged = true }));
         known.Add("{group} is managed", (d, a) => d.Group(a[0], group => group with { Unmanaged = null }));
         known.Add("resource {resource} is disabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = true }));

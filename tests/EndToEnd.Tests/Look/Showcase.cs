@@ -33,6 +33,7 @@ public static class Showcase
             Presets = [new("firewall", [new("whole", [], 20), new("cuts", [new("web1", "web2")], 20)])],
         };
         portal.Others.AddRange([Drifted(Named(Samples.Split(), "split")), Fresh(), Large(), Calm(), Blind(), Named(Guarded.Status(), "guarded"), Named(SamplesLarge.Status("shops"), "shops")]);
+        portal.Others.Add(Anycast());
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);
         portal.History.Add(Samples.Event(-2_000, "lvs-master", EventKind.TableDrift, EventSeverity.Warning, ("what", "192.168.2.254:80, server 192.168.2.252:80: is missing")) with { At = Samples.Now.AddMinutes(-9) });
         portal.History.AddRange(Enumerable.Range(1, ManyEvents).Select(i => Samples.Events()[i % 5] with { Id = -i, At = Samples.Now.AddSeconds(-60 - (i * 7)) }));
@@ -66,6 +67,31 @@ public static class Showcase
     {
         var status = Named(Samples.Healthy(), "blind");
         return status with { PortalTrouble = "database-away", Nodes = [.. status.Nodes.Select(n => n with { Connected = false, ReportedAt = Samples.Now.AddMinutes(-3) })] };
+    }
+
+    /// <summary>Both directors are active, and one has lost one of two routers.</summary>
+    private static ClusterStatus Anycast()
+    {
+        var status = Named(Calm(), "anycast");
+        var owner = status.Nodes[0].Report!;
+        var groups = status.Topology.Groups
+            .Select(g => g with { Resources = [.. g.Resources.Select(r => r with { OnEveryMember = true })] });
+        return status with
+        {
+            Topology = status.Topology with { Routing = new() { Daemon = BgpDaemon.Bird }, Groups = [.. groups] },
+            Nodes = [.. status.Nodes.Select((node, i) => i > 1 ? node : node with { Report = Active(node.Report!, isWhole: i == 0) })],
+        };
+
+        NodeReport Active(NodeReport report, bool isWhole) => report with
+        {
+            Groups = owner.Groups,
+            Table = owner.Table,
+            Addresses = [.. owner.Addresses.Select(vip => vip with { Anycast = true })],
+            Routing = new(Answers: true, [Peering(1, isUp: true), Peering(2, isWhole)], [], []),
+        };
+
+        static PeeringReport Peering(int router, bool isUp) =>
+            new($"router{router}", $"10.0.{router}.1", isUp ? "Established" : "Active") { CarriesIpv4 = isUp, Bfd = isUp ? "Up" : "Down" };
     }
 
     private static ClusterStatus Calm()

@@ -17,6 +17,7 @@ public sealed record Stop(string Name, string Path, Func<IPage, Task>? Act = nul
         new("map-new", "/clusters/fresh/map", page => page.Locator(".enrol button").First.ClickAsync()),
         new("map-large", "/clusters/large/map"),
         new("map-many", "/clusters/shops/map"),
+        new("map-anycast", "/clusters/anycast/map"),
         new("map-blind", "/clusters/blind/map"),
         new("portal-lost", Pair + "map", page => page.EvaluateAsync("document.getElementById('components-reconnect-modal').classList.add('components-reconnect-show')")),
         new("map-past", Pair + "map?at=2026-11-21T14:03:48Z"),

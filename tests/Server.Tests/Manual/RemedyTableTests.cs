@@ -35,6 +35,7 @@ public sealed class RemedyTableTests
         "pinned" => RiskRemedies.Pinned,
         "last-real-server" => RiskRemedies.LastRealServer,
         "single-router" => RiskRemedies.SingleRouter,
+        "last-director" => RiskRemedies.LastDirector,
         "other" => RiskRemedies.Other,
         _ => null,
     });

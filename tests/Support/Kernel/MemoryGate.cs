@@ -121,4 +121,9 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
         lock (_open)
             Monitor.PulseAll(_open);
     }
+
+    public void GuardPorts(IReadOnlyList<int> ports)
+    {
+        // This kernel has no sockets.
+    }
 }

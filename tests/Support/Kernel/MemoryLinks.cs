@@ -27,6 +27,11 @@ internal sealed class MemoryLinks(IReadOnlyList<Link> links) : ILinks
         Set(new Link(index, name, PhysicalAddress.None, Up: true, Carrier: true, Loopback: false) { NoArp = true });
     }
 
+    public void AddMacvlan(string name, Link parent, PhysicalAddress address) =>
+        Set(new Link(List().Max(other => other.Index) + 1, name, address, Up: false, Carrier: false, Loopback: false, parent.Index));
+
+    public void SetUp(string name) => Set(Find(name, $"bring {name} up") with { Up = true, Carrier = true });
+
     public Link? Find(string name) => List().FirstOrDefault(link => link.Name == name);
 
     /// <exception cref="KernelException">ENODEV.</exception>

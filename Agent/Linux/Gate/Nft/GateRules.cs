@@ -35,6 +35,25 @@ internal static class GateRules
         WriteHook(batch, "output", Output, incoming: false, localOnly: false);
         WriteHook(batch, "postrouting", Postrouting, incoming: false, localOnly: true);
         WriteArp(batch);
+        if (layout.Ports.Count > 0)
+            WritePorts(batch, layout.Ports);
+    }
+
+    private static void WritePorts(NftBatch batch, IReadOnlyList<int> ports)
+    {
+        const string chain = "ports";
+        const byte tcp = 6, destinationPort = 2;
+        batch.Chain(NftFamily.Inet, chain, Input);
+        for (var i = 0; i < LeaseLookups; i++)
+            Add(batch, chain, NftConstants.Accept, rule => rule.MatchSet(PacketMeta.Family, GateTable.Lease));
+        foreach (var port in ports)
+        {
+            Add(batch, chain, NftConstants.Drop, rule =>
+            {
+                rule.Match(PacketMeta.TransportProtocol, [tcp]);
+                rule.Match(PacketHeader.Transport, destinationPort, [(byte)(port >> 8), (byte)port]);
+            });
+        }
     }
 
     private static void WriteHook(NftBatch batch, string chain, (uint, int) hook, bool incoming, bool localOnly)

@@ -45,7 +45,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     {
         _layout = layout;
         var needed = BytesForRules + ((layout.Vips.Count + layout.Directors.Count) * BytesForAVip)
-            + ((layout.ServedInterfaces().Count() + (4 * layout.Inlets().Count())) * BytesForAnInterface);
+            + ((layout.ServedInterfaces().Count() + (4 * layout.Inlets().Count()) + layout.Ports.Count) * BytesForAnInterface);
         if (needed > _batch.Capacity)
             _batch = new NftBatch(socket, GateTable.Name, needed * 2);
         SetTimeout(Change.Rewrite, end);

@@ -94,7 +94,7 @@ groups:
           description: It still takes part in failover. The agent's log says why it cannot connect.
 
       - alert: ClusterPortalDuplicateVip
-        expr: count by (cluster, vip) (group by (cluster, vip, node) (clusterportal_vip_held)) > 1
+        expr: count by (cluster, vip) (group by (cluster, vip, node) (clusterportal_vip_held unless clusterportal_vip_anycast)) > 1
         for: 1m
         labels: { severity: critical }
         annotations:

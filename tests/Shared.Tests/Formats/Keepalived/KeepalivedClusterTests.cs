@@ -89,7 +89,20 @@ public sealed class KeepalivedClusterTests
             + Instance("use_vmac;virtual_routes {;10.9.0.0/16 dev vrrp.8;}", "10.0.0.2", "MAC", 8);
         var groups = Read(file, file).Created().Groups;
         Assert.Equal(("G", 2, "eth1"), (groups[0].Name, groups[0].Resources.Count, Assert.Single(groups[0].Conditions!).Name));
-        Assert.Equal("eth0", groups[1].Resources.OfType<RouteResource>().Single().Interface);
+        Assert.Equal("vrrp.8", groups[1].Resources.OfType<RouteResource>().Single().Interface);
+    }
+
+    [Theory]
+    [InlineData("use_vmac", "10.0.0.2", "vrrp.26", "00:00:5e:00:01:1a")]
+    [InlineData("use_vmac gw 02:0:0:0:7", "10.0.0.2 dev gw", "gw", "02:00:00:00:07:1a")]
+    [InlineData("use_vmac 02:00:00:00:07:01", "10.0.0.2", "vrrp.26", "02:00:00:00:07:01")]
+    [InlineData("use_vmac", "2001:db8::2", "eth0", null)]
+    [InlineData("use_ipvlan gw", "10.0.0.2 dev gw", "eth0", null)]
+    public void A_virtual_MAC_keeps_its_address_and_device(string setting, string entry, string device, string? address)
+    {
+        var file = Instance(setting, entry, "MAC", 26);
+        var vip = (IpResource)Read(file, file).Created().Groups[0].Resources[0];
+        Assert.Equal(("eth0", device, address), (vip.Interface, vip.Device, vip.VirtualMac?.Address));
     }
 
     [Theory]

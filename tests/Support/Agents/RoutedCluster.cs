@@ -1,59 +1,77 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Agent.Host.Tests.Bgp;
+namespace ClusterPortal.Tests.Support;
 
 /// <summary>
-/// examples/routed-vip.yaml: three nodes in three networks, a BIRD router with ECMP, and a client behind it. Each node's daemon runs the
+/// Nodes and real servers in a network each, a BIRD router with ECMP, and a client behind it. Each node's daemon runs the
 /// file that routing-config prints. The observer asks every node directly, so no route can hide a second owner.
 /// </summary>
-internal sealed class RoutedCluster : AgentCluster
+public sealed class RoutedCluster : AgentCluster
 {
-    public const int Router = 4;
     public const string Vip4 = "192.0.2.100";
     public const string Vip6 = "2001:db8:100::1";
 
-    private const int Client = 5;
     private const int Flows = 32;
     private const int Port = 8080;
-    private static readonly int[] Nodes = [1, 2, 3];
-
     private readonly BgpDaemon _daemon;
     private readonly TemporaryFolder _daemons = new();
     private readonly NamespaceThread _client;
     private readonly Socket[] _servers;
 
-    public RoutedCluster(BgpDaemon daemon)
-        : base(hosts: Router)
+    public RoutedCluster(BgpDaemon daemon, int nodes = 3, int realServers = 0)
+        : base(hosts: nodes + realServers + 1)
     {
-        (_daemon, Observed) = (daemon, IPAddress.Parse(Vip4));
+        (_daemon, Observed, Nodes) = (daemon, IPAddress.Parse(Vip4), [.. Enumerable.Range(1, nodes)]);
         Tool.Run("chmod", "755", _daemons[""]); // FRR gives up root
-        foreach (var host in Nodes)
+        for (var host = 1; host < Router; host++)
             Connect(host, "eth0");
         Connect(Client, "eth1");
-        Run(Router, "cd /proc/sys/net; echo 1 | tee ipv4/ip_forward ipv6/conf/all/forwarding ipv?/fib_multipath_hash_policy; "
+        // On veth, hash policy 1 gives a retransmission another path, which would hide a dead one.
+        Run(Router, "cd /proc/sys/net; echo 1 | tee ipv4/ip_forward ipv6/conf/all/forwarding; "
+            + "echo 55 | tee ipv?/fib_multipath_hash_fields; echo 3 | tee ipv?/fib_multipath_hash_policy; "
             + "echo 0 | tee ipv4/conf/*/send_redirects ipv4/conf/*/rp_filter");
         _client = new NamespaceThread(Network.Host(Client));
-        _servers = Array.ConvertAll(Nodes, Listen);
+        _servers = [.. Nodes.Select(Listen)];
         Directory.CreateDirectory(_daemons["own"]);
         Wrapper = host => ["sh", "-c", "mount --bind \"$0\" \"$1\" && shift && exec \"$@\"", Home(host), _daemons["own"]];
     }
 
-    public void Start(Func<ClusterTopology, ClusterTopology>? change = null)
+    /// <value>The hosts with a routing daemon. The real servers follow them.</value>
+    public IReadOnlyList<int> Nodes { get; }
+
+    public int Router => Client - 1;
+
+    public int Client => Network.Client;
+
+    /// <value>The router's BFD timing; null: no BFD. By default a busy machine cannot end a session.</value>
+    public string? Bfd { get; init; } = "interval 1 s; multiplier 9;";
+
+    public void Start(Func<ClusterTopology, ClusterTopology>? change = null, string example = "routed-vip")
     {
-        StartRouter();
-        Array.ForEach(Nodes, StartDaemon);
-        var example = CanonicalJson.Read(Yaml.ToJson(File.ReadAllText(Example())));
-        var topology = example with
-        {
-            Timing = new Timing { KeepaliveMs = 500, WarntimeMs = 2_000, DeadtimeMs = 4_000, InitdeadMs = 60_000 },
-            Routing = RoutingOf(_daemons["own"]),
-        };
-        Wait.Until(() => AskRouter("show protocols").Split("Established").Length == 7, () => AskRouter("show protocols"), pauseMs: 200);
+        StartRouting();
+        var topology = Examples.Read(example) with { Routing = RoutingOf(_daemons["own"]) };
         StartAll(change?.Invoke(topology) ?? topology);
     }
+
+    public void StartRouting()
+    {
+        StartRouter();
+        foreach (var host in Nodes)
+            StartDaemon(host);
+        Wait.Until(() => AskRouter("show protocols").Split("Established").Length > 2 * Nodes.Count, () => AskRouter("show protocols"),
+            pauseMs: 200);
+    }
+
+    /// <summary>The nodes to which the router's kernel sends the IPv4 VIP's packets.</summary>
+    public IReadOnlyList<int> NextHops()
+    {
+        var route = Run(Router, $"ip route show {Vip4}");
+        return [.. Nodes.Where(host => route.Contains($"via 10.0.{host}.11 ", StringComparison.Ordinal))];
+    }
+
+    public Socket ClientSocket(SocketType type) => _client.Run(() => new Socket(type, ProtocolType.Unspecified));
 
     public BgpRouting RoutingOf(string folder) =>
         new() { Daemon = _daemon, Socket = Path.Combine(folder, _daemon == BgpDaemon.Bird ? "bird.ctl" : "bgpd.vty") };
@@ -86,13 +104,12 @@ internal sealed class RoutedCluster : AgentCluster
             base.Dispose(disposing);
     }
 
-    private static string Example([CallerFilePath] string here = "") => Path.GetFullPath(here + "/../../../../examples/routed-vip.yaml");
-
     private void Connect(int host, string device)
     {
-        Run(Router, $"ip address add 10.0.{host}.1/24 dev {device}; ip address add 2001:db8:{host}::1/64 dev {device} nodad");
-        Run(host, $"ip address add 10.0.{host}.11/24 dev {device}; ip address add 2001:db8:{host}::11/64 dev {device} nodad; "
-            + $"ip route add default via 10.0.{host}.1; ip route add default via 2001:db8:{host}::1");
+        var rack = host <= Nodes.Count ? host : 20 + host - Nodes.Count;
+        Run(Router, $"ip address add 10.0.{rack}.1/24 dev {device}; ip address add 2001:db8:{rack}::1/64 dev {device} nodad");
+        Run(host, $"ip address add 10.0.{rack}.11/24 dev {device}; ip address add 2001:db8:{rack}::11/64 dev {device} nodad; "
+            + $"ip route add default via 10.0.{rack}.1; ip route add default via 2001:db8:{rack}::1");
     }
 
     private void StartRouter()
@@ -100,16 +117,16 @@ internal sealed class RoutedCluster : AgentCluster
         File.WriteAllLines(Path.Combine(Home(Router), "conf"),
         [
             "router id 10.0.5.1; protocol device {}",
-            "protocol bfd { interface \"*\" { interval 1 s; multiplier 9; }; }", // a busy machine must not end a session
+            $"protocol bfd {{ interface \"*\" {{ {Bfd} }}; }}",
             "protocol kernel { merge paths on; ipv4 { export all; }; }",
             "protocol kernel { merge paths on; ipv6 { export all; }; }",
             .. Nodes.SelectMany(host => new[] { Session(host, 4, $"10.0.{host}.11"), Session(host, 6, $"2001:db8:{host}::11") }),
         ]);
         StartBird(Router);
 
-        static string Session(int host, int family, string address) =>
-            $"protocol bgp node{host}v{family} {{ local as 65000; neighbor {address} as 65001; passive; bfd on; error wait time 1, 2; "
-            + $"ipv{family} {{ import all; export none; }}; }}";
+        string Session(int host, int family, string address) =>
+            $"protocol bgp node{host}v{family} {{ local as 65000; neighbor {address} as 65001; passive; error wait time 1, 2; "
+            + $"bfd {(Bfd is null ? "off" : "on")}; ipv{family} {{ import all; export none; }}; }}";
     }
 
     private void StartBird(int host) => Run(host, $"cd {Home(host)}; bird -c $PWD/conf -s $PWD/bird.ctl -P $PWD/bgpd.pid");
@@ -117,7 +134,8 @@ internal sealed class RoutedCluster : AgentCluster
     private void StartDaemon(int host)
     {
         Run(host, $"{string.Join(' ', AgentProgram.Command)} routing-config {(_daemon == BgpDaemon.Bird ? "bird" : "frr")} --as 65001 "
-            + $"--peer-as 65000 --router-id 10.0.{host}.11 --peer 10.0.{host}.1 --peer 2001:db8:{host}::1 >{Home(host)}/conf");
+            + $"--peer-as 65000 --router-id 10.0.{host}.11 --peer 10.0.{host}.1 --peer 2001:db8:{host}::1 "
+            + $"{(Bfd is null ? "--no-bfd" : "")} >{Home(host)}/conf");
         if (_daemon == BgpDaemon.Bird)
         {
             StartBird(host);

@@ -1,0 +1,70 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Bgp;
+using ClusterPortal.Agent.Host.Cloud;
+using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Networking;
+using ClusterPortal.Shared.Topology;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterPortal.Agent.Host.Daemon;
+
+/// <summary>Composes the ways besides gratuitous ARP by which a VIP's traffic comes to this node: BGP, clouds and virtual MACs.</summary>
+internal sealed class VipDelivery : IDisposable
+{
+    private readonly AnycastVips _anycast;
+    private readonly RoutingWatch _routing;
+    private readonly CloudTraffic _cloud;
+    private readonly VirtualMacs _macs;
+
+    public VipDelivery(
+        DaemonParts parts, AddressKeeper keeper, LeaseClock lease, EventLog events, ReportBoard board, Action conditionsChanged)
+    {
+        var (node, kernel) = (parts.Identity.Node, parts.Kernel);
+        _anycast = new AnycastVips(kernel, events, board.Changed, parts.Loggers.CreateLogger<AnycastVips>());
+        _routing = new RoutingWatch(node, kernel, keeper, _anycast, events, conditionsChanged);
+        _cloud = new CloudTraffic(kernel.Gate, lease, events, board.Changed);
+        _macs = new VirtualMacs(node, kernel, keeper, conditionsChanged);
+        board.Published += _ => _anycast.Renew();
+    }
+
+    /// <summary>Call it before the conditions and the loop get the topology.</summary>
+    public void Follow(ClusterTopology topology)
+    {
+        _anycast.Follow(topology);
+        _routing.Follow(topology);
+        _cloud.Follow(topology);
+        _macs.Follow(topology);
+    }
+
+    public void Serve(ServedVips served)
+    {
+        _anycast.Serve(served);
+        _cloud.Serve(served);
+    }
+
+    /// <summary>An answer to an ARP probe would show that another host has the VIP.</summary>
+    public bool CanBeProbed(InterfaceAddress vip) => !RouteClaims.IsRouted(vip) && !_cloud.Delivers(vip.Address);
+
+    public IEnumerable<ConditionReport> Conditions(IReadOnlyList<Group> groups) =>
+        _routing.Conditions(groups).Concat(_macs.Conditions(groups));
+
+    public NodeReport AddTo(NodeReport report) => report with
+    {
+        Addresses = _anycast.Reports is [_, ..] anycast ? [.. report.Addresses, .. anycast] : report.Addresses,
+        Routing = _routing.Report,
+        Cloud = _cloud.Reports is [_, ..] cloud ? cloud : null,
+        Warnings = [.. report.Warnings, .. _routing.Warnings],
+    };
+
+    public void Dispose()
+    {
+        _anycast.Dispose();
+        _routing.Dispose();
+        _cloud.Dispose();
+        _macs.Dispose();
+    }
+}

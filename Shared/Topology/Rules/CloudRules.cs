@@ -1,0 +1,38 @@
+using ClusterPortal.Shared.Topology.Kinds;
+
+namespace ClusterPortal.Shared.Topology.Rules;
+
+/// <summary>Probe ports and attach commands.</summary>
+internal static class CloudRules
+{
+    /// <summary>Each takes a thread on its owner, and calls to a cloud's API, which limits their rate.</summary>
+    private const int MostAttached = 32;
+
+    public static void Check(ClusterTopology topology, Findings findings)
+    {
+        var (ports, attached) = (new Dictionary<int, string>(), 0);
+        foreach (var (i, group) in topology.Groups.Index())
+        {
+            if (group.ProbePort is { } port)
+                ProbePort(group, port, ports, $"/groups/{i}/probePort", findings);
+            foreach (var (j, resource) in group.Resources.Index())
+            {
+                if (resource is not IpResource { Attach: { } command })
+                    continue;
+                var at = $"/groups/{i}/resources/{j}/attach";
+                CommandDescriptor.Program(command, at, findings);
+                if (++attached == MostAttached + 1)
+                    findings.Error(at, "too-many-attached", $"At most {MostAttached} VIPs can have an attach command.");
+            }
+        }
+    }
+
+    private static void ProbePort(Group group, int port, Dictionary<int, string> ports, string at, Findings findings)
+    {
+        findings.Range(at, port, 1, 65_535);
+        if (!ports.TryAdd(port, group.Name))
+            findings.Error(at, "duplicate-probe-port", $"The group {ports[port]} has this probe port already. Choose another one.");
+        if (!group.Resources.Any(resource => resource is IpResource { OnEveryMember: false }))
+            findings.Error(at, "probe-without-vip", $"A probe port needs a VIP with one owner. Add the load balancer's address as a VIP.");
+    }
+}

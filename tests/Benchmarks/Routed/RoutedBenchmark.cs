@@ -1,0 +1,117 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Benchmarks.Failover;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Benchmarks.Routed;
+
+/// <summary>Lost traffic and double answers of a routed VIP, beside keepalived with the same routing daemon.</summary>
+public static class RoutedBenchmark
+{
+    /// <summary>Each trial has a new network, and mostly waits.</summary>
+    private const int TrialsAtOnce = 6;
+
+    private const string Bfd = "interval 300 ms; multiplier 3;";
+
+    private static readonly Fault[] Faults =
+    [
+        new("Power loss", (cluster, _) => cluster.Network.Isolate(1)),
+        new("Power loss without BFD", (cluster, _) => cluster.Network.Isolate(1), Seconds: 11, Bfd: null),
+        new("Hang", (cluster, ours) => Signal(cluster, ours, "STOP"), Seconds: 7),
+        new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
+        new("Partition", (cluster, _) => cluster.Run(1,
+            "nft 'add table ip cut; add chain ip cut in { type filter hook input priority 0; }; "
+            + "add rule ip cut in ip saddr 10.0.2.0/23 drop'; ip route add blackhole 10.0.2.0/23")),
+        new("Planned move", Move),
+        new("SIGTERM", (cluster, ours) => Signal(cluster, ours, "TERM"), Seconds: 3),
+        new("Restart (keepalived: reload)", Restart, Seconds: 3),
+        new("Routing daemon killed", (cluster, _) => cluster.SignalDaemon(1, "KILL")),
+    ];
+
+    public static void Run(int runs)
+    {
+        var cells = (from fault in Faults
+                     from daemon in Enum.GetValues<BgpDaemon>()
+                     from ours in (bool[])[true, false]
+                     select (Fault: fault, Daemon: daemon, Ours: ours, Series: new Series())).ToList();
+        var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, runs)), EnumerablePartitionerOptions.NoBuffering);
+        Parallel.ForEach(trials, new ParallelOptions { MaxDegreeOfParallelism = TrialsAtOnce }, cell =>
+        {
+            var (loss, isDoubled) = Trial(cell.Fault, cell.Daemon, cell.Ours);
+            Console.Error.WriteLine($"{cell.Fault.Name}, {cell.Daemon}, {(cell.Ours ? "ClusterPortal" : "keepalived")}: {loss:0} ms");
+            lock (cells)
+                cell.Series.Add(loss, isDoubled ? 1 : 0);
+        });
+        Console.WriteLine(Machine.Describe());
+        Console.WriteLine(Figures.Table("routed", "Fault | ClusterPortal, BIRD | keepalived, BIRD | ClusterPortal, FRR | keepalived, FRR",
+        [
+            .. cells.GroupBy(cell => cell.Fault.Name, cell => Text(cell.Series)).Select(row => $"{row.Key} | {string.Join(" | ", row)}"),
+            $"Announcing 1,000 VIPs | {Announcing(BgpDaemon.Bird):0} | | {Announcing(BgpDaemon.Frr):0} |",
+        ]));
+    }
+
+    private static string Text(Series series) =>
+        (double.IsInfinity(series.Min) ? "no failover" : $"{series}") + (series.Twice > 0 ? ", **two answer**" : "");
+
+    private static (double Loss, bool IsDoubled) Trial(Fault fault, BgpDaemon daemon, bool ours)
+    {
+        using var cluster = new RoutedCluster(daemon) { Bfd = fault.Bfd };
+        if (ours)
+            cluster.Start(topology => topology with { Timing = new Timing() });
+        else
+            RoutedKeepalived.Start(cluster);
+        Wait.Until(() => cluster.NextHops() is [1] && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal),
+            cluster.Logs, pauseMs: 500); // the first claim has ended
+        using var observer = cluster.Network.Observe(cluster.Observed);
+        var loss = FlowProbe.Loss(cluster, () => fault.Cause(cluster, ours), TimeSpan.FromSeconds(fault.Seconds));
+        return (loss, observer.Doubles.Count > 0);
+    }
+
+    /// <summary>From the command that lets the group start until the router has every route, in ms.</summary>
+    private static double Announcing(BgpDaemon daemon)
+    {
+        using var cluster = new RoutedCluster(daemon);
+        var vips = Enumerable.Range(0, 1_000)
+            .Select(i => new IpResource { Name = $"vip{i}", Address = $"{VipCluster.Numbered(i, ipv6: false)}", Routed = true });
+        var group = new Group { Name = "vips", Resources = [.. vips], Preferences = [new("node1", 1)], PreferredOnly = true };
+        cluster.Start(topology => topology with { Groups = [group] });
+        WaitForRoutes(1_000);
+        cluster.Order(1, "standby");
+        WaitForRoutes(0);
+        var clock = Stopwatch.StartNew();
+        cluster.Order(1, "online");
+        WaitForRoutes(1_000);
+        return clock.Elapsed.TotalMilliseconds;
+
+        void WaitForRoutes(int count) =>
+            cluster.Until(() => cluster.Run(cluster.Router, "ip route show root 10.78.0.0/16 | wc -l").Trim() == $"{count}", "no routes");
+    }
+
+    private static void Signal(RoutedCluster cluster, bool ours, string signal)
+    {
+        if (ours)
+            Tool.Signal(cluster[1], signal);
+        else
+            RoutedKeepalived.Signal(cluster, signal);
+    }
+
+    private static void Move(RoutedCluster cluster, bool ours)
+    {
+        if (ours)
+            cluster.Order(1, new ControlRequest("move", "vip", "node2"));
+        else
+            RoutedKeepalived.Move(cluster);
+    }
+
+    private static void Restart(RoutedCluster cluster, bool ours)
+    {
+        if (ours)
+            cluster.Order(1, "restart");
+        else
+            cluster.Run(1, $"kill -HUP $(cat {cluster.Home(1)}/main.pid)");
+    }
+
+    /// <param name="Cause">Its second argument is false for keepalived.</param>
+    private sealed record Fault(string Name, Action<RoutedCluster, bool> Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd);
+}

@@ -1,0 +1,45 @@
+using ClusterPortal.Lab.Tests.Directing;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Lab.Tests;
+
+public sealed class ActiveActiveTests
+{
+    [Fact]
+    [Trait("Suite", "extended")]
+    public void Hashing_directors_drain_join_and_lose_their_servers_without_a_reset()
+    {
+        using var farm = new AnycastFarm(BgpDaemon.Bird, ForwardingMethod.Ipip, sync: false);
+        DrainAndJoin(farm);
+        farm.Cluster.Run(2, "ip rule add ipproto tcp dport 80 iif lo prohibit");
+        farm.WaitFor(1, 3);
+        farm.Cluster.WaitForStatus(2, "no real server of http answers");
+        Assert.Equal(0, farm.Broken());
+    }
+
+    [Fact]
+    [Trait("Suite", "soak")]
+    public void Synchronised_directors_drain_join_and_die_without_a_reset_while_a_server_drains()
+    {
+        using var farm = new AnycastFarm(BgpDaemon.Frr, ForwardingMethod.Gate, sync: true);
+        DrainAndJoin(farm);
+        farm.DrainServer();
+        farm.PowerOff(1);
+        farm.WaitFor(2, 3);
+        Assert.Equal(0, farm.Broken());
+        Assert.Empty(farm.Cluster.Events(2, "table-drift"));
+    }
+
+    private static void DrainAndJoin(AnycastFarm farm)
+    {
+        farm.Connect();
+        Assert.Equal(["web1", "web2"], farm.Servers);
+        farm.Cluster.Until(() => farm.Scheduled().All(count => count > 0), "a director gets no connection");
+        farm.Cluster.Order(3, "standby");
+        farm.WaitFor(1, 2);
+        Assert.Equal(0, farm.Broken());
+        farm.Rejoin(3);
+        farm.WaitFor(1, 2, 3);
+        Assert.Equal(0, farm.Broken());
+    }
+}

@@ -1,0 +1,105 @@
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Topologies;
+
+/// <summary>What the portal knows of active-active groups, clouds and virtual MACs.</summary>
+public sealed class VipDeliveryTests
+{
+    private const string Vip = "192.0.2.100";
+
+    private static readonly ClusterTopology Farm = Examples.Read("active-active");
+
+    [Theory]
+    [InlineData("active-active", "routed: true, ", "", "clone-address")]
+    [InlineData("active-active", "forwarding: ipip", "forwarding: masq", "active-active-nat")]
+    [InlineData("active-active", "scheduler: mh", "scheduler: sh", "active-active-scheduler")]
+    [InlineData("active-active", "port: 80", "port: 80\n    quiescent: true", "active-active-quiescent")]
+    [InlineData("active-active", "port: 80", "port: 80\n    slowStartSeconds: 5", "active-active-state")]
+    [InlineData("active-active", "10.0.21.11, forwarding", "10.0.1.11, forwarding", "active-active-local")]
+    [InlineData("active-active", "kind: director", "kind: systemd, unit: nginx", "active-active-resource")]
+    [InlineData("active-active", "    group: web\n", "", "active-active-group")]
+    [InlineData("active-active", "    resources:", "    probePort: 1\n    resources:", "probe-without-vip")]
+    [InlineData("cloud", "name: attached", "name: attached\n    probePort: 61000", "duplicate-probe-port")]
+    [InlineData("cloud", "/usr/lib/clusterportal/", "", "not-absolute")]
+    [InlineData("virtual-mac", "00:00:5e", "01:00:5e", "mac-form")]
+    [InlineData("virtual-mac", "01:33", "01", "mac-form")]
+    [InlineData("virtual-mac", "vrrp.51", "eth0", "virtual-mac-interface")]
+    [InlineData("virtual-mac", "10.88.0.50", "'2001:db8::1'", "virtual-mac-ipv6")]
+    public void A_combination_that_would_break_clients_is_named(string example, string from, string to, string code)
+    {
+        Assert.DoesNotContain(TopologyRules.Check(Examples.Read(example)), problem => problem.Code == code);
+        var topology = CanonicalJson.Read(Yaml.ToJson(Examples.Text(example).Replace(from, to, StringComparison.Ordinal)));
+        Assert.Contains(TopologyRules.Check(topology), problem => problem.Code == code);
+    }
+
+    [Theory]
+    [InlineData("cloud", "attach, probePort", DraftNeedKind.Port)]
+    [InlineData("virtual-mac", "virtualMac", DraftNeedKind.NewInterface)]
+    public void New_fields_are_checked_on_the_nodes_and_kept_from_older_agents(string example, string fields, DraftNeedKind need)
+    {
+        var after = Examples.Read(example);
+        var before = after with { Groups = [] };
+        Assert.Contains(new DraftNeeds(before, after).Of("node2")!.Needs, found => found.Kind == need);
+        var status = after.Nodes.Aggregate(Pictures.Healthy(after, "node1"),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.2.0", MaxGroups = 255 }));
+        Assert.Contains($"cannot read {fields}.", OlderAgents.Refusal(before, after, status)?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void One_director_without_a_route_or_a_server_is_a_warning()
+    {
+        Assert.Empty(ClusterView.Of(Served()).Problems);
+        var unrouted = ClusterView.Of(Served().With("lb2", report => report with { Routing = new(true, [], [], [Vip]) }));
+        Assert.Equal("2 of 3 directors announce web. Missing: lb2.", Assert.Single(unrouted.Problems).Message);
+        var differing = ClusterView.Of(Served().With("lb2", report => report with { Table = Table("10.0.21.11:80") }));
+        Assert.Equal(("warn", ProblemCode.TablesDiffer), (differing.Verdict.Grade, Assert.Single(differing.Problems).Code));
+    }
+
+    [Fact]
+    public void A_lost_quorum_is_no_outage_but_the_last_director_is_a_risk()
+    {
+        var alone = Farm.Nodes.Aggregate(Served(), (status, node) => status.With(node.Name, report =>
+            report with { Membership = report.Membership with { Quorate = false, Votes = 1, Partition = [node.Name] }, Placement = [] }));
+        Assert.Equal("active-active", ClusterView.Of(alone).Verdict.Data["reason"]);
+        Assert.DoesNotContain(ClusterView.Of(alone).Problems, problem => problem.Code == ProblemCode.GroupDown);
+        Assert.Equal(FailoverReadiness.Survives, ReadinessCheck.Of(Served(), Farm).Word);
+        Assert.Contains(ReadinessCheck.Of(Served(), Standby("lb2", "lb3")).Risks, r => r is { Reason: "last-director", Name: "lb1" });
+    }
+
+    [Fact]
+    public void The_plan_announces_downtime_only_when_the_last_director_withdraws()
+    {
+        Assert.Empty(Impacts(Standby("lb1")));
+        Assert.Equal(["These directors withdraw web: lb1."], AnycastNotes.Of(Farm, Standby("lb1")));
+        Assert.Contains(Impacts(Standby("lb1", "lb2", "lb3")), impact => impact is { Kind: ImpactKind.Vip, Effect: ImpactEffect.Stop });
+        var fewer = Farm.VirtualServices[0] with { RealServers = [Farm.VirtualServices[0].RealServers[0]] };
+        Assert.Contains("has no connection sync", Assert.Single(AnycastNotes.Of(Farm, Farm with { VirtualServices = [fewer] })));
+    }
+
+    private static IReadOnlyList<Impact> Impacts(ClusterTopology draft) =>
+        new Forecast(Served(), new TopologyDelta(Farm, draft), null, DraftReview.None).Predict().Item2.Impacts;
+
+    private static ClusterTopology Standby(params string[] nodes) =>
+        Farm with { Nodes = [.. Farm.Nodes.Select(node => node with { Standby = nodes.Contains(node.Name) })] };
+
+    private static TableReport Table(params string[] servers)
+    {
+        var rows = servers.Select(server => new DestinationReport { Remote = server, Forward = "Tunnel", Weight = 1 });
+        var service = new ServiceReport { Name = "http", Protocol = "TCP", Local = Vip, Scheduler = "mh", Destinations = [.. rows] };
+        return new() { Kind = TableKind.Kernel, Services = [service] };
+    }
+
+    private static ClusterStatus Served() => Farm.Nodes.Take(3).Aggregate(Pictures.Healthy(Farm, "lb1"),
+        (status, node) => status.With(node.Name, report => report with
+        {
+            Groups = [new() { Group = "web", State = GroupState.Started }],
+            Addresses = [new() { Address = Vip, Set = true, GateOpen = true, Anycast = true }],
+            Table = Table("10.0.21.11:80", "10.0.22.11:80"),
+        }));
+}
