@@ -17,9 +17,6 @@ public sealed record BgpRouting
     /// </summary>
     public const string AcceptDevice = "cp-accept";
 
-    /// <summary>Of an address that is only accepted: above that of an announced one.</summary>
-    public const uint AcceptMetric = 8_192;
-
     public const int MostPeerings = 32;
 
     public required BgpDaemon Daemon { get; init; }

@@ -75,8 +75,14 @@ internal sealed partial class AnycastVips(IKernel kernel, EventLog events, Actio
         var (places, before) = (vips.ConvertAll(PlaceOf), _set);
         var lifetime = TimeSpan.FromMilliseconds(_deadtimeMs) + (2 * AddressLifetimes.RenewInterval);
         kernel.Addresses.RemoveAll([.. before.Except(places)]);
-        var refusals = Set(places, lifetime, AddressLifetimes.Metric);
-        Set(places.Select(place => place with { Interface = BgpRouting.AcceptDevice }), lifetime + Drain, BgpRouting.AcceptMetric);
+        var refusals = kernel.Addresses.SetAll(
+            places.ConvertAll(place => new AddressSetting(place, lifetime) { Deprecated = true, Metric = AddressLifetimes.Metric }));
+        kernel.Addresses.SetAll(places.ConvertAll(place =>
+            new AddressSetting(SilentVips.On(BgpRouting.AcceptDevice, place.Address), lifetime + Drain)
+            {
+                Deprecated = true,
+                NoPrefixRoute = true,
+            }));
         _set = [.. places.Where((_, i) => refusals[i] is null)];
         List<AddressReport> reports = [.. vips.Select((vip, i) => new AddressReport
         {
@@ -91,9 +97,6 @@ internal sealed partial class AnycastVips(IKernel kernel, EventLog events, Actio
         AddressEvents.Emit(events, EventKind.AddressAdded, EventSeverity.Info, _set.Except(before));
         changed();
     }
-
-    private IReadOnlyList<KernelException?> Set(IEnumerable<InterfaceAddress> places, TimeSpan lifetime, uint metric) =>
-        kernel.Addresses.SetAll([.. places.Select(place => new AddressSetting(place, lifetime) { Deprecated = true, Metric = metric })]);
 
     [LoggerMessage(LogLevel.Warning, "the kernel refused: {Refusal}")]
     private static partial void LogRefused(ILogger log, string refusal);

@@ -115,7 +115,7 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
         {
             kernel.Links.KeepDummy(BgpRouting.RouteDevice);
             kernel.Links.KeepDummy(BgpRouting.ClaimDevice);
-            kernel.Links.KeepDummy(BgpRouting.AcceptDevice);
+            SilentVips.KeepDevice(kernel);
             return null;
         }
         catch (KernelException e)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
@@ -115,8 +116,8 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
         if (!known)
             memory.Write();
         if (address.Interface == BgpRouting.AcceptDevice)
-            kernel.Links.KeepDummy(address.Interface);
-        var setting = new AddressSetting(address, Lifetime: null) { Metric = address.Interface == "lo" ? 0 : BgpRouting.AcceptMetric };
+            SilentVips.KeepDevice(kernel);
+        var setting = new AddressSetting(address, Lifetime: null) { NoPrefixRoute = address.Interface == BgpRouting.AcceptDevice };
         if (kernel.Addresses.SetAll([setting]) is [{ } refusal])
             throw refusal;
         if (known)
@@ -126,7 +127,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
     private void Remove(string word)
     {
         if (word.Split(' ') is [var address, var device] && IPAddress.TryParse(address, out var parsed))
-            kernel.Addresses.Remove(new InterfaceAddress(device, parsed, parsed.GetAddressBytes().Length * 8));
+            kernel.Addresses.Remove(SilentVips.On(device, parsed));
         Changes.Addresses.Remove(word);
         memory.Write();
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Networking;
@@ -54,8 +55,7 @@ public sealed record ForwardingPlan
                 foreach (var address in Virtual(declared))
                 {
                     var end = server.Forwarding is ForwardingMethod.Ipip ? End(address, key.Address, server.Tunnel ?? new Tunnel()) : null;
-                    silent.Add(new InterfaceAddress(end?.Device ?? SilentDevice(declared, address, directs),
-                        address, address.GetAddressBytes().Length * 8));
+                    silent.Add(SilentVips.On(end?.Device ?? SilentDevice(declared, address, directs), address));
                     if (end is null)
                         continue;
                     tunnels.Add(end);

@@ -64,9 +64,9 @@ public sealed class RoutedVipTests
 
         // As on directors that are also real servers: these copies never expire, so only the filter keeps them silent.
         cluster.Until(() => cluster.Run(3, "nft list ruleset").Contains(Vip4, StringComparison.Ordinal), "host 3 has no filter");
-        var device = daemon == BgpDaemon.Bird ? "lo" : $"{BgpRouting.AcceptDevice} metric {BgpRouting.AcceptMetric}";
-        cluster.Run(1, $"ip address add {Vip4}/32 dev {device}");
-        cluster.Run(3, $"ip address add {Vip4}/32 dev {device}");
+        var copy = daemon == BgpDaemon.Bird ? $"{Vip4}/32 dev lo" : $"{Vip4}/31 dev {BgpRouting.AcceptDevice} noprefixroute";
+        cluster.Run(1, $"ip address add {copy}");
+        cluster.Run(3, $"ip address add {copy}");
         cluster.Until(() => Routes(cluster).Split("as_path: 65001 65001").Length == 3, "the claims do not end");
         Assert.Empty(cluster.Report(1).Routing!.Unannounced);
         Assert.DoesNotContain(cluster.Report(1).Warnings, warning => warning != NodeWarning.LoopLate);

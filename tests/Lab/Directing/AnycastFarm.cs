@@ -32,6 +32,13 @@ internal sealed class AnycastFarm : IDisposable
             Cluster.Run(host, "ip route add 10.0.21.11 dev eth0; ip route add 10.0.22.11 dev eth0");
         Cluster.Start(example => _topology = Adapt(example, method, sync), "active-active");
         WaitFor([.. Cluster.Nodes]);
+        // In a cold start the first directors announce before their checks have a result, and before the real servers' agents run.
+        foreach (var host in Enumerable.Range(1, Cluster.Router - 1))
+        {
+            Cluster.Until(() => host <= directors
+                ? Cluster.Run(host, "ipvsadm -Sn").Split(" -w 1").Length == 3
+                : Cluster.Run(host, "ip address").Contains(RoutedCluster.Vip4, StringComparison.Ordinal), $"host {host} is not ready");
+        }
     }
 
     public RoutedCluster Cluster { get; }
