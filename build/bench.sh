@@ -1,36 +1,70 @@
 # shellcheck shell=bash
-# "bench": figures from a demonstration of its own, beside whatever runs already.
+# "bench": measurements of the released programs, most of them beside a peer in the same run.
+
+benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll
 
 bench() {
-  local runs=10 keepalives=1,0.1,0.01 usage="usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...] [--fault NAME], or: ./portal bench addresses [RUNS] [COUNT], or: ./portal bench real-server [RUNS], or: ./portal bench agent [NODES...], or: ./portal bench ipvs [uml], or: ./portal bench connections, or: ./portal bench checks [lab], or: ./portal bench import, or: ./portal bench dashboard [DASHBOARDS...], or: ./portal bench portal [ROW...] [OPTION...]"
-  [ "${1:-}" != agent ] || { shift; bench_agent "$@"; return; }
-  [ "${1:-}" != addresses ] || { bench_addresses "${2:-3}" "${3:-1000}"; return; }
-  [ "${1:-}" != real-server ] || { bench_real_server "${2:-3}"; return; }
-  [ "${1:-}" != ipvs ] || { bench_ipvs "${2:-qemu}"; return; }
-  [ "${1:-}" != web ] || { bench_web "${2:-3}"; return; }
-  [ "${1:-}" != connections ] || { bench_connections; return; }
-  [ "${1:-}" != dashboard ] || { shift; bench_dashboard "$@"; return; }
-  [ "${1:-}" != portal ] || { shift; bench_portal "$@"; return; }
-  [ "${1:-}" != checks ] || { bench_checks "${2:-}"; return; }
-  [ "${1:-}" != import ] || { bench_import; return; }
-  [ "${1:-}" != routed ] || { bench_routed "${2:-3}"; return; }
-  [ "${1:-}" = failover ] || fail "$usage"
-  shift
-  [[ ${1:-} != [0-9]* ]] || { runs=$1; shift; }
-  [ "${1:-}" != --intervals ] || { keepalives=${2:-}; shift 2; }
-  [ "${1:-}" != --fault ] || { export PORTAL_FAULT=${2:-}; shift 2; }
-  [ $# -eq 0 ] || fail "$usage"
-  [[ $runs =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$runs\" is not a valid number of runs: 1 to 999."
-  [[ $keepalives =~ ^[0-9]+(\.[0-9]+)?(,[0-9]+(\.[0-9]+)?)*$ ]] || fail "\"$keepalives\" is not a list of intervals such as 1,0.1."
+  case ${1:-} in
+    all | failover | addresses | loss | routed | agent | ipvs | web | connections | checks | real-server | import | dashboard | portal)
+      "bench_${1/-/_}" "${@:2}" ;;
+    *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
+  esac
+}
+
+check_runs() { [[ $1 =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$1\" is not a valid number of runs: 1 to 999."; }
+
+prepare_bench() {
+  is_root || fail "Network namespaces of several hosts need root."
   check_sdk
   install_packages "keepalived|stands beside the product in the figures|have keepalived"
+  build_agent_and_probes
+  export CLUSTERPORTAL_AGENT=$agent_program
+}
+
+# Runs a command on a kernel with ip_vs, and keeps its tables.
+bench_in_lab() { # uml or qemu, seconds, command...
+  local options=(-t "$2")
+  [ "$1" = uml ] || options+=(-q)
+  [ -z "${PORTAL_FIGURES:-}" ] || options+=(-o "$PORTAL_FIGURES")
+  (OPTIND=1 lab "${options[@]}" -- env "CLUSTERPORTAL_AGENT=$agent_program" PORTAL_FIGURES=/out "${@:3}")
+}
+
+bench_lab_test() { # seconds, class, runs
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" "${quick_build[@]}" -v quiet
+  bench_in_lab uml "$1" "BENCH_RUNS=${3:-1}" dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
+    "--TestCaseFilter:FullyQualifiedName~$2" "--logger:console;verbosity=detailed"
+}
+
+# Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
+bench_all() { # [NAME...]
+  local name failed=()
+  [ $# -gt 0 ] || set -- failover addresses loss agent checks routed real-server ipvs web
+  prepare_bench
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
+  build_programs
+  export PORTAL_SKIP_BUILD=1 PORTAL_FIGURES=$root/TestResults/figures
+  for name; do
+    rm -rf "$PORTAL_FIGURES"
+    mkdir -p "$PORTAL_FIGURES"
+    step "bench $name"
+    "$root/portal" bench "$name" && dotnet "$benchmarks" figures "$root/docs/figures.md" || failed+=("$name")
+  done
+  [ ${#failed[@]} -eq 0 ] || fail "These failed, and their tables in docs/figures.md are unchanged: ${failed[*]}."
+}
+
+# In "bench all": the published rows, each with as many runs as its comparison needs.
+bench_failover() { # [RUNS] [--intervals LIST] [--fault NAME]
+  local runs=10 keepalives=1,0.1,0.01 folder up_pid
+  [ $# -gt 0 ] || [ -z "${PORTAL_FIGURES:-}" ] || runs=published keepalives=0.1,0.01
+  [[ ${1:-} != [0-9]* ]] || { runs=$1; check_runs "$1"; shift; }
+  [ "${1:-}" != --intervals ] || { keepalives=${2:-}; shift 2; }
+  [ "${1:-}" != --fault ] || { export PORTAL_FAULT=${2:-}; shift 2; }
+  [ $# -eq 0 ] || fail "usage: ./portal bench failover [RUNS] [--intervals SECONDS,SECONDS...] [--fault NAME]"
+  [[ $keepalives =~ ^[0-9]+(\.[0-9]+)?(,[0-9]+(\.[0-9]+)?)*$ ]] || fail "\"$keepalives\" is not a list of intervals such as 1,0.1."
+  prepare_bench
   IFS=, read -r -a keepalives <<<"$keepalives"
-  local folder up_pid
   folder=$(mktemp -d /tmp/cpb-XXXXXX)
   chmod 0755 "$folder"
-  publish_agent
-  step "Building the probes"
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
   PORTAL_DATA=$folder PORTAL_PORT=$(free_port) setsid "$root/portal" up </dev/null >"$folder/up.log" 2>&1 &
   up_pid=$!
   # shellcheck disable=SC2064
@@ -40,7 +74,7 @@ bench() {
   { wait_for 600 bench_ready "$up_pid" "$folder" && [ -e "$folder/run/complete" ]; } || fail "It did not come up: $(tail -n 5 "$folder/up.log")"
   runtime=$folder/run
   PORTAL_SCRIPT=$root/portal PORTAL_DATA=$folder PORTAL_URL=$(<"$runtime/url") PORTAL_TOKEN_FILE=$runtime/token PORTAL_AGENT=$agent_program \
-    dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" failover "$runs" "${keepalives[@]}"
+    dotnet "$benchmarks" failover "$runs" "${keepalives[@]}"
 }
 
 # A portal alone, with an empty database: what plans, imports, exports and open pages cost it.
@@ -61,7 +95,7 @@ bench_dashboard() { # [DASHBOARDS...]
   trap "end_bench $portal_pid '$folder'" EXIT
   trap 'exit 130' INT TERM HUP
   wait_for 120 curl -fs -o /dev/null "$url/healthz" || fail "The portal did not come up: $(tail -n 5 "$folder/portal.log")"
-  dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" dashboard "$url" "$folder/token" "$portal_pid" "$@"
+  dotnet "$benchmarks" dashboard "$url" "$folder/token" "$portal_pid" "$@"
 }
 
 # The portal of the packages, with thousands of simulated agents. With --peer, the portal of that checkout is measured afterwards.
@@ -85,7 +119,7 @@ bench_portal() { # [ROW...] [OPTION...]
   [ -z "$peer" ] || dotnet publish "$peer/Server" -c Release -v quiet -nologo -p:RunAnalyzers=false \
     --artifacts-path "$programs/peer-build" -o "$programs/peer"
   for server in "$release/server-$host_arch/ClusterPortal.Server" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
-    dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" portal "$server" "${options[@]}"
+    dotnet "$benchmarks" portal "$server" "${options[@]}"
   done
 }
 
@@ -94,40 +128,54 @@ bench_import() {
   check_sdk
   step "Building"
   dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
-  dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" import
+  dotnet "$benchmarks" import
 }
 
 # Agents on hosts of their own with nothing to do: processor, memory, bytes and time for each packet.
 bench_agent() {
-  [ $# -gt 0 ] || set -- 2 5 16
-  is_root || fail "Network namespaces of several hosts need root."
-  check_sdk
-  build_agent_and_probes
-  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" agent "$@"
+  [ $# -gt 0 ] || [ -n "${PORTAL_FIGURES:-}" ] || set -- 2 5 16
+  prepare_bench
+  dotnet "$benchmarks" agent "$@"
 }
 
 # A planned move of many VIPs, IPv4 and IPv6, beside keepalived.
 bench_addresses() { # RUNS COUNT
-  [[ $1 =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$1\" is not a valid number of runs: 1 to 999."
-  [[ $2 =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$2\" is not a valid number of addresses: 1 to 9999."
-  is_root || fail "Network namespaces of several hosts need root."
-  check_sdk
-  install_packages "keepalived|stands beside the product in the figures|have keepalived"
-  build_agent_and_probes
-  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" addresses "$1" "$2" 4 6
+  check_runs "${1:-3}"
+  [[ ${2:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$2\" is not a valid number of addresses: 1 to 9999."
+  prepare_bench
+  dotnet "$benchmarks" addresses "${1:-3}" "${2:-1000}" 4 6
 }
 
 # Routed VIPs beside keepalived with the same routing daemons, then active-active directors in the lab.
 bench_routed() { # RUNS
-  [[ $1 =~ ^[1-9][0-9]?$ ]] || fail "\"$1\" is not a number of runs: 1 to 99."
-  is_root || fail "Network namespaces of several hosts need root."
-  check_sdk
+  check_runs "${1:-3}"
+  prepare_bench
   prepare_machine
-  build_agent_and_probes
-  CLUSTERPORTAL_AGENT=$agent_program dotnet "$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll" routed "$1"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" -c Release -v quiet -nologo
-  lab -t 900 -- env "CLUSTERPORTAL_AGENT=$agent_program" dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
-    --TestCaseFilter:FullyQualifiedName~ActiveActiveBenchmark "--logger:console;verbosity=detailed"
+  dotnet "$benchmarks" routed "${1:-3}"
+  bench_lab_test 900 ActiveActiveBenchmark
+}
+
+# Needless failovers while heartbeats are lost, beside keepalived.
+bench_loss() {
+  prepare_bench
+  dotnet "$benchmarks" loss
+}
+
+# Thousands of health checks. keepalived needs ip_vs, so it is beside them only in the lab.
+bench_checks() { # [lab]
+  prepare_bench
+  if [ "${1:-}" = lab ] || [ -n "${PORTAL_FIGURES:-}" ]; then
+    bench_in_lab uml 900 dotnet "$benchmarks" checks
+  else
+    dotnet "$benchmarks" checks
+  fi
+}
+
+# Failed requests after a real server's node loses power, with real agents and then with keepalived.
+bench_real_server() { # RUNS
+  check_runs "${1:-2}"
+  prepare_bench
+  bench_lab_test $((300 + 300 * ${1:-2})) RealServerBenchmark "${1:-2}"
 }
 
 bench_ready() { ended "$1" || [ -e "$2/run/complete" ]; }
@@ -149,19 +197,10 @@ free_port() {
 
 # All contenders in one boot of the lab; under QEMU on a kernel with two processors.
 bench_ipvs() { # qemu or uml
-  local options=()
-  case $1 in
-    qemu) options=(-q) ;;
-    uml) ;;
-    *) fail "There is no lab \"$1\": qemu or uml." ;;
-  esac
-  check_sdk
-  install_packages "keepalived|stands beside the product in the figures|have keepalived" "gcc|builds the bare loop|have gcc" "libc6-dev|builds the bare loop|test -e /usr/include/stdio.h"
-  step "Building"
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  [[ ${1:-qemu} =~ ^(qemu|uml)$ ]] || fail "There is no lab \"$1\": qemu or uml."
+  prepare_bench
   gcc -O2 -o "$root/tests/Benchmarks/bin/bare" "$root/tests/Benchmarks/Ipvs/bare.c"
-  cd "$root"
-  lab "${options[@]}" -t 900 -- dotnet tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll ipvs tests/Benchmarks/bin/bare
+  bench_in_lab "${1:-qemu}" 900 dotnet "$benchmarks" ipvs "$root/tests/Benchmarks/bin/bare"
 }
 
 # Ten thousand established connections, and a failover.
@@ -175,11 +214,10 @@ bench_connections() {
 
 # The web pair on NFS under heartbeat, Pacemaker and the agent, on the same booted guests.
 bench_web() { # runs
-  [[ $1 =~ ^[1-9]$ ]] || fail "\"$1\" is not a number of runs from 1 to 9."
+  check_runs "${1:-3}"
   cd "$root"
-  check_sdk
-  publish_agent
-  build_tests Machines.Tests
-  PORTAL_RUNS=$1 dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter Proof=bench \
+  prepare_bench
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || build_tests Machines.Tests
+  PORTAL_RUNS=${1:-3} dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter Proof=bench \
     --logger 'console;verbosity=detailed' </dev/null
 }

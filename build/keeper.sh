@@ -55,7 +55,12 @@ start_host() {
 }
 
 # The variable matters only on a kernel without ip_vs, where the demo's forwarder then balances.
-start_agent() { supervise "$1" agent env CLUSTERPORTAL_SIMULATE_IPVS=forward "$agent_program" run --state-dir "$data/nodes/$1"; }
+# The failover benchmark holds the agent back with a file, until the service behind the VIP listens.
+start_agent() {
+  # shellcheck disable=SC2016
+  supervise "$1" agent sh -c 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"' "$data/hold-agents" \
+    env CLUSTERPORTAL_SIMULATE_IPVS=forward "$agent_program" run --state-dir "$data/nodes/$1"
+}
 
 start_web_server() {
   local pages=$runtime/pages/$1

@@ -60,6 +60,7 @@ public sealed partial class ClusterNode
         _watch.Received(packet.Sender);
         _grants.Received(packet.Sender, packet);
         _views.Received(packet);
+        _promptGrants.Received(packet.Sender);
         if (before is null || (receipt == Receipt.NewIncarnation && _grants.GrantsUnknown))
             _views.RefuseTermsOf(packet);
         if (packet.Polls.Contains(_cluster.Self))

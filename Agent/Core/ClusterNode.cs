@@ -40,6 +40,7 @@ public sealed partial class ClusterNode
     private readonly Withdrawal _withdrawal;
     private readonly HeartbeatWatch _watch;
     private readonly Polls _polls;
+    private readonly PromptGrants _promptGrants;
     private readonly Counters _counters = new();
     private readonly Func<int, int> _runningAt;
     private readonly Func<int, bool> _acceptedBy;
@@ -59,6 +60,7 @@ public sealed partial class ClusterNode
     private Instant _fixedTimerAt = Instant.Past;
     private bool _waits;
     private TimeSpan _graceUsed;
+    private TimeSpan _unneededMargin;
 
     public ClusterNode(NodeStart start, Instant now)
     {
@@ -91,6 +93,7 @@ public sealed partial class ClusterNode
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
         _polls = new Polls(_step, _cluster, _peers);
+        _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
         _groups.Revisions.Apply();
         _groups.Inherited.AdoptRunning(start.LeftRunning);
@@ -199,6 +202,9 @@ public sealed partial class ClusterNode
             case RevisionStored revision: ApplyRevision(revision); break;
             case StatePersisted persisted: Persisted(persisted); break;
             case DiskChanged disk: _withdrawal.DiskFails = disk.Fails; break;
+            case FilterChanged filter:
+                _unneededMargin = filter.IsComplete ? LeaseMath.TimerAllowance : TimeSpan.Zero;
+                break;
             case FilterExpired: LoseLease(StopReason.FilterExpired); break;
             case StandbyChanged standby: SetStandby(standby); break;
             case MoveRequested move: RequestMove(move.Group, move.Target); break;
@@ -317,6 +323,7 @@ public sealed partial class ClusterNode
         _waits = !(_departure.Done || Obey()) || _coordinator.Waits;
         _groups.Migrations.Advance(StartsUntil);
         _groups.Notifications.Advance();
+        _promptGrants.FindOwners(_groups.Table.Reports());
         _withdrawal.Consider(_connectivity.Partition, _self.Standby || _cluster.Declared(_cluster.Self) is { Standby: true });
         _departure.Advance();
         if (_withdrawal.Finish())

@@ -66,7 +66,11 @@ public sealed partial class AgentProcess : IEffectHandler
         _cluster.Listener?.Invoke(_machine.Name, effect);
     }
 
-    void IEffectHandler.Handle(HandoverDone effect) => Cluster.HandedOver(this, effect.NotStopped);
+    void IEffectHandler.Handle(HandoverDone effect)
+    {
+        _addresses.RemoveParked();
+        Cluster.HandedOver(this, effect.NotStopped);
+    }
 
     private void Ordered(string group, uint attempt, GroupState state)
     {

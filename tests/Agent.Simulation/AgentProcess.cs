@@ -49,6 +49,7 @@ public sealed partial class AgentProcess
             new RunnerPorts(OnLoop, Answer, (_, _) => { }) { Serving = served => _served[served.Group] = served.Vips });
         Decisions = new DecisionChecker(this);
         _pump = Pump;
+        Enqueue(new FilterChanged(_filter.IsComplete));
         ArmTimer();
     }
 

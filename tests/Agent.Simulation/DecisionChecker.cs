@@ -110,7 +110,8 @@ internal sealed class DecisionChecker(AgentProcess process)
     private InvariantException Broken(string what, int invariant) => new($"{process.Machine.Name} {what} (invariant {invariant})");
 
     /// <summary>With safety fast nobody waits for the lifetime of an address.</summary>
-    private TimeSpan Outlasts(Machine other) => other.Topology.Safety == Safety.Fast ? process.Cluster.KernelLateness : other.Kernel.Lateness;
+    private TimeSpan Outlasts(Machine other) =>
+        other.Topology.Safety == Safety.Fast && !other.Kernel.HasFilter ? process.Cluster.KernelLateness : other.Kernel.Lateness;
 
     private static bool Idle(GroupEntry word) => word.State is GroupState.Stopped or GroupState.Failed;
 

@@ -85,9 +85,11 @@ public sealed class LeaseWitness(AgentProcess process)
         }
 
         var deadtime = TimeSpan.FromMilliseconds(_process.Machine.Topology.Timing.DeadtimeMs);
-        _sent[packet.Sequence % SentKept] = (packet.Sequence, now + packet.Lease, now + (packet.Lease < deadtime ? packet.Lease : deadtime));
+        // Every grant has a margin for a late timer, which a kernel with eBPF may use as lease.
+        var allowed = packet.Lease + TimeSpan.FromMilliseconds(_process.Machine.Kernel is { HasFilter: true, HasEbpf: true } ? 7 : 0);
+        _sent[packet.Sequence % SentKept] = (packet.Sequence, now + allowed, now + (packet.Lease < deadtime ? packet.Lease : deadtime));
         // A node hears itself.
-        _promisedUntil[_self] = now + packet.Lease;
+        _promisedUntil[_self] = now + allowed;
         if (!packet.Accepted.Id.IsNone) // who has accepted no view supports nobody, nor itself
             Due(_self, now + deadtime);
     }

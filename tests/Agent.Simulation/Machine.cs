@@ -67,7 +67,8 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
             return;
         (Powered, _boot) = (true, ++cluster.Boots);
         Clock = new NodeClock(cluster.Scheduler.Now, TimeSpan.FromSeconds(3 + index).Ticks, ratePpm);
-        Kernel = new Kernel { Lateness = cluster.KernelLateness + Lifetime, HasFilter = Lifetime == TimeSpan.Zero, HasEbpf = HasEbpf };
+        var lateness = HasEbpf && Lifetime == TimeSpan.Zero ? TimeSpan.Zero : cluster.KernelLateness + Lifetime;
+        Kernel = new Kernel { Lateness = lateness, HasFilter = Lifetime == TimeSpan.Zero, HasEbpf = HasEbpf };
         cluster.Trace.Add(3, index);
         cluster.Trace.Write(name, $"power on");
         StartAgent();

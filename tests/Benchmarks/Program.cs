@@ -30,7 +30,7 @@ switch (args)
     case ["portal", var program, .. var options]:
         return await FleetBenchmark.RunAsync(program, options);
     case ["checks"]:
-        await ChecksBenchmark.RunAsync();
+        ChecksBenchmark.Run();
         return 0;
     case ["import"]:
         ImportBenchmark.Run();
@@ -43,6 +43,12 @@ switch (args)
         return 0;
     case ["soak", var minutes, var ledger, var clockLibrary, .. var scenes]:
         return new MachineSoak(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)), new Ledger(ledger), clockLibrary, Path.GetDirectoryName(ledger)!).Run(scenes);
+    case ["figures", var page]:
+        FiguresPage.Update(page);
+        return 0;
+    case ["loss"]:
+        LossBenchmark.Run();
+        return 0;
     case ["routed", var runs]:
         RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture));
         return 0;
@@ -62,14 +68,15 @@ switch (args)
                 e.Cancel = true;
                 stop.Cancel();
             };
-            return await FailoverBenchmark.RunAsync(Surroundings.FromEnvironment(), int.Parse(runs, CultureInfo.InvariantCulture),
+            return await FailoverBenchmark.RunAsync(Surroundings.FromEnvironment(),
+                runs == "published" ? null : int.Parse(runs, CultureInfo.InvariantCulture),
                 [.. keepalives.Select(s => TimeSpan.FromSeconds(double.Parse(s, CultureInfo.InvariantCulture)))], stop.Token);
         }
 
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| portal SERVER-DLL OPTION... | agent NODES... | routed RUNS | starts COUNT | ipvs BARE-LOOP "
+            + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS | starts COUNT | ipvs BARE-LOOP "
             + "| echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

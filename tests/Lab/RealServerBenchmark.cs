@@ -24,6 +24,8 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
     /// <summary>Below the first retransmission of a SYN, which IPVS could send to another server.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(900);
 
+    private readonly List<string> _rows = [];
+
     [Fact]
     public void Failed_requests_after_a_real_server_loses_power()
     {
@@ -33,6 +35,7 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
             + $"with a timeout of {check.TimeoutMs} ms; deadtime {PairAgents.Topology.Timing.DeadtimeMs} ms");
         var ours = Enumerable.Range(0, runs).Sum(_ => WithAgents());
         var theirs = Enumerable.Range(0, runs).Sum(_ => WithKeepalived());
+        output.WriteLine(Figures.Table("real-server", "Run | Removed after | Failed requests", _rows));
         output.WriteLine(
             $"failed requests in {runs} runs: clusterportal {ours}, keepalived {theirs}, ratio {(double)ours / theirs:0.00} "
             + $"(target 0.10)");
@@ -64,7 +67,7 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
         var service = PairAgents.Topology.VirtualServices[0] with { Scheduler = Scheduler };
         using var agents = new PairAgents(network, PairAgents.Topology with { VirtualServices = [service] });
         agents.WaitUntilWhole();
-        return Measure("clusterportal", network, () => agents.PowerOff("web1"), agents.Log);
+        return Measure("ClusterPortal", network, () => agents.PowerOff("web1"), agents.Log);
     }
 
     private int WithKeepalived()
@@ -102,7 +105,7 @@ public sealed class RealServerBenchmark(ITestOutputHelper output)
         var early = requests.Take(underWay).TakeLast((int)(TimeSpan.FromSeconds(3) / Spacing)).Count(r => r.Result is null);
         Assert.True(early == 0, $"With {name}, {early} requests failed before the loss. Is the machine busy?\n{string.Join('\n', log)}");
         var failed = requests.Skip(underWay).Count(r => r.Result is null);
-        output.WriteLine($"{name,-14} out after {(removed - calm).TotalSeconds,4:0.0} s, {failed} requests failed");
+        _rows.Add($"{name} | {(removed - calm).TotalSeconds:0.0} s | {failed}");
         return failed;
 
         void SendWhile(Func<bool> condition)

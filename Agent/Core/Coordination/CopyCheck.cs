@@ -27,6 +27,13 @@ internal sealed class CopyCheck(
     /// <summary>The last check before a start order: the other candidates have probed the group, and none has a copy.</summary>
     public Wait? BeforeStart(GroupInView group, int target) => AwaitProbes(group, target) ?? InTheWay(group, target);
 
+    /// <summary>The target of a planned move adds a large group's VIPs while the owner still serves.</summary>
+    public Wait? BeforeStop(GroupInView group) =>
+        group.Target >= 0 && group.Target != group.Owner && group.Running.Count == 1 && group.StartedOn.Contains(group.Owner)
+            && local.Get(group.Name).Probe.Resources.Staged.Count > 0
+            ? AwaitRound(group, NodeSet.Of(group.Target), failed: false)
+            : null;
+
     /// <summary>Each start order uses up its probe round.</summary>
     public void NoteStart(string group) => _requests.Remove(group);
 
@@ -88,6 +95,11 @@ internal sealed class CopyCheck(
         // A copy on the target is not a second one, so the failover of a pair waits for nothing.
         if ((failed ? probers : probers.Without(target)).IsEmpty)
             return null;
+        return local.Get(group.Name).Probe.Resources.All.Count == 0 ? null : AwaitRound(group, probers, failed);
+    }
+
+    private Wait? AwaitRound(GroupInView group, NodeSet probers, bool failed)
+    {
         var own = local.Get(group.Name);
         if (!_requests.TryGetValue(group.Name, out var request) || request.Until + cluster.Deadtime < step.Now)
             _requests[group.Name] = request = (probes.RequestRound(own), step.Now + own.Probe.Resources.Timeout(failed));

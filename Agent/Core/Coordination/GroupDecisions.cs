@@ -76,6 +76,8 @@ internal sealed class GroupDecisions(
             return outside;
         if (migrations.Begin(group, dependencies) is { } migration)
             return migration;
+        if (copies.BeforeStop(group) is { } staging)
+            return staging;
         orders.Stop(group);
         return For(WaitReason.StopElsewhere, cluster.Best(group.Running));
     }

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
@@ -16,6 +18,9 @@ internal sealed class AddressRunner(
     private readonly Steps _starts = new();
     private readonly Steps _stops = new();
 
+    /// <summary>A closed VIP may be on this host while another node owns it.</summary>
+    private bool MayStaySet => vipFilter.IsComplete;
+
     public static Sentence NoCarrier(string name) => AddressPlace.TroubleOf(name, LinkState.NoCarrier)!;
 
     /// <summary>Finds the interfaces, puts the filter in place, adds the addresses, opens the filter and announces.</summary>
@@ -24,6 +29,16 @@ internal sealed class AddressRunner(
         _starts.Add(step);
         NextStarts();
     }
+
+    /// <summary>Adds VIPs behind the closed filter, where that is safe, so that their start only has to open it.</summary>
+    public void Stage(IReadOnlyList<IpResource> vips, Action done) => keeper.Resolve(vips, places => onLoop(() =>
+    {
+        var addresses = places.Where(place => place.State == LinkState.Up).Select(place => place.Address!).ToList();
+        if (_starts.IsIdle && vipFilter.Prepare(addresses) is null && MayStaySet)
+            keeper.Stage(addresses, () => onLoop(done));
+        else
+            done();
+    }));
 
     /// <summary>Removes the addresses; <see cref="Close"/> came before.</summary>
     public void Stop(AddressStep step)
@@ -105,12 +120,31 @@ internal sealed class AddressRunner(
     {
         if (_stops.Take() is not { } steps)
             return;
-        keeper.Remove([.. steps.SelectMany(s => s.Addresses)], refusals => onLoop(() =>
+        var addresses = steps.SelectMany(s => s.Addresses).ToList();
+        // A routed VIP attracts traffic for as long as it is set, and a resource before a VIP may be the one that provides its interface.
+        if (addresses.Count >= ProbeGroup.ManyVips && MayStaySet && steps.TrueForAll(step => step.Run.RestartFrom is null
+            && step.Run.Resources.All(resource => resource is DirectorResource or IpResource { Routed: not true })))
+            keeper.RemoveSoon(addresses, () => onLoop(Closed));
+        else
+            Remove();
+
+        void Remove() => keeper.Remove(addresses, refusals => onLoop(() => Removed(refusals)));
+
+        // The filter closes at the end of the step that ordered the stop, so only now is it known whether the kernel obeyed.
+        void Closed()
+        {
+            if (MayStaySet)
+                Removed(ReadOnlyDictionary<InterfaceAddress, Sentence>.Empty);
+            else
+                Remove();
+        }
+
+        void Removed(IReadOnlyDictionary<InterfaceAddress, Sentence> refusals)
         {
             steps.ForEach(s => s.FailIfRefused(refusals));
             _stops.End(steps);
             NextStops();
-        }));
+        }
     }
 
     private AddressService Service(GroupRun run, IpResource resource) =>
@@ -121,6 +155,8 @@ internal sealed class AddressRunner(
     {
         private List<AddressStep> _waiting = [];
         private bool _underWay;
+
+        public bool IsIdle => !_underWay && _waiting.Count == 0;
 
         public void Add(AddressStep step) => _waiting.Add(step);
 

@@ -169,7 +169,14 @@ public sealed partial class GroupRunner(
     public void Migrate(MigrateGroup order) =>
         programs.Migrate(order, error => ports.OnLoop(() => ports.Answer(new MigrationResult(order, error))));
 
-    public void Probe(ProbeGroup order) => programs.Probe(order, found => ports.OnLoop(() => ports.Answer(new ProbeResult(order, found))));
+    public void Probe(ProbeGroup order)
+    {
+        ArgumentNullException.ThrowIfNull(order);
+        if (order.Stages.Count > 0)
+            Vips.Stage(order.Stages, () => ports.Answer(new ProbeResult(order, [])));
+        else
+            programs.Probe(order, found => ports.OnLoop(() => ports.Answer(new ProbeResult(order, found))));
+    }
 
     public void Announce(string group)
     {
@@ -248,6 +255,9 @@ public sealed partial class GroupRunner(
                 break;
             case { OnEveryMember: false } when run.LeftRunning:
                 StartEnded(run, resource, null);
+                break;
+            case OcfResource when !run.HasStarted && run.Started + 1 < run.Goal:
+                programs.StartAhead(run.Group, resource, error => ports.OnLoop(() => StartEnded(run, resource, error)));
                 break;
             default:
                 programs.Start(run.Group, resource, error => ports.OnLoop(() => StartEnded(run, resource, error)));

@@ -17,6 +17,12 @@ public interface IAddressKeeper
     /// <param name="done">Gets the refusals, by address.</param>
     void Add(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done);
 
+    /// <summary>Adds closed VIPs ahead of a start. They are removed within a second, unless <see cref="Add"/> names them.</summary>
+    void Stage(IReadOnlyList<InterfaceAddress> addresses, Action done);
+
+    /// <summary>Removes closed VIPs once their next owner has had time to start, unless <see cref="Add"/> names them first.</summary>
+    void RemoveSoon(IReadOnlyList<InterfaceAddress> addresses, Action accepted);
+
     /// <summary>Their filter has opened: they are announced, and restored when they go, until <see cref="Withdraw"/>.</summary>
     void Serve(IReadOnlyList<AddressService> services);
 

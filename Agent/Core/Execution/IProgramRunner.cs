@@ -10,6 +10,11 @@ public interface IProgramRunner
     /// <param name="done">Gets null, or why it did not start.</param>
     void Start(string group, Resource resource, Action<Sentence?> done);
 
+    /// <summary>
+    /// The same while other resources wait to start. The status call that confirms it may be left to <see cref="Monitor"/>.
+    /// </summary>
+    void StartAhead(string group, Resource resource, Action<Sentence?> done) => Start(group, resource, done);
+
     /// <param name="done">Gets null once it has stopped for certain, or why that is not certain.</param>
     void Stop(string group, Resource resource, Action<Sentence?> done);
 

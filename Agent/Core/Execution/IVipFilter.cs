@@ -14,6 +14,9 @@ public interface IVipFilter
     /// <summary>False: the kernel has no filter, and only address lifetimes end a VIP.</summary>
     bool Supported { get; }
 
+    /// <summary>Both layers are on every interface, and obey. A closed VIP then stays silent also through a firewall reload.</summary>
+    bool IsComplete { get; }
+
     /// <summary>The kernel cannot time a shorter lease.</summary>
     TimeSpan ShortestLease { get; }
 

@@ -18,6 +18,8 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public bool Supported => true;
 
+    public bool IsComplete => false;
+
     public TimeSpan ShortestLease => TimeSpan.Zero;
 
     public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors) => null;
@@ -47,6 +49,10 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public void Remove(IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) =>
         done(NoRefusals);
+
+    public void Stage(IReadOnlyList<InterfaceAddress> addresses, Action done) => done();
+
+    public void RemoveSoon(IReadOnlyList<InterfaceAddress> addresses, Action accepted) => accepted();
 
     public void Start(string group, Resource resource, Action<Sentence?> done) => host.Start(resource, done);
 

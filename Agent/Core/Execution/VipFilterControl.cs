@@ -41,6 +41,9 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
 
     public bool Supported { get; } = filter.Supported;
 
+    /// <inheritdoc cref="IVipFilter.IsComplete"/>
+    public bool IsComplete => filter.IsComplete && Trouble is null;
+
     /// <summary>The last change was refused: starts fail until it succeeds. Readable from any thread.</summary>
     public Sentence? Trouble => _trouble;
 

@@ -33,7 +33,7 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
     {
         var resources = new ProbedResources(declared);
         group.Probe.Configure(
-            resources, resources.All.Count > 0 && Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(cluster.Self)));
+            resources, resources.HasRounds && Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(cluster.Self)));
     }
 
     /// <summary>Makes every candidate probe the group. Returns the round that their reports will carry.</summary>
@@ -46,7 +46,7 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
     /// <summary>Probes the group if that is due, or if a peer has raised the round.</summary>
     public void Advance(LocalGroup group)
     {
-        if (group.Probe.Resources.All.Count > 0)
+        if (group.Probe.Resources.HasRounds)
             Advance(group, HighestRound(group));
     }
 
@@ -124,7 +124,11 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
 
     private void Begin(LocalGroup group, bool requested)
     {
-        var effect = new ProbeGroup(group.Name, group.Probe.Resources.All) { Stops = requested ? null : LateCopy(group) };
+        var effect = new ProbeGroup(group.Name, group.Probe.Resources.All)
+        {
+            Stops = requested ? null : LateCopy(group),
+            Stages = requested && group.Eligibility.State == EligibilityState.Eligible ? group.Probe.Resources.Staged : [],
+        };
         group.Probe.Begin(effect, requested);
         step.Effects.Add(effect);
     }

@@ -36,7 +36,7 @@ internal sealed class LocalProbe
     /// <summary>Found copies that became part of the group here, and until when that is reported.</summary>
     public (string Resources, Instant Until)? Adopted { get; set; }
 
-    public ProbeEntry Report => Resources.All.Count == 0 ? default
+    public ProbeEntry Report => !Resources.HasRounds ? default
         : new(!IsCandidate ? ProbeState.None : _pending ? ProbeState.Pending : ProbeState.Done, Round, _copies);
 
     /// <summary>Results are kept only if the same resources are probed.</summary>

@@ -16,14 +16,22 @@ internal sealed class ProbedResources
     public ProbedResources(Group group)
     {
         All = [.. group.Resources.Where(IsProbed)];
+        if (group is { OnEveryMember: false, Resources.Count: >= ProbeGroup.ManyVips }
+            && group.Resources.All(resource => resource is DirectorResource or IpResource { Routed: not true }))
+            Staged = [.. group.Resources.OfType<IpResource>()];
         HoldsData = GroupTakeover.DataOf(group) is not null;
-        _timeout = TimeSpan.FromMilliseconds(All.Max(resource => (int?)resource.MonitorTimeoutMs) ?? 0);
+        _timeout = TimeSpan.FromMilliseconds(All.Max(resource => (int?)resource.MonitorTimeoutMs) ?? ShortTimeout.TotalMilliseconds);
         if (group is { Disabled: false, Unmanaged: not true }
             && All.Where(resource => resource.MonitorIntervalMs > 0).Min(resource => (int?)resource.MonitorIntervalMs) is { } interval)
             Interval = TimeSpan.FromMilliseconds(Math.Max(interval, ShortestIntervalMs));
     }
 
     public IReadOnlyList<Resource> All { get; }
+
+    /// <summary>For a large group of VIPs alone: a round makes the candidates add them, so that a move need not.</summary>
+    public IReadOnlyList<IpResource> Staged { get; } = [];
+
+    public bool HasRounds => All.Count + Staged.Count > 0;
 
     /// <summary>A second copy of the group corrupts data.</summary>
     public bool HoldsData { get; }

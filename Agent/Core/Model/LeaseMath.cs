@@ -11,6 +11,9 @@ public static class LeaseMath
     /// <summary>The kernel's jiffies, and stopping.</summary>
     public static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The part of the margin that a node does not need while eBPF ends its lease on time. It requests that much less.</summary>
+    public static readonly TimeSpan TimerAllowance = TimeSpan.FromMilliseconds(7);
+
     /// <summary>The shortest lease requested before a planned restart: several times the duration of a handover.</summary>
     public static readonly TimeSpan ForRestart = TimeSpan.FromMilliseconds(500);
 

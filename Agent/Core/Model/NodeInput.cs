@@ -71,6 +71,9 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>
 public sealed record DiskChanged(bool Fails) : NodeInput;
 
+/// <summary>Whether the VIP filter has both of its layers on every interface. Until this input, it is assumed not to.</summary>
+public sealed record FilterChanged(bool IsComplete) : NodeInput;
+
 /// <summary>The VIP filter's deadline passed before a renewal. The node stops its groups, and restarts them only on a new order.</summary>
 public sealed record FilterExpired : NodeInput;
 

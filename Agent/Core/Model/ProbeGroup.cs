@@ -8,8 +8,14 @@ namespace ClusterPortal.Agent.Core.Model;
 /// </summary>
 public sealed record ProbeGroup(string Group, IReadOnlyList<Resource> Resources) : Effect
 {
+    /// <summary>From so many VIPs on, adding and removing them takes a noticeable part of a move.</summary>
+    public const int ManyVips = 32;
+
     /// <value>One of them that has turned up after its failed start, and is to be stopped first.</value>
     public Resource? Stops { get; init; }
+
+    /// <value>In place of a probe: VIPs to add behind the closed filter, because their group may be about to move here.</value>
+    public IReadOnlyList<IpResource> Stages { get; init; } = [];
 
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }

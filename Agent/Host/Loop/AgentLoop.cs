@@ -48,6 +48,7 @@ public sealed partial class AgentLoop : IDisposable
     private TaskCompletionSource<NodeHandover>? _placeWanted;
     private bool _nothingLeft;
     private bool _diskFails;
+    private bool _filterIsComplete;
     private volatile bool _withdrawn;
     private Instant _farewellUntil;
     private Instant _keepsPathsUntil = Instant.Never;
@@ -187,7 +188,7 @@ public sealed partial class AgentLoop : IDisposable
         _reportAt = LeaseClock.Now; // the time that the start took, with many VIPs a second, is no lateness of the loop
         while (!_ending)
             Turn();
-        if (_nothingLeft && _parts.Keeper.Set.Count == 0)
+        if (_nothingLeft && _parts.Keeper.RemoveParked(ReportInterval) && _parts.Keeper.Set.Count == 0)
             _parts.Gate.Remove();
     }
 
@@ -313,6 +314,8 @@ public sealed partial class AgentLoop : IDisposable
     {
         if (_parts.DiskFails() != _diskFails)
             Step(new DiskChanged(_diskFails = !_diskFails), now = LeaseClock.Now);
+        if (_parts.Gate.IsComplete != _filterIsComplete)
+            Step(new FilterChanged(_filterIsComplete = !_filterIsComplete), now = LeaseClock.Now);
         _withdrawn = _node.Withdrawn;
         var before = GC.GetAllocatedBytesForCurrentThread();
         _parts.Counters.Highest("loop-allocated-bytes", before - _allocatedByReports);

@@ -30,6 +30,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     private readonly ConcurrentDictionary<string, ResourceReport> _reports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Resource, CancellationTokenSource> _monitored = new(ReferenceEqualityComparer.Instance);
     private readonly ConcurrentDictionary<Resource, byte> _kept = new(ReferenceEqualityComparer.Instance);
+    private readonly ConcurrentDictionary<Resource, Instant> _unconfirmed = new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _end = new();
     private readonly ResourceHistory _history = new();
     private readonly ResourceFailures _failures = new();
@@ -65,7 +66,13 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     public ResourceTimeLog Times { get; } = new();
 
     /// <param name="done">On another thread: null, or why it did not start.</param>
-    public void Start(string group, Resource resource, Action<Sentence?> done)
+    public void Start(string group, Resource resource, Action<Sentence?> done) => Start(group, resource, confirms: true, done);
+
+    /// <summary>Nothing may start on a disk that is not confirmed.</summary>
+    public void StartAhead(string group, Resource resource, Action<Sentence?> done) =>
+        Start(group, resource, confirms: resource is OcfResource { Promotable: true } || resource.Has(ResourceTraits.HoldsData), done);
+
+    private void Start(string group, Resource resource, bool confirms, Action<Sentence?> done)
     {
         ArgumentNullException.ThrowIfNull(resource);
         _probes.Cancel(group);
@@ -75,7 +82,10 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
             var refusal = WaitForAccess?.Invoke(group, resource);
             Started?.Add(group, resource);
             var (began, adopts) = (LeaseClock.Now, refusal is null && _probes.TakeFound(group, resource));
-            refusal ??= adopts ? Control(resource).Adopt(_end.Token) : Control(resource).Start(_end.Token);
+            var control = Control(resource);
+            refusal ??= adopts ? control.Adopt(_end.Token) : confirms ? control.Start(_end.Token) : control.Launch();
+            if (refusal is null && !adopts && !confirms)
+                _unconfirmed[resource] = began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
             if (refusal is null && !adopts)
                 Times.Started(group, resource.Name, LeaseClock.Now - began);
             Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
@@ -95,6 +105,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _probes.Cancel(group);
         Of(group).Post(() =>
         {
+            Confirm(resource); // a stop before the daemon has written its PID file would leave it running
             var (began, ran) = (LeaseClock.Now, _reports.GetValueOrDefault(resource.Name)?.State == GroupState.Started);
             Say(group, resource, GroupState.Stopping);
             var refusal = Release(resource, control => control.Stop(_end.Token));
@@ -143,6 +154,13 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         ArgumentNullException.ThrowIfNull(resource);
         if (!GroupConditions.IsStoredScript(resource))
             Of(group).Post(() => Keep(group, resource)); // it may have been adopted
+        Of(group).Post(() =>
+        {
+            if (Confirm(resource) is not { } refusal)
+                return;
+            Say(group, resource, GroupState.Failed, refusal);
+            failed(new GroupFailure(group, resource.Name, refusal) { NeedsAnotherNode = true });
+        });
         var monitoring = new CancellationTokenSource();
         if (resource.MonitorIntervalMs > 0 && !GroupConditions.IsStoredScript(resource) && _monitored.TryAdd(resource, monitoring))
             MonitorLater(new Monitoring(group, resource, failed, monitoring.Token));
@@ -255,6 +273,9 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         RouteRestored?.Invoke(group, route);
         return control.Ask(cancellation);
     }
+
+    private Sentence? Confirm(Resource resource) =>
+        _unconfirmed.TryRemove(resource, out var until) ? Control(resource).Confirm(until, _end.Token) : null;
 
     private ResourceControl Control(Resource resource) =>
         new(resource, ResourceKinds.Of(resource, new KindSurroundings(kernel, node, nodes()) { Copies = Copies })!, _history);

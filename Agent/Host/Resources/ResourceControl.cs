@@ -21,13 +21,20 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
     public Sentence? Start(CancellationToken cancellation = default)
     {
         var until = LeaseClock.Now + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
-        var start = kind.Start(TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
+        return Launch() ?? Confirm(until, cancellation);
+    }
+
+    /// <summary>Runs the start, which then needs <see cref="Confirm"/>. Null, or why it failed.</summary>
+    public Sentence? Launch()
+    {
+        var timeout = TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
+        var start = _history.TakeStopped(resource) && resource is OcfResource ? kind.StartStopped(timeout) : kind.Start(timeout);
         _hungStart.Remember(start.Survivors);
         if (start.DidNothing)
             _history.CannotRun(resource.Name);
         else
             _history.MayRun(resource.Name);
-        return start.Failure ?? Confirm(until, cancellation);
+        return start.Failure;
     }
 
     /// <summary>Null when it is stopped for certain. Until its time is over a stop that failed is tried again.</summary>
@@ -81,11 +88,13 @@ internal sealed class ResourceControl(Resource resource, IResourceKind kind, Res
         // First, or the start could complete and end between the two questions.
         var hung = _hungStart.Word();
         var word = kind.Ask(TimeSpan.FromMilliseconds(resource.MonitorTimeoutMs), interval, cancellation);
+        if (!cancellation.IsCancellationRequested)
+            _history.Saw(resource, word);
         return word is { Condition: ResourceCondition.Running } ? word : hung ?? word;
     }
 
     /// <summary>A stop that came before the daemon has written its PID file would succeed and leave it running.</summary>
-    private Sentence? Confirm(Instant until, CancellationToken cancellation)
+    public Sentence? Confirm(Instant until, CancellationToken cancellation)
     {
         for (var pause = FirstPause; ; pause = pause * 2 < Pause ? pause * 2 : Pause)
         {

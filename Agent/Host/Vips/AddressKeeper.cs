@@ -59,7 +59,8 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     public IReadOnlyList<InterfaceAddress> Held => [.. All.Where(a => a.MissingSince is null).Select(a => a.Address)];
 
     /// <summary>Those of <see cref="Held"/> that an agent added. Readable from any thread.</summary>
-    internal IEnumerable<InterfaceAddress> Added => All.Where(a => a is { MissingSince: null, Foreign: false }).Select(a => a.Address);
+    internal IEnumerable<InterfaceAddress> Added =>
+        All.Where(a => a is { MissingSince: null, Foreign: false, ParkedUntil: null }).Select(a => a.Address);
 
     internal AddressOwnership Ownership { get; }
 
@@ -89,34 +90,8 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     public void Add(
         IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) => _worker.Post(() =>
     {
-        var refusals = new Dictionary<InterfaceAddress, Sentence>();
-        var taking = Take(addresses, refusals);
-        foreach (var foreign in taking.Where(a => a.Foreign))
-            _held[foreign.Address] = foreign;
-        var adding = taking.FindAll(a => !a.Foreign);
-        _lifetimes.Expect(All.Concat(adding).Count(a => a.IPv6));
-        foreach (var batch in adding.Chunk(AddressLifetimes.BatchLength))
-        {
-            if (!_kernel.Gate.Supported && !_lease.Holds)
-            {
-                foreach (var late in batch)
-                    refusals[late.Address] = $"the lease expired before the address was ready";
-                continue;
-            }
-
-            foreach (var (address, refusal) in batch.Zip(_lifetimes.Write(batch)))
-            {
-                if (refusal is null)
-                    _held[address.Address] = address;
-                else
-                    refusals[address.Address] = refusal.Said;
-            }
-
-            RenewInTime();
-        }
-
-        RenewInTime();
-        Report(EventKind.AddressAdded, adding.Select(a => a.Address).Where(a => !refusals.ContainsKey(a)), refusals);
+        var refusals = AddNow(Unpark(addresses));
+        Report(EventKind.AddressAdded, Find(addresses).Where(a => !a.Foreign).Select(a => a.Address), refusals);
         done(refusals);
     });
 
@@ -173,7 +148,62 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
     });
 
     public void Remove(
-        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) => _worker.Post(() =>
+        IReadOnlyList<InterfaceAddress> addresses, Action<IReadOnlyDictionary<InterfaceAddress, Sentence>> done) =>
+        _worker.Post(() => done(RemoveNow(addresses)));
+
+    /// <summary>Removes every address and waits for it, once the loop has ended. False: some may still be set.</summary>
+    public bool RemoveAll(TimeSpan longest)
+    {
+        List<InterfaceAddress> addresses = [.. _held.Keys];
+        var removed = new TaskCompletionSource<bool>();
+        Withdraw(addresses);
+        Remove(addresses, refusals => removed.SetResult(refusals.Count == 0));
+        return removed.Task.Wait(longest) && removed.Task.Result;
+    }
+
+    public void Announce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Begin(Find(addresses)));
+
+    public void AnnounceOnce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Once(Find(addresses)));
+
+    public void Dispose()
+    {
+        _worker.Dispose();
+        _watch.Dispose();
+    }
+
+    private Dictionary<InterfaceAddress, Sentence> AddNow(IReadOnlyList<InterfaceAddress> addresses)
+    {
+        var refusals = new Dictionary<InterfaceAddress, Sentence>();
+        var taking = Take(addresses, refusals);
+        foreach (var foreign in taking.Where(a => a.Foreign))
+            _held[foreign.Address] = foreign;
+        var adding = taking.FindAll(a => !a.Foreign);
+        _lifetimes.Expect(All.Concat(adding).Count(a => a.IPv6));
+        foreach (var batch in adding.Chunk(AddressLifetimes.BatchLength))
+        {
+            if (!_kernel.Gate.Supported && !_lease.Holds)
+            {
+                foreach (var late in batch)
+                    refusals[late.Address] = $"the lease expired before the address was ready";
+                continue;
+            }
+
+            foreach (var (address, refusal) in batch.Zip(_lifetimes.Write(batch)))
+            {
+                if (refusal is null)
+                    _held[address.Address] = address;
+                else
+                    refusals[address.Address] = refusal.Said;
+            }
+
+            RenewInTime();
+        }
+
+        RenewInTime();
+        return refusals;
+    }
+
+    private Dictionary<InterfaceAddress, Sentence> RemoveNow(IReadOnlyList<InterfaceAddress> addresses)
     {
         var (removed, refusals) = (new List<InterfaceAddress>(), new Dictionary<InterfaceAddress, Sentence>());
         var held = Find(addresses); // the stop after a refused start also names addresses that were never added
@@ -197,27 +227,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         foreach (var (vip, refusal) in Claims.End(addresses))
             refusals[vip] = refusal.Said;
         Report(EventKind.AddressRemoved, removed, refusals);
-        done(refusals);
-    });
-
-    /// <summary>Removes every address and waits for it, once the loop has ended. False: some may still be set.</summary>
-    public bool RemoveAll(TimeSpan longest)
-    {
-        List<InterfaceAddress> addresses = [.. _held.Keys];
-        var removed = new TaskCompletionSource<bool>();
-        Withdraw(addresses);
-        Remove(addresses, refusals => removed.SetResult(refusals.Count == 0));
-        return removed.Task.Wait(longest) && removed.Task.Result;
-    }
-
-    public void Announce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Begin(Find(addresses)));
-
-    public void AnnounceOnce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Once(Find(addresses)));
-
-    public void Dispose()
-    {
-        _worker.Dispose();
-        _watch.Dispose();
+        return refusals;
     }
 
     private List<HeldAddress> Find(IEnumerable<InterfaceAddress> addresses) =>

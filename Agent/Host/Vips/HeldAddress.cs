@@ -21,6 +21,9 @@ internal sealed class HeldAddress(InterfaceAddress address)
     /// <summary>Someone else has put it on its interface. It is served as it is, and neither renewed nor removed.</summary>
     public bool Foreign { get; set; }
 
+    /// <summary>No group runs it: it is closed, and goes at this time unless a start wants it. Null: a group has it.</summary>
+    public Instant? ParkedUntil { get; set; }
+
     public Instant RenewAt { get; set; } = Instant.Past;
 
     public Instant AnnounceAt { get; set; } = Instant.Never;

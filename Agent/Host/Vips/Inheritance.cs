@@ -24,6 +24,8 @@ public sealed class Inheritance(IVipFilter filter, IKernel kernel, AddressKeeper
 
     public bool Supported => filter.Supported;
 
+    public bool IsComplete => filter.IsComplete && !IsPending;
+
     public TimeSpan ShortestLease => filter.ShortestLease;
 
     /// <summary>Some of the predecessor's addresses are still waiting for an order. Readable from any thread.</summary>

@@ -12,7 +12,11 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <summary>The kernel's VIP filter for the core: what the kernel refuses is logged and returned as a message.</summary>
 public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) : IVipFilter
 {
+    private bool _closeRefused;
+
     public bool Supported => gate.Supported;
+
+    public bool IsComplete => gate is { Supported: true, Limitation: null } && !_closeRefused;
 
     public TimeSpan ShortestLease => GateLease.Shortest;
 
@@ -46,7 +50,7 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
         }
     }
 
-    public void Close(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Close(addresses));
+    public void Close(IReadOnlyList<IPAddress> addresses) => _closeRefused |= Try(() => gate.Close(addresses)) is not null;
 
     /// <exception cref="KernelException">For <see cref="GateWatch"/>, which tries again.</exception>
     public Sentence? Repair() => gate.Repair();

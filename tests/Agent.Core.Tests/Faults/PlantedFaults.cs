@@ -271,5 +271,9 @@ internal static class PlantedFaults
             "ports.Answer(new CleanupRequested(group));", "if (!FAULT) ports.Answer(new CleanupRequested(group));"),
         new("A group stays on a node whose link has no carrier", "Execution/GroupRunner.cs",
             "if (run.Addresses.FirstOrDefault(", "if (!FAULT && run.Addresses.FirstOrDefault("),
+        new("A node without eBPF requests a lease without the timer's margin", "ClusterNode.cs",
+            "_unneededMargin = filter.IsComplete ?", "_unneededMargin = FAULT || filter.IsComplete ?"),
+        new("A stopped VIP stays set behind an incomplete filter", "Execution/AddressRunner.cs",
+            "MayStaySet => vipFilter.IsComplete", "MayStaySet => FAULT || vipFilter.IsComplete"),
     ];
 }

@@ -20,6 +20,7 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     private readonly Cluster _cluster = process.Cluster;
     private readonly Kernel _kernel = process.Machine.Kernel;
     private readonly Dictionary<IPAddress, AddressService> _served = [];
+    private readonly HashSet<IPAddress> _parked = [];
     private long _freeAt;
 
     /// <value>Added by this process, and not yet removed.</value>
@@ -52,6 +53,7 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     {
         Post(Instantly, () =>
         {
+            _parked.ExceptWith(addresses.Select(address => address.Address));
             var refusals = new Dictionary<InterfaceAddress, Sentence>();
             foreach (var address in addresses)
             {
@@ -66,6 +68,27 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         });
         if (process.BeforeNextCall is not null && (_cluster.HostRandom.Even || _cluster.HostRandom.OneIn(2)))
             process.CallFollows();
+    }
+
+    public void Stage(IReadOnlyList<InterfaceAddress> addresses, Action done) => Post(Takes(_cluster.Speed.StartMax), () =>
+    {
+        var staged = addresses.Where(address => !Set.Contains(address.Address)).ToList();
+        staged.ForEach(address => Write(address.Address));
+        Park(staged);
+        done();
+    });
+
+    public void RemoveSoon(IReadOnlyList<InterfaceAddress> addresses, Action accepted) => Post(Instantly, () =>
+    {
+        Park(addresses);
+        accepted();
+    });
+
+    public void RemoveParked()
+    {
+        _kernel.Addresses.ExceptWith(_parked);
+        Set.ExceptWith(_parked);
+        _parked.Clear();
     }
 
     public void Serve(IReadOnlyList<AddressService> services)
@@ -131,6 +154,12 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         !_kernel.HasFilter && Now >= End ? Sentence.Verbatim("the lease has ended")
         : _machine.Link == LinkState.Missing ? Sentence.Verbatim("no such device")
         : SimulatedPrograms.Refusal(_cluster.Troubles.Start(_machine.Name, address.Label!) ?? _cluster.RandomStartFailure());
+
+    private void Park(IReadOnlyList<InterfaceAddress> addresses)
+    {
+        _parked.UnionWith(addresses.Select(address => address.Address));
+        _cluster.Scheduler.After(TimeSpan.FromMilliseconds(500), () => process.Work(RemoveParked));
+    }
 
     private void RenewLifetimes()
     {

@@ -14,6 +14,8 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
 
     public bool Supported => _kernel.HasFilter;
 
+    public bool IsComplete => _kernel is { HasFilter: true, HasEbpf: true };
+
     public TimeSpan ShortestLease => TimeSpan.FromMilliseconds(10);
 
     public bool RefusesNextRenewal { get; set; }

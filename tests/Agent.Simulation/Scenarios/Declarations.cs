@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
@@ -117,6 +118,10 @@ internal sealed class Declarations
             d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = Words.Ms(a[1]) } }));
         known.Add("{resource} has a start timeout of {time...}", (d, a) =>
             d.Each(a[0], resource => resource with { StartTimeoutMs = Words.Ms(a[1]) }));
+        known.Add("{group} has many VIPs", (d, a) => d.Group(a[0], group => group with
+        {
+            Resources = [.. group.Resources, .. Enumerable.Range(1, ProbeGroup.ManyVips).Select(i => Resource($"198.51.100.{i}"))],
+        }));
         known.Add("{group} is active-active", (d, a) =>
             d.Group(a[0], group => group with { Resources = [.. group.Resources.Select(r => r with { OnEveryMember = true })] }));
         known.Add("{group} is unmanaged", (d, a) => d.Group(a[0], group => group with { Unmanaged = true }));

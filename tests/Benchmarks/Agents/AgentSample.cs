@@ -55,6 +55,6 @@ internal sealed record AgentSample
     /// <summary>Time on a processor: the first field of schedstat (Documentation/scheduler/sched-stats.rst).</summary>
     private static double Nanoseconds(string task) => double.Parse(File.ReadAllText(task + "/schedstat").Split(' ')[0], CultureInfo.InvariantCulture);
 
-    private static double Resident(int process) =>
+    public static double Resident(int process) =>
         double.Parse(File.ReadLines($"/proc/{process}/status").First(l => l.StartsWith("VmRSS:", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024;
 }

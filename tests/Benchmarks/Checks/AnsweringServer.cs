@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -10,30 +9,10 @@ internal static class AnsweringServer
     /// <summary>The kernel queues 4,096 connections for each.</summary>
     public const int Ports = 10;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private static readonly byte[] Page = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nConnection: close\r\n\r\ntest Page"u8.ToArray();
 
     public static Task RunAsync(int firstPort) => Task.WhenAll(Enumerable.Range(firstPort, Ports).Select(ListenAsync));
-
-    /// <summary>Returns once all ports answer.</summary>
-    public static async Task UntilReadyAsync(int firstPort)
-    {
-        var since = Stopwatch.StartNew();
-        for (var port = firstPort; port < firstPort + Ports;)
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(IPAddress.Loopback, port);
-                port++;
-            }
-            catch (SocketException) when (since.Elapsed < Patience)
-            {
-                await Task.Delay(50);
-            }
-        }
-    }
 
     private static async Task ListenAsync(int port)
     {

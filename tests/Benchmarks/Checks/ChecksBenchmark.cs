@@ -1,42 +1,25 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
-using Microsoft.Extensions.Logging.Abstractions;
-using EventLog = ClusterPortal.Agent.Host.Events.EventLog;
+using static ClusterPortal.Shared.Topology.ForwardingMethod;
 
 namespace ClusterPortal.Benchmarks.Checks;
 
-/// <summary>What many checks cost, and how late a thread like the heartbeat's is beside them; with keepalived doing the same where the kernel has ip_vs.</summary>
+/// <summary>What many health checks cost the released agent, and keepalived where the kernel has ip_vs.</summary>
 internal static class ChecksBenchmark
 {
     public const int Port = 8080;
     public const int ServersPerService = 10;
 
-    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(12);
 
-    public static async Task RunAsync()
+    public static void Run()
     {
-        using var servers = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [typeof(ChecksBenchmark).Assembly.Location, "answer", Port.ToString(CultureInfo.InvariantCulture)]))!;
-        try
-        {
-            await AnsweringServer.UntilReadyAsync(Port);
-            Console.WriteLine("| checks every 2 s | by | first round | one processor | memory | garbage of a check | paused by the collector | heartbeat late p50 / p99 / max |\n|---|---|---|---|---|---|---|---|");
-            await CompareAsync("10,000 connects", 10_000, new HealthCheck { Type = CheckType.Connect, IntervalMs = 2_000 });
-            await CompareAsync("1,000 http", 1_000, new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = "/", Receive = "test Page", IntervalMs = 2_000 });
-        }
-        finally
-        {
-            servers.Kill();
-        }
-        await HangAsync();
+        var http =
+            new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = "/", Receive = "test Page", IntervalMs = 2_000 };
+        Console.WriteLine(Figures.Table("checks", "Checks every 2 s | ClusterPortal | keepalived | Ratio",
+            [Compare("10,000 connect", 10_000, new HealthCheck { IntervalMs = 2_000 }), Compare("1,000 HTTP", 1_000, http)]));
     }
 
     /// <summary>The address of a real server: all of 127.0.0.0/8 is this machine.</summary>
@@ -45,105 +28,52 @@ internal static class ChecksBenchmark
     /// <summary>One queue of the kernel would be too short for all.</summary>
     public static int PortOf(int server) => Port + (server % AnsweringServer.Ports);
 
-    private static async Task CompareAsync(string what, int count, HealthCheck check)
+    private static string Compare(string what, int count, HealthCheck check)
     {
-        await MeasureAsync(what, count, check);
+        using var cluster = new AgentCluster(hosts: 1);
+        cluster.Run(1, $"{Environment.ProcessPath} {typeof(ChecksBenchmark).Assembly.Location} answer {Port} >/dev/null 2>&1 &");
+        Wait.Until(() => cluster.Run(1, "ss -Hlt | wc -l").Trim() == $"{AnsweringServer.Ports}", () => "no servers", pauseMs: 200);
+        cluster.StartAll(Topology(count, check));
+        var ours = Measure(cluster, count, () => Process.GetProcessById(cluster[1].Id));
+        cluster.Kill(1);
         if (!File.Exists("/proc/net/ip_vs"))
-            return;
-        using var keepalived = new KeepalivedChecks(count, check);
-        await Task.Delay(TimeSpan.FromSeconds(10)); // its first round is spread over the interval
-        var before = keepalived.Used;
-        await Task.Delay(Measured);
-        Console.WriteLine(FormattableString.Invariant($"| {what} | keepalived | | {(keepalived.Used - before) / Measured:P0} | {keepalived.Memory >> 20} MB | | | |"));
+            return $"{what} | {ours.Text} | |";
+        cluster.Run(1, "ipvsadm -C");
+        using var there = new NamespaceThread(cluster.Network.Host(1));
+        using var keepalived = there.Run(() => new KeepalivedChecks(count, check));
+        var theirs = Measure(cluster, count, () => keepalived.Checkers);
+        return $"{what} | {ours.Text} | {theirs.Text} | {ours.Each / theirs.Each:0.00}";
     }
 
-    private static Task MeasureAsync(string what, int count, HealthCheck check) => WithMonitorAsync(async monitor =>
+    /// <summary>By the connections that the kernel has counted, because a program that falls behind makes fewer.</summary>
+    private static (TimeSpan Each, string Text) Measure(AgentCluster cluster, int count, Func<Process> find)
     {
-        var services = Services(count, check);
-        var began = Stopwatch.StartNew();
-        monitor.Follow(services);
-        await UntilAllAsync(monitor, services, isUp: true);
-        var firstRound = began.Elapsed;
-        await Task.Delay(2 * check.IntervalMs);
-        using var self = Process.GetCurrentProcess();
-        var (before, paused, allocated) = (self.TotalProcessorTime, GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes());
-        var late = await LatenessAsync();
-        self.Refresh();
-        var attempts = count * Measured.TotalMilliseconds / check.IntervalMs;
-        Console.WriteLine(FormattableString.Invariant(
-            $"| {what} | ClusterPortal | {firstRound.TotalMilliseconds:0} ms | {(self.TotalProcessorTime - before) / Measured:P0} | {self.WorkingSet64 >> 20} MB | {(GC.GetTotalAllocatedBytes() - allocated) / attempts:0} bytes | {(GC.GetTotalPauseDuration() - paused).TotalMilliseconds:0} ms | {late[late.Count / 2]:0.0} / {late[late.Count * 99 / 100]:0.0} / {late[^1]:0.0} ms |"));
-    });
+        var first = Connections();
+        Wait.Until(() => Connections() >= first + count, cluster.Logs, pauseMs: 500);
+        Thread.Sleep(WarmUp);
+        using var process = find();
+        var (opened, before, clock) = (Connections(), process.TotalProcessorTime, Stopwatch.StartNew());
+        Thread.Sleep(Measured);
+        var (made, used) = (Connections() - opened, process.TotalProcessorTime - before);
+        return (used / made, $"{(used / made).TotalMicroseconds:0} µs, {used / clock.Elapsed:P0}, {process.WorkingSet64 >> 20} MB");
 
-    /// <summary>A hundred services whose servers all accept and never answer: how long until that is known of every one.</summary>
-    private static async Task HangAsync()
-    {
-        using var silent = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        silent.Bind(new IPEndPoint(IPAddress.Any, 0));
-        silent.Listen(4096);
-        var check = new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = "/", TimeoutMs = 5_000, Port = ((IPEndPoint)silent.LocalEndPoint!).Port };
-        await WithMonitorAsync(async monitor =>
-        {
-            var services = Services(100 * ServersPerService, check);
-            var began = Stopwatch.StartNew();
-            monitor.Follow(services);
-            await UntilAllAsync(monitor, services, isUp: false);
-            Console.WriteLine(FormattableString.Invariant($"\n100 services with {ServersPerService} servers each that never answer, timeout {check.TimeoutMs} ms: all known after {began.ElapsedMilliseconds} ms"));
-        });
+        long Connections() => long.Parse(cluster.Run(1, "awk '/^Tcp: [0-9]/ { print $6 }' /proc/net/snmp"), CultureInfo.InvariantCulture);
     }
 
-    private static async Task UntilAllAsync(HealthMonitor monitor, List<VirtualService> services, bool isUp)
+    private static ClusterTopology Topology(int count, HealthCheck check) => new()
     {
-        for (var since = Stopwatch.StartNew(); !services.TrueForAll(s => s.RealServers.All(r => monitor.IsUp(s, r) == isUp)); await Task.Delay(10))
-        {
-            if (since.Elapsed > Patience)
-                throw new TimeoutException($"Not all servers are {(isUp ? "up" : "down")} after {Patience}: {monitor.Reports().FirstOrDefault(r => r.FailuresInARow > 0)?.Detail}");
-        }
-    }
-
-    private static async Task WithMonitorAsync(Func<HealthMonitor, Task> act)
-    {
-        var folder = Directory.CreateTempSubdirectory("cpb-").FullName;
-        using (var events = new EventLog(() => EventSpool.Open(folder), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance))
-        {
-            events.Open();
-            await using var monitor = new HealthMonitor(events, _ => { }, TimeProvider.System);
-            await act(monitor);
-        }
-        Directory.Delete(folder, recursive: true);
-    }
-
-    private static List<VirtualService> Services(int count, HealthCheck check) =>
-    [
-        .. Enumerable.Range(0, count).Chunk(ServersPerService).Select((servers, i) => new VirtualService
+        Name = "checks",
+        Nodes = [AgentCluster.NodeOf(1)],
+        Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast }],
+        Groups = [new Group { Name = "web", Resources = [new DirectorResource { Name = "ipvs" }] }],
+        VirtualServices = [.. Enumerable.Range(0, count).Chunk(ServersPerService).Select((servers, i) => new VirtualService
         {
             Name = $"www{i}",
-            Address = "192.0.2.1",
+            Group = "web",
+            Address = $"10.1.{i >> 8}.{i & 255}",
             Port = Port,
             Check = check,
-            RealServers = [.. servers.Select(s => new RealServer { Address = Address(s), Port = PortOf(s), Forwarding = ForwardingMethod.Masq })],
-        }),
-    ];
-
-    /// <summary>How late, in ms, a thread of the heartbeat's kind wakes each time; sorted.</summary>
-    private static async Task<List<double>> LatenessAsync()
-    {
-        var late = new List<double>();
-        var ended = new TaskCompletionSource();
-        using var heartbeat = new Worker("heartbeat", realTime: true);
-        var end = LeaseClock.Now + Measured;
-        void Beat(Instant due)
-        {
-            var now = LeaseClock.Now;
-            late.Add((now - due).TotalMilliseconds);
-            if (now >= end)
-                ended.SetResult();
-            else
-                heartbeat.PostAt(now + Tick, () => Beat(now + Tick));
-        }
-
-        heartbeat.Post(() => Beat(LeaseClock.Now));
-        await ended.Task;
-        late.Sort();
-        return late;
-    }
+            RealServers = [.. servers.Select(s => new RealServer { Address = Address(s), Port = PortOf(s), Forwarding = Masq })],
+        })],
+    };
 }

@@ -19,12 +19,7 @@ internal sealed class KeepalivedChecks : IDisposable
             ["--dont-fork", "--check", "--use-file", configuration, "--pid", Path.Combine(_folder, "pid"), "--checkers_pid", Path.Combine(_folder, "checkers.pid")]))!;
     }
 
-    /// <value>Processor time of its checkers.</value>
-    public TimeSpan Used => Checkers.TotalProcessorTime;
-
-    public long Memory => Checkers.WorkingSet64;
-
-    private Process Checkers => Process.GetProcessById(int.Parse(File.ReadAllText(Path.Combine(_folder, "checkers.pid")), CultureInfo.InvariantCulture));
+    public Process Checkers => Process.GetProcessById(int.Parse(File.ReadAllText(Path.Combine(_folder, "checkers.pid")), CultureInfo.InvariantCulture));
 
     public void Dispose()
     {

@@ -13,9 +13,9 @@ public static class AddressesBenchmark
     private const string Standby = "standby (stop)";
 
     /// <summary>
-    /// Between two moves: the repeated announcements of keepalived, five seconds after a takeover, belong to the move before.
+    /// Between two moves: the removal of the old addresses, and the first repeated announcements, belong to the move before.
     /// </summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(2);
 
     /// <param name="families">"4", "6" or both.</param>
     public static void Run(int runs, int count, IReadOnlyList<string> families)
@@ -27,7 +27,7 @@ public static class AddressesBenchmark
             var product = Product(addresses, runs);
             var keepalived = Keepalived(addresses, runs);
             rows.AddRange(product.Keys.Select(how => FormattableString.Invariant(
-                $"| {count} IPv{family} | {how} | {product[how]} | {keepalived[how]} | {Ratio(how):0.00} |")));
+                $"{count} IPv{family} | {how} | {product[how]} | {keepalived[how]} | {Ratio(how):0.00}")));
 
             double Ratio(string how) => product[how].Median / keepalived[how].Median;
         }
@@ -37,9 +37,7 @@ public static class AddressesBenchmark
         Console.WriteLine($"Downtime in ms, min / median / max, of the worst of {Sampled} VIPs from first to last, probed every 2 ms.");
         Console.WriteLine("Keepalive and advert_int are 1 s. keepalived moves by a lower priority (track_file) and stops by SIGTERM.");
         Console.WriteLine();
-        Console.WriteLine("| VIPs | how | ClusterPortal | keepalived | ratio |");
-        Console.WriteLine("|---|---|---|---|---|");
-        rows.ForEach(Console.WriteLine);
+        Console.WriteLine(Figures.Table("addresses", "VIPs | How | ClusterPortal | keepalived | Ratio", rows));
     }
 
     private static Dictionary<string, Series> Product(List<IPAddress> addresses, int runs)

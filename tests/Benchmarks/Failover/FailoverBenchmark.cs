@@ -3,13 +3,16 @@ namespace ClusterPortal.Benchmarks.Failover;
 /// <summary>Every fault, at every keepalive, for every contender, in the same namespaces of the same run.</summary>
 public static class FailoverBenchmark
 {
+    /// <summary>For medians within 20 % of each other.</summary>
+    private const int CloseRuns = 25;
+
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromSeconds(5);
 
     private static readonly string OnlyFault = Environment.GetEnvironmentVariable("PORTAL_FAULT") ?? "";
 
-    public static async Task<int> RunAsync(Surroundings surroundings, int runs, IReadOnlyList<TimeSpan> keepalives, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(Surroundings surroundings, int? runs, IReadOnlyList<TimeSpan> keepalives, CancellationToken cancellationToken)
     {
-        var lab = new Lab(surroundings.Script);
+        var lab = new Lab(surroundings.Script, surroundings.Folder);
         using var portal = new PortalClient(surroundings.Portal, surroundings.Token);
         using var keepalived = new Keepalived(lab, surroundings.Folder);
         var product = new Product(lab, portal, surroundings.Agent, surroundings.Folder);
@@ -36,23 +39,32 @@ public static class FailoverBenchmark
         return 0;
     }
 
-    private static async Task MeasureAsync(Lab lab, IContender contender, TimeSpan keepalive, int runs, Report report, CancellationToken cancellationToken)
+    private static async Task MeasureAsync(Lab lab, IContender contender, TimeSpan keepalive, int? runs, Report report, CancellationToken cancellationToken)
     {
         using var client = lab.Probe("client", "watch-udp", contender.Address, $"{Lab.EchoPort}");
         using var neighbour = lab.Probe("gateway", "watch-arp", contender.Address);
         await contender.StartAsync(keepalive, cancellationToken);
         var measurement = new Measurement(client, neighbour, keepalive * 3);
-        for (var run = 1; run <= runs; run++)
+        for (var run = 1; run <= (runs ?? CloseRuns); run++)
         {
-            foreach (var fault in contender.Faults.Where(f => f.Name.Contains(OnlyFault, StringComparison.Ordinal)))
+            foreach (var fault in contender.Faults.Where(f => f.Name.Contains(OnlyFault, StringComparison.Ordinal)
+                && run <= (runs ?? PublishedRuns(f, keepalive))))
             {
-                await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run} of {runs}: {fault.Name}");
+                await Console.Error.WriteLineAsync($"{contender.Name}, keepalive {keepalive.TotalSeconds} s, run {run}: {fault.Name}");
                 await measurement.RunAsync(fault, report.Of(keepalive, fault.Name, contender.Name), report.Of(keepalive, $"failback after {fault.Name}", contender.Name), cancellationToken);
             }
         }
 
         await contender.StopAsync(cancellationToken);
     }
+
+    private static int PublishedRuns(Fault fault, TimeSpan keepalive) => fault.Name switch
+    {
+        "power loss" => CloseRuns,
+        _ when keepalive < TimeSpan.FromSeconds(0.1) => 0,
+        "link cut" => CloseRuns,
+        _ => 5,
+    };
 
     private static async Task<TimeSpan> FirstChangeAsync(Lab lab, PortalClient portal, TimeSpan keepalive, CancellationToken cancellationToken)
     {

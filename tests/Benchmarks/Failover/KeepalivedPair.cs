@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 
 namespace ClusterPortal.Benchmarks.Failover;
@@ -12,7 +13,7 @@ internal sealed class KeepalivedPair : IDisposable
     private readonly VipCluster _cluster;
     private readonly Dictionary<int, Process> _daemons = [];
 
-    public KeepalivedPair(VipCluster cluster, IReadOnlyList<IPAddress> addresses)
+    public KeepalivedPair(VipCluster cluster, IReadOnlyList<IPAddress> addresses, string advert = "1")
     {
         _cluster = cluster;
         var lines = addresses.Select(address => $"    {address} dev eth0").ToList();
@@ -31,7 +32,7 @@ internal sealed class KeepalivedPair : IDisposable
                   interface eth0
                   virtual_router_id 51
                   priority {{(host == 1 ? 150 : 100)}}
-                  advert_int 1
+                  advert_int {{advert}}
                   track_file {
                     preference weight 1
                   }
@@ -47,6 +48,9 @@ internal sealed class KeepalivedPair : IDisposable
             Start(host);
         }
     }
+
+    /// <summary>Both processes of the primary.</summary>
+    public int[] ProcessIds => [_daemons[1].Id, int.Parse(File.ReadAllText(_cluster.PathOf("vrrp1.pid")), CultureInfo.InvariantCulture)];
 
     /// <summary>Lowers the primary's priority below the backup's, or restores it.</summary>
     public void Prefer(int host) => File.WriteAllText(_cluster.PathOf("weight1"), host == 1 ? "0\n" : "-100\n");

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace ClusterPortal.Benchmarks.Failover;
 
 /// <summary>The hosts of a running demonstration, reached through the script <c>portal</c>, which also pulls cables and cuts power.</summary>
-public sealed class Lab(string portalScript)
+public sealed class Lab(string portalScript, string dataFolder)
 {
     public const string Master = "lvs-master";
     public const string Backup = "lvs-backup";
@@ -53,9 +53,12 @@ public sealed class Lab(string portalScript)
     /// <summary>The primary with its power back, and answering before anything gives it the address.</summary>
     public async Task PowerOnAsync(CancellationToken cancellationToken)
     {
+        var hold = Path.Combine(dataFolder, "hold-agents");
+        await File.WriteAllTextAsync(hold, "", cancellationToken);
         await DemoAsync(cancellationToken, "start", Master);
         Echo(Master);
         await Task.Delay(TimeSpan.FromMilliseconds(300), cancellationToken);
+        File.Delete(hold);
     }
 
     private static string[] Self => [Environment.ProcessPath!, typeof(Lab).Assembly.Location];

@@ -29,17 +29,16 @@ public sealed class Report
         to.WriteLine("Client's gap in ms, min / median / max; (n) ARP requests that two nodes answered; ratio of the medians.");
         to.WriteLine("Deadtime is three keepalives. A killed agent is started again after a second, as systemd does; keepalived by hand after two deadtimes. A stopped daemon goes on when the address is served elsewhere; keepalived's, which keeps its address, after two deadtimes, and is started anew.");
         to.WriteLine();
-        to.WriteLine("| keepalive | fault | ClusterPortal | keepalived | ratio |");
-        to.WriteLine("|---|---|---|---|---|");
+        var rows = new List<string>();
         foreach (var ((keepalive, fault), contenders) in _series)
         {
             var product = contenders.GetValueOrDefault("ClusterPortal") ?? new Series();
             var keepalived = contenders.GetValueOrDefault("keepalived") ?? new Series();
             var ratio = product.Empty || keepalived.Empty ? "-" : (product.Median / keepalived.Median).ToString("0.00", CultureInfo.InvariantCulture);
-            to.WriteLine($"| {Seconds(keepalive)} | {fault} | {product} ({product.Twice}) | {keepalived} ({keepalived.Twice}) | {ratio} |");
+            rows.Add($"{Seconds(keepalive)} | {fault} | {Cell(product)} | {Cell(keepalived)} | {ratio}");
         }
 
-        to.WriteLine();
+        to.WriteLine(Figures.Table("failover", "Keepalive | Fault | ClusterPortal | keepalived | Ratio", rows));
         foreach (var (keepalive, costs) in Costs)
             to.WriteLine(FormattableString.Invariant($"Agent idle at keepalive {Seconds(keepalive)}: {costs.ResidentMegabytes.Max():0.0} MB resident, {costs.CpuPercent.Max():0.0} % of one processor (the highest of {costs.CpuPercent.Count})."));
         foreach (var (keepalive, took) in FirstChange)
@@ -47,6 +46,8 @@ public sealed class Report
         foreach (var took in TimesToApply)
             to.WriteLine(FormattableString.Invariant($"From saving a revision to the last agent's report of it: {took.TotalMilliseconds:0} ms."));
     }
+
+    private static string Cell(Series series) => series.Twice == 0 ? $"{series}" : $"{series} ({series.Twice})";
 
     private static string Seconds(TimeSpan time) => FormattableString.Invariant($"{time.TotalSeconds:0.0##} s");
 }

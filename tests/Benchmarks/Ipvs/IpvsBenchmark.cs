@@ -18,6 +18,8 @@ internal sealed class IpvsBenchmark(LinuxKernel kernel, string folder)
     private const int SmallChanges = 200;
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
 
+    private readonly List<string> _rows = [];
+
     public static void Run(string bareLoop)
     {
         using var kernel = new LinuxKernel();
@@ -32,7 +34,7 @@ internal sealed class IpvsBenchmark(LinuxKernel kernel, string folder)
         var (cold, weights) = (Datagrams("cold", add), Datagrams("weights", edit));
         var (coldRules, weightRules) = (Written("cold.rules", IpvsadmText.Save(LargeTable.Make(1))), Written("weights.rules", IpvsadmText.Save(LargeTable.Make(2)).Replace("-a ", "-e ", StringComparison.Ordinal).Replace("-A ", "-E ", StringComparison.Ordinal)));
         kernel.Ipvs.Apply(add); // code compiled, modules loaded
-        Console.WriteLine($"{LargeTable.Services} services with {LargeTable.Servers} real servers each; ms, the median of {Rounds}.\n\n| | ClusterPortal | bare loop in C | ipvsadm | keepalived |\n|---|---|---|---|---|");
+        Console.WriteLine($"{LargeTable.Services} services with {LargeTable.Servers} real servers each; ms, the median of {Rounds}.");
         Row("cold table", Median(() => Fresh(() => kernel.Ipvs.Apply(add))), Median(() => Fresh(() => Bare(bareLoop, cold))), Median(() => Fresh(() => Tool(coldRules, "ipvsadm", "-R"))), Fresh(StartKeepalived));
         Row("all weights", Median(() => Weights(() => kernel.Ipvs.Apply(edit), add)), Median(() => Weights(() => Bare(bareLoop, weights), add)), Median(() => Weights(() => Tool(weightRules, "ipvsadm", "-R"), add)), null);
         var keeper = new TableKeeper(kernel.Ipvs, new TableMemory(null), () => new Instant(BootClock.Ticks));
@@ -41,11 +43,12 @@ internal sealed class IpvsBenchmark(LinuxKernel kernel, string folder)
         Fresh(() => kernel.Ipvs.Apply(add));
         Row("whole table read", Median(() => Time(() => kernel.Ipvs.Read())), null, Median(() => Time(() => Tool(null, "ipvsadm", "-Ln"))), null);
         Row("reconciled, nothing to do", Median(() => Time(() => keeper.Look(_ => TableDrift.Repair))), null, null, null);
+        Console.WriteLine(Figures.Table("ipvs", "IPVS table | ClusterPortal | A bare loop in C | ipvsadm | keepalived", _rows));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"\nMemory with that table: {Environment.WorkingSet / 1e6:0} MB resident."));
     }
 
-    private static void Row(string name, params double?[] values) =>
-        Console.WriteLine($"| {name} | {string.Join(" | ", values.Select(v => v?.ToString(v < 10 ? "0.00" : "0", CultureInfo.InvariantCulture) ?? "–"))} |");
+    private void Row(string name, params double?[] values) =>
+        _rows.Add($"{name} | {string.Join(" | ", values.Select(v => v?.ToString(v < 10 ? "0.00" : "0", CultureInfo.InvariantCulture) ?? "–"))}");
 
     private static double Median(Func<double> measure) => Enumerable.Range(0, Rounds).Select(_ => measure()).Order().ElementAt(Rounds / 2);
 

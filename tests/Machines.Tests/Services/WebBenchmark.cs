@@ -20,6 +20,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
 
     private static readonly string[] Pair = ["web1", "web2"];
 
+    private readonly List<string> _rows = [];
     private readonly ExampleCluster _cluster = new(WithOcfAgents(), output, image: ("MACHINES_PACKAGES", Predecessors.Packages));
 
     [RootFact]
@@ -31,6 +32,10 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
 
         _cluster.Start();
         Measure(client, "ClusterPortal", $"{Unit} standby", $"{Unit} online");
+        _cluster.Revise("nfs", _cluster.Topology with { Groups = ExampleCluster.Example("web-nfs").Groups });
+        _cluster.Lab.Until(() => Pair.All(_cluster.HasNewestRevision), "the pair does not get the built-in kinds");
+        _cluster.WaitUntilWhole();
+        Measure(client, "ClusterPortal, built-in kinds", $"{Unit} standby", $"{Unit} online");
         Stop(Unit);
 
         OnPair(Corosync);
@@ -42,6 +47,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         // Last, because its unit does not stop in time.
         OnPair(Heartbeat);
         Measure(client, "heartbeat", "/usr/share/heartbeat/hb_standby", "/usr/share/heartbeat/hb_takeover");
+        output.WriteLine(Figures.Table("web", "Web pair | Planned move | Power cut", _rows));
     }
 
     public void Dispose() => _cluster.Dispose();
@@ -50,9 +56,11 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     {
         var runs = int.Parse(Environment.GetEnvironmentVariable("PORTAL_RUNS") ?? "3", CultureInfo.InvariantCulture);
         Move(); // loads web2's kernel modules and programs
-        Report("planned move", [.. Enumerable.Range(0, runs).Select(_ => Move())]);
-        Report("power cut", [.. Enumerable.Range(0, runs).Select(_ => Downtime(
+        var moves = Spread([.. Enumerable.Range(0, runs).Select(_ => Move())]);
+        var cuts = Spread([.. Enumerable.Range(0, runs).Select(_ => Downtime(
             () => _cluster.Cause(Fault.PowerCut, "web1"), () => _cluster.Repair(Fault.PowerCut, "web1")))]);
+        _rows.Add($"{name} | {moves} | {cuts}");
+        _cluster.Say(_rows[^1]);
 
         double Move() => Downtime(() => _cluster.Run("web1", leave), () => _cluster.Run("web1", comeBack));
 
@@ -71,16 +79,17 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         // heartbeat ignores a request to move for 10 s after the last one.
         void Settle(string node, bool restart = true)
         {
-            _cluster.Lab.Until(() => client.Answers.TakeLast(200).Count(a => a == node) == 200 && client.Steady == node,
+            var answers = name == "heartbeat" ? 200 : 40;
+            _cluster.Lab.Until(() => client.Answers.TakeLast(answers).Count(a => a == node) == answers && client.Steady == node,
                 $"{node} does not serve under {name}");
             if (restart)
                 client.Restart();
         }
 
-        void Report(string fault, List<double> seconds)
+        static string Spread(List<double> seconds)
         {
             seconds.Sort();
-            _cluster.Say($"| {name} | {fault} | {seconds[0]:F1} / {seconds[seconds.Count / 2]:F1} / {seconds[^1]:F1} s |");
+            return $"{seconds[0]:F1} / {seconds[seconds.Count / 2]:F1} / {seconds[^1]:F1}";
         }
     }
 
@@ -96,7 +105,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     {
         var example = ExampleCluster.Example("web-nfs");
         var resources = Agents.Select(a =>
-            new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters, MonitorIntervalMs = 0 });
+            new OcfResource { Name = a.Type, Type = a.Type, Parameters = a.Parameters });
         return example with { Groups = [example.Groups[0] with { Resources = [.. resources] }] };
     }
 
@@ -139,7 +148,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         var primitives = Agents.Select(a => $"""<primitive id="{a.Type}" class="ocf" provider="heartbeat" type="{a.Type}">"""
             + $"""<instance_attributes id="{a.Type}-p">"""
             + string.Concat(a.Parameters.Select(p => $"""<nvpair id="{a.Type}-{p.Key}" name="{p.Key}" value="{p.Value}"/>"""))
-            + "</instance_attributes></primitive>");
+            + $"""</instance_attributes><operations><op id="{a.Type}-m" name="monitor" interval="60s"/></operations></primitive>""");
         return $"""
             crm_attribute --name stonith-enabled --update false
             crm_attribute --type op_defaults --name timeout --update 120s

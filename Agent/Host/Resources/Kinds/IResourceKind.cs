@@ -11,6 +11,9 @@ internal interface IResourceKind
 
     ActionResult Start(TimeSpan longest);
 
+    /// <summary>The same when a recent status said "stopped", so that none is needed first.</summary>
+    ActionResult StartStopped(TimeSpan longest) => Start(longest);
+
     ActionResult Stop(TimeSpan longest, CancellationToken cancellation);
 
     /// <summary>The resource's status. Null if the kind has no status call; a successful stop then counts as proof.</summary>

@@ -26,9 +26,13 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
 
     public bool StartsInBackground { get; init; } = true;
 
-    public ActionResult Start(TimeSpan longest)
+    public ActionResult Start(TimeSpan longest) =>
+        Start(longest, ProbeBeforeStart is { } probe ? Ask(probe, TimeSpan.Zero, CancellationToken.None) : null);
+
+    public ActionResult StartStopped(TimeSpan longest) => StartsOnlyIfStopped ? Start(longest) : Start(longest, before: null);
+
+    private ActionResult Start(TimeSpan longest, ResourceWord? before)
     {
-        var before = ProbeBeforeStart is { } probe ? Ask(probe, TimeSpan.Zero, CancellationToken.None) : null;
         if (StartsOnlyIfStopped && before is { Condition: ResourceCondition.Running })
             return ActionResult.Done;
         var couldNotRun = before is { CannotRun: true };
