@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Benchmarks;
 using ClusterPortal.Benchmarks.Agents;
 using ClusterPortal.Benchmarks.Checks;
 using ClusterPortal.Benchmarks.Dashboard;

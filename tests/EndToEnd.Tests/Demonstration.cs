@@ -37,7 +37,7 @@ public sealed partial class Demonstration : IAsyncLifetime, IDisposable
         Address = new Uri($"http://127.0.0.1:{Ports.Reserve()}");
         Environment.SetEnvironmentVariable("PORTAL_DATA", Folder);
         var script = Path.Combine(Repository, "portal");
-        Lab = new Lab(script);
+        Lab = new Lab(script, Folder);
         var complete = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var start = new ProcessStartInfo("setsid", [script, "up"]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["PORTAL_PORT"] = $"{Address.Port}";

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Checks;
 internal sealed class ConnectRounds : IDisposable
 {
     /// <summary>What is due within so many milliseconds begins together: fewer turns of the thread.</summary>
-    private const int GrainMs = 5;
+    private const int GrainMs = 10;
 
     /// <summary>Where the clock is not the system's, it is followed in such steps.</summary>
     private const int LongestWaitMs = 1_000;

@@ -5,12 +5,16 @@ namespace ClusterPortal.Agent.Host.Checks;
 /// <summary>A server that is talked to, pinged or asked by a program: one attempt after the other, on the thread pool.</summary>
 internal sealed class ConversationWatch(CheckTarget target, CheckSurroundings around) : ServerWatch(target, around)
 {
+    /// <summary>Checks begin at so many moments of their interval. Waking the threads for each check costs as much as the check.</summary>
+    private const int Slots = 32;
+
     private readonly CancellationTokenSource _end = new();
     private PeriodicTimer? _timer;
     private Task _running = Task.CompletedTask;
 
     public override void Start(double phase)
     {
+        phase = Math.Ceiling(phase * Slots) / Slots;
         _timer = new PeriodicTimer(TimeSpan.FromMilliseconds(Math.Max(1, Target.Check.IntervalMs * phase)), Around.Time);
         _running = Task.Run(() => RunAsync(_timer));
     }

@@ -85,7 +85,7 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
         for (var i = Count; i > 0; i--)
         {
             if (_entries[i].Got != 0)
-                End(i, ErrorOf(_entries[i].Descriptor), ended);
+                End(i, _entries[i].Got == PollEntry.Out ? 0 : ErrorOf(_entries[i].Descriptor), ended);
         }
     }
 

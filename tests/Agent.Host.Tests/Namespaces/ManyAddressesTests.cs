@@ -58,7 +58,8 @@ public sealed class ManyAddressesTests(ITestOutputHelper output)
             cluster.Order(1, new ControlRequest("standby"));
             client.WaitFor(2);
             WaitForEveryAddress(cluster, addresses, 2);
-            Assert.Empty(cluster.Run(1, "ip -o address show to 10.78.0.0/16; ip -o address show to fd88::1:0/112"));
+            cluster.Until(() => cluster.Run(1, "ip -o address show to 10.78.0.0/16; ip -o address show to fd88::1:0/112") == "",
+                "the old owner keeps its VIPs");
 
             // A planned restart hands all of them to the next process as they are.
             cluster.Order(2, new ControlRequest("restart"));

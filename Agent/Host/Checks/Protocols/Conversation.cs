@@ -22,23 +22,24 @@ internal sealed class Conversation : IAsyncDisposable
     private const int LongestLine = 16 * 1024;
 
     private readonly Attempt _attempt;
-    private Stream _stream;
+    private readonly Socket _socket;
+    private Stream _stream = Stream.Null;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(2048);
     private int _start;
     private int _end;
     private int _received;
 
-    private Conversation(Attempt attempt, Stream stream)
+    private Conversation(Attempt attempt, Socket socket)
     {
         _attempt = attempt;
-        _stream = stream;
+        _socket = socket;
     }
 
     /// <value>What has come and was not read yet.</value>
     public ReadOnlySpan<byte> Unread => _buffer.AsSpan(_start, _end - _start);
 
     /// <value>This side's address and port.</value>
-    public IPEndPoint Local { get; private set; } = new(IPAddress.Any, 0);
+    public IPEndPoint Local => (IPEndPoint)_socket.LocalEndPoint!;
 
     private int Left => MostBytes - _received + _end - _start;
 
@@ -49,12 +50,11 @@ internal sealed class Conversation : IAsyncDisposable
     {
         var server = attempt.Target.Server;
         var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        var conversation = new Conversation(attempt, Stream.Null);
+        var conversation = new Conversation(attempt, socket);
         try
         {
             await socket.ConnectAsync(port is { } other ? new IPEndPoint(server.Address, other) : server, attempt.Deadline);
             conversation._stream = new NetworkStream(socket, ownsSocket: true);
-            conversation.Local = (IPEndPoint)socket.LocalEndPoint!;
             if (tls)
                 await conversation.StartTlsAsync();
             return conversation;
@@ -100,7 +100,7 @@ internal sealed class Conversation : IAsyncDisposable
     public ValueTask SendAsync(string text) => SendAsync(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Tells the server that nothing more will be sent. Not for TLS.</summary>
-    public void EndSending() => ((NetworkStream)_stream).Socket.Shutdown(SocketShutdown.Send);
+    public void EndSending() => _socket.Shutdown(SocketShutdown.Send);
 
     /// <summary>One line, without its end.</summary>
     public async ValueTask<string> ReadLineAsync()

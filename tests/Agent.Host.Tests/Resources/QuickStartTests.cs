@@ -1,0 +1,59 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Tests.Programs;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.Resources;
+
+/// <summary>Which status calls a start leaves out or postpones.</summary>
+public sealed class QuickStartTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly MemoryKernel _kernel = new(TimeProvider.System);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_standby_probe_replaces_the_probe_before_a_start(bool probed)
+    {
+        Directory.CreateDirectory(_folder["resource.d/test"]);
+        var script = _folder.Script("resource.d/test/Thing", "echo $1 >>$0.calls; grep -q start $0.calls || exit 7");
+        var resource = new OcfResource { Name = "thing", Provider = "test", Type = "Thing", MonitorIntervalMs = 600_000 };
+        var kind = ResourceKinds.Of(resource, new KindSurroundings(_kernel, "a", 3) { OcfRoot = _folder.Path })!;
+        var control = new ResourceControl(resource, kind, new ResourceHistory());
+        if (probed)
+            control.Ask(CancellationToken.None);
+        Assert.Null(control.Start());
+        Assert.Equal(["monitor", "start", "monitor"], File.ReadLines(script + ".calls").Where(call => call != "meta-data"));
+    }
+
+    [Fact]
+    public async Task A_start_that_is_never_confirmed_fails_the_group_even_without_a_monitor_interval()
+    {
+        var script = _folder.Script("service", "echo $1 >>$0.calls; test $1 != monitor || exit 3");
+        var service = new CommandResource
+        {
+            Name = "s",
+            Start = [script, "start"],
+            Stop = [script, "stop"],
+            Monitor = [script, "monitor"],
+            MonitorIntervalMs = 0,
+            StartTimeoutMs = 5_000,
+        };
+        using var runner = new ProgramRunner(_kernel, "a", () => 2, () => { }, TimeProvider.System);
+        var (started, failed) = (new TaskCompletionSource<Sentence?>(), new TaskCompletionSource<GroupFailure>());
+        runner.StartAhead("g", service, started.SetResult);
+        Assert.Null(await started.Task.WaitAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal("start", File.ReadLines(script + ".calls").Last());
+        runner.Monitor("g", service, failed.SetResult);
+        Assert.True((await failed.Task.WaitAsync(TimeSpan.FromMinutes(2))).NeedsAnotherNode);
+    }
+
+    public void Dispose()
+    {
+        _kernel.Dispose();
+        _folder.Dispose();
+    }
+}
