@@ -85,7 +85,7 @@ internal static class PlantedFaults
         new("A later view of the majority without this node stops nothing", "ClusterNode.Release.cs",
             "_evicted = !_quorum", "_evicted = !FAULT && !_quorum"),
         new("A node releases its lease while a group still runs", "ClusterNode.Release.cs",
-            "(_groups.Table.Running == 0 ||", "(FAULT || _groups.Table.Running == 0 ||"),
+            "(!_groups.Table.AnyNeedsLease ||", "(FAULT || !_groups.Table.AnyNeedsLease ||"),
         new("A node keeps the lease that it has released", "ClusterNode.Release.cs",
             "if (releases)", "if (!FAULT && releases)"),
         new("Any heartbeat ends the grants to its sender", "Quorum/Grants.cs",
