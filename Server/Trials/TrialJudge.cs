@@ -123,7 +123,8 @@ internal sealed class TrialJudge
             if (!counts)
                 continue;
             var waits = problem.Data.GetValueOrDefault("waiting")
-            is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration || (problem.Code == ProblemCode.NotAttached && problem.Data.ContainsKey("waiting"));
+            is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration
+                || (problem.Code == ProblemCode.NotAttached && problem.Data.ContainsKey("waiting"));
             yield return new(problem.SubjectKind == SubjectKind.Group && (waits || IsBusy()) ? FindingKind.Pending : FindingKind.Suspect,
                 isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }

@@ -15,7 +15,8 @@ internal static class SingleRouters
             var excluded = view.Group(group.Name)?.Plan?.Candidates.Where(c => c.Verdict == "ruled-out").Select(c => c.Node) ?? [];
             var peerings = view.Reports.ExceptBy(excluded, report => report.Node, StringComparer.Ordinal)
                 .SelectMany(report => report.Routing?.Peerings ?? []).ToList();
-            var only = BgpRouting.VipsOf(group).Select(vip => Routers(peerings, vip.Address)).FirstOrDefault(routers => routers.Count == 1);
+            var only =
+                BgpRouting.VipsOf(group).Select(vip => Routers(peerings, vip.Address)).FirstOrDefault(routers => routers.Count == 1);
             if (only is not null)
                 yield return (only[0], group.Name);
         }

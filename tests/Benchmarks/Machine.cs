@@ -6,6 +6,7 @@ internal static class Machine
     public static string Describe()
     {
         var model = File.ReadLines("/proc/cpuinfo").FirstOrDefault(l => l.StartsWith("model name", StringComparison.Ordinal))?.Split(':')[1].Trim();
-        return $"{Environment.ProcessorCount} processors ({model}), {Environment.OSVersion.VersionString}, {DateTimeOffset.UtcNow:yyyy-MM-dd}";
+        return $"{Environment.ProcessorCount} processors ({model}), {Environment.OSVersion.VersionString}, "
+            + $"{DateTimeOffset.UtcNow:yyyy-MM-dd}";
     }
 }

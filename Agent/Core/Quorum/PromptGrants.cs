@@ -27,7 +27,8 @@ internal sealed class PromptGrants(StepContext step, ClusterConfig cluster, Peer
     public void FindOwners(ImmutableArray<GroupEntry> own)
     {
         _owners = NodeSet.None;
-        if (!quorum.Exclusive || cluster.Nodes.Count > MostNodes || Owns(own) || cluster.Topology.Paths.Any(p => p.Kind == PathKind.Serial))
+        if (!quorum.Exclusive || cluster.Nodes.Count > MostNodes || Owns(own)
+            || cluster.Topology.Paths.Any(p => p.Kind == PathKind.Serial))
             return;
         foreach (var other in peers.Up & grants.Grantees)
             _owners = Owns(peers[other].Last!.Groups) ? _owners.With(other) : _owners;

@@ -133,7 +133,8 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
             .Where(place => waiting.GetValueOrDefault(AddressOf(place.Resource)) is { OwnOn: null }).ToList();
         var ready = places.Where(place => place.State == LinkState.Up).Select(place => place.Address!)
             .OrderBy(place => waiting[place.Address].ProbedAt.Ticks).ToList();
-        var inCloud = groups.SelectMany(group => group.Resources.OfType<IpResource>().Where(group.IsInCloud)).Select(AddressOf).ToHashSet();
+        var inCloud =
+            groups.SelectMany(group => group.Resources.OfType<IpResource>().Where(group.IsInCloud)).Select(AddressOf).ToHashSet();
         var isAsked = ready.ToLookup(place => Probes && !inCloud.Contains(place.Address));
         var answers = AddressProbe.Run(kernel, isAsked[true], own)
             .Concat(isAsked[false].Select(place => KeyValuePair.Create(place, (string?)null)))

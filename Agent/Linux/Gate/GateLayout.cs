@@ -32,7 +32,8 @@ internal sealed record GateLayout(IReadOnlyDictionary<IPAddress, FilteredVip> Vi
     /// <summary>Both give the same nftables rules, which name no interface but those of served VIPs.</summary>
     public bool SameRules(GateLayout other) =>
         Vips.Count == other.Vips.Count && Ports.SequenceEqual(other.Ports)
-        && Vips.All(vip => other.Vips.TryGetValue(vip.Key, out var same) && (same.Served, same.Inlet) == (vip.Value.Served, vip.Value.Inlet))
+        && Vips.All(vip => other.Vips.TryGetValue(vip.Key, out var same)
+            && (same.Served, same.Inlet) == (vip.Value.Served, vip.Value.Inlet))
         && Directors.ToHashSet().SetEquals(other.Directors)
         && ServedInterfaces().ToHashSet(StringComparer.Ordinal).SetEquals(other.ServedInterfaces());
 }

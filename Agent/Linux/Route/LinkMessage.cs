@@ -56,7 +56,8 @@ internal static class LinkMessage
     public static void WriteCreate(NetlinkRequest request, uint sequence, string name, string kind)
     {
         var writer = request.Writer();
-        const ushort flags = NetlinkConstants.Request | NetlinkConstants.Acknowledge | NetlinkConstants.Create | NetlinkConstants.Exclusive;
+        const ushort flags =
+            NetlinkConstants.Request | NetlinkConstants.Acknowledge | NetlinkConstants.Create | NetlinkConstants.Exclusive;
         using (writer.Message(RouteConstants.NewLink, flags, sequence))
         {
             writer.Header(default(LinkHeader));
@@ -70,7 +71,8 @@ internal static class LinkMessage
     {
         const ushort data = 2, mode = 1; // linux/if_link.h IFLA_INFO_DATA, IFLA_MACVLAN_MODE
         const uint bridge = 4; // in private mode, the parent would miss the broadcasts of an owner with the same MAC address
-        const ushort flags = NetlinkConstants.Request | NetlinkConstants.Acknowledge | NetlinkConstants.Create | NetlinkConstants.Exclusive;
+        const ushort flags =
+            NetlinkConstants.Request | NetlinkConstants.Acknowledge | NetlinkConstants.Create | NetlinkConstants.Exclusive;
         var writer = request.Writer();
         using (writer.Message(RouteConstants.NewLink, flags, sequence))
         {

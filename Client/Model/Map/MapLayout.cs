@@ -60,7 +60,8 @@ public static class MapLayout
         var full = strip.Select(b => b.Right).Append(width).Append(MinWidth).Append(MapUpstreams.Width(view)).Max();
         nodes = nodes.ConvertAll(n => n with { Box = Moved(n.Box, (full - width) / 2) });
         hulls = hulls.ConvertAll(h => h with { Box = Moved(h.Box, (full - width) / 2) });
-        return new MapModel(full, strip.Select(b => b.Bottom).Append(rowBottom).Max() + 2, hulls, MapLinks.Of(status, nodes, now), nodes, services, restOfServices)
+        return new MapModel(full, strip.Select(b => b.Bottom).Append(rowBottom).Max() + 2, hulls, MapLinks.Of(status, nodes, now),
+            nodes, services, restOfServices)
         {
             Upstreams = MapUpstreams.Of(view, nodes, full),
         };

@@ -43,7 +43,8 @@ public sealed record MapHull(Box Box, int Number, bool Quorate, int Votes, int V
 
 /// <param name="State">Word: member, coordinator, no-quorum, standby, maintenance, silent, agent-away, not-enrolled, never.</param>
 /// <param name="Badges">Virtual addresses it answers for.</param>
-public sealed record MapNode(Box Box, string Name, string Grade, string State, bool Coordinator, int Priority, int Votes, IReadOnlyList<string> Badges)
+public sealed record MapNode(Box Box, string Name, string Grade, string State, bool Coordinator, int Priority, int Votes,
+    IReadOnlyList<string> Badges)
 {
     /// <value>Its percentage of the packets for active-active services; null: it has none of those, or there is no traffic.</value>
     public int? Share { get; init; }

@@ -10,7 +10,8 @@ public abstract class Recipe
     public static readonly IReadOnlyList<Recipe> All =
     [
         new FloatingIpRecipe(), new HaproxyRecipe(), new LvsRecipe(), new LvsNfsRecipe(),
-        new WebNfsRecipe(), new DatabaseRecipe(), new VirtualMachineRecipe(), new RoutedVipRecipe(), new ActiveActiveRecipe(), new CloudRecipe(), new VirtualMacRecipe(),
+        new WebNfsRecipe(), new DatabaseRecipe(), new VirtualMachineRecipe(), new RoutedVipRecipe(), new ActiveActiveRecipe(),
+        new CloudRecipe(), new VirtualMacRecipe(),
     ];
 
     private const string Path = "lan";
@@ -86,7 +87,8 @@ public abstract class Recipe
     protected static IpResource Vip(RecipeAnswers answers) => Ip("vip", answers.Get(RecipeField.Vip));
 
     /// <summary>Text that is not a number becomes an invalid port, which validation reports.</summary>
-    protected static int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;
+    protected static int Number(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;
 
     private IEnumerable<RecipeMachine> Hosts(RecipeAnswers answers) => answers.Hosts.Take(MaxHosts).Where(h => !h.Blank);
 

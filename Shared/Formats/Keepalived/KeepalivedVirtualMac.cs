@@ -36,7 +36,8 @@ internal static class KeepalivedVirtualMac
     /// <summary>The router ID completes an address of five octets.</summary>
     private static string AddressOf(List<string> words, int id) =>
         words.Find(word => word.Contains(':', StringComparison.Ordinal))?.TrimEnd(':').Split(':') is { } octets
-            ? string.Join(':', octets.Append(id.ToString("x", CultureInfo.InvariantCulture)).Take(6).Select(octet => octet.PadLeft(2, '0')))
+            ? string.Join(':',
+                octets.Append(id.ToString("x", CultureInfo.InvariantCulture)).Take(6).Select(octet => octet.PadLeft(2, '0')))
             : VirtualMac.OfRouter(id);
 
     /// <summary>vrrp.51, then vrrp1.51 for the next instance with that router ID.</summary>

@@ -47,7 +47,8 @@ internal static class DirectorRules
             Nodes = missing,
             Suspects =
             [
-                .. missing.SelectMany(Absence), .. missing.SelectMany(node => Keys(node, ProblemCode.NodeStandby, ProblemCode.RoutingDown)),
+                .. missing.SelectMany(Absence),
+                .. missing.SelectMany(node => Keys(node, ProblemCode.NodeStandby, ProblemCode.RoutingDown)),
                 .. conditions.SelectMany(c => Keys($"{group.Name}/{c.Name}", ProblemCode.ConditionFailed)),
             ],
         };

@@ -50,7 +50,8 @@ internal static class RouteRules
     private static IEnumerable<Finding> Unannounced(ClusterView view) =>
         from report in view.Reports
         where report.Routing is { Unannounced.Count: > 0 }
-        let silent = report.Routing!.Unannounced.Intersect(report.HeldAddresses(), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal)
+        let silent =
+            report.Routing!.Unannounced.Intersect(report.HeldAddresses(), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal)
         from held in view.Groups
         let vips = held.Addresses.Where(vip => silent.Contains(vip) && !view.AnnouncersOf(vip).Any()).ToList()
         where vips.Count > 0

@@ -36,7 +36,8 @@ public sealed class RoutedVipTests
         using var cluster = new RoutedCluster(daemon);
         cluster.Start(topology => topology with
         {
-            Groups = [.. topology.Groups.Select(g => g with { Resources = [.. g.Resources.Select(r => r with { OnEveryMember = true })] })],
+            Groups = [.. topology.Groups.Select(g => g with { Resources =
+                [.. g.Resources.Select(r => r with { OnEveryMember = true })] })],
         });
         cluster.Until(() => cluster.NextHops() is [1, 2, 3], "not all nodes announce");
         Tool.Signal(cluster[3], "TERM");

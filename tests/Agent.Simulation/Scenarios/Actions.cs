@@ -93,7 +93,8 @@ internal static class Actions
         known.Add("the interface of {group} is back on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the peerings of {group} are down on {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Eligible, -Eligibility.MostWeight)));
-        known.Add("the peerings of {group} are settling on {nodes...}", (s, a) => Condition(s, a[0], a[1], new(EligibilityState.Settling)));
+        known.Add("the peerings of {group} are settling on {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the peerings of {group} are up on {nodes...}", (s, a) => Condition(s, a[0], a[1], default));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));

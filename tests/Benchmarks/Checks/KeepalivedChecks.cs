@@ -19,7 +19,8 @@ internal sealed class KeepalivedChecks : IDisposable
             ["--dont-fork", "--check", "--use-file", configuration, "--pid", Path.Combine(_folder, "pid"), "--checkers_pid", Path.Combine(_folder, "checkers.pid")]))!;
     }
 
-    public Process Checkers => Process.GetProcessById(int.Parse(File.ReadAllText(Path.Combine(_folder, "checkers.pid")), CultureInfo.InvariantCulture));
+    public Process Checkers =>
+        Process.GetProcessById(int.Parse(File.ReadAllText(Path.Combine(_folder, "checkers.pid")), CultureInfo.InvariantCulture));
 
     public void Dispose()
     {

@@ -10,7 +10,8 @@ public static class FailoverBenchmark
 
     private static readonly string OnlyFault = Environment.GetEnvironmentVariable("PORTAL_FAULT") ?? "";
 
-    public static async Task<int> RunAsync(Surroundings surroundings, int? runs, IReadOnlyList<TimeSpan> keepalives, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(Surroundings surroundings, int? runs, IReadOnlyList<TimeSpan> keepalives,
+        CancellationToken cancellationToken)
     {
         var lab = new Lab(surroundings.Script, surroundings.Folder);
         using var portal = new PortalClient(surroundings.Portal, surroundings.Token);
@@ -39,7 +40,8 @@ public static class FailoverBenchmark
         return 0;
     }
 
-    private static async Task MeasureAsync(Lab lab, IContender contender, TimeSpan keepalive, int? runs, Report report, CancellationToken cancellationToken)
+    private static async Task MeasureAsync(Lab lab, IContender contender, TimeSpan keepalive, int? runs, Report report,
+        CancellationToken cancellationToken)
     {
         using var client = lab.Probe("client", "watch-udp", contender.Address, $"{Lab.EchoPort}");
         using var neighbour = lab.Probe("gateway", "watch-arp", contender.Address);

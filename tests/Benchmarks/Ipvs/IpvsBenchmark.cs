@@ -48,7 +48,8 @@ internal sealed class IpvsBenchmark(LinuxKernel kernel, string folder)
     }
 
     private void Row(string name, params double?[] values) =>
-        _rows.Add($"{name} | {string.Join(" | ", values.Select(v => v?.ToString(v < 10 ? "0.00" : "0", CultureInfo.InvariantCulture) ?? "–"))}");
+        _rows.Add(string.Join(" | ",
+            values.Select(v => v?.ToString(v < 10 ? "0.00" : "0", CultureInfo.InvariantCulture) ?? "–").Prepend(name)));
 
     private static double Median(Func<double> measure) => Enumerable.Range(0, Rounds).Select(_ => measure()).Order().ElementAt(Rounds / 2);
 

@@ -6,7 +6,9 @@ using ClusterPortal.Benchmarks.Probes;
 
 namespace ClusterPortal.Benchmarks.Routed;
 
-/// <summary>Sends UDP flows to the routed VIP, and counts what any node's socket receives. One flow would see only one ECMP path.</summary>
+/// <summary>
+/// Sends UDP flows to the routed VIP, and counts what any node's socket receives. One flow would see only one ECMP path.
+/// </summary>
 internal static class FlowProbe
 {
     private const int Flows = 32;

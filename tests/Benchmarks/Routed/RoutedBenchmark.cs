@@ -17,7 +17,7 @@ public static class RoutedBenchmark
     private static readonly Fault[] Faults =
     [
         new("Power loss", (cluster, _) => cluster.Network.Isolate(1)),
-        new("Power loss without BFD", (cluster, _) => cluster.Network.Isolate(1), Seconds: 11, Bfd: null),
+        new("Power loss without BFD", (cluster, _) => cluster.Network.Isolate(1), Seconds: 20, Bfd: null),
         new("Hang", (cluster, ours) => Signal(cluster, ours, "STOP"), Seconds: 7),
         new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
         new("Partition", (cluster, _) => cluster.Run(1,
@@ -46,13 +46,15 @@ public static class RoutedBenchmark
         Console.WriteLine(Machine.Describe());
         Console.WriteLine(Figures.Table("routed", "Fault | ClusterPortal, BIRD | keepalived, BIRD | ClusterPortal, FRR | keepalived, FRR",
         [
-            .. cells.GroupBy(cell => cell.Fault.Name, cell => Text(cell.Series)).Select(row => $"{row.Key} | {string.Join(" | ", row)}"),
+            .. cells.GroupBy(cell => cell.Fault.Name, cell => Text(cell.Fault, cell.Series))
+                .Select(row => $"{row.Key} | {string.Join(" | ", row)}"),
             $"Announcing 1,000 VIPs | {Announcing(BgpDaemon.Bird):0} | | {Announcing(BgpDaemon.Frr):0} |",
         ]));
     }
 
-    private static string Text(Series series) =>
-        (double.IsInfinity(series.Min) ? "no failover" : $"{series}") + (series.Twice > 0 ? ", **two answer**" : "");
+    private static string Text(Fault fault, Series series) =>
+        (double.IsInfinity(series.Min) ? $"over {fault.Seconds} s" : $"{series}")
+        + (series.Twice > 0 ? ", **two answer**" : "");
 
     private static (double Loss, bool IsDoubled) Trial(Fault fault, BgpDaemon daemon, bool ours)
     {
@@ -61,7 +63,8 @@ public static class RoutedBenchmark
             cluster.Start(topology => topology with { Timing = new Timing() });
         else
             RoutedKeepalived.Start(cluster);
-        Wait.Until(() => cluster.NextHops() is [1] && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal),
+        Wait.Until(() => cluster.NextHops() is [1]
+            && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal),
             cluster.Logs, pauseMs: 500); // the first claim has ended
         using var observer = cluster.Network.Observe(cluster.Observed);
         var loss = FlowProbe.Loss(cluster, () => fault.Cause(cluster, ours), TimeSpan.FromSeconds(fault.Seconds));
