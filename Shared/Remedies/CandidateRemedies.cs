@@ -25,7 +25,7 @@ public static class CandidateRemedies
         "apart" or "constraint" => $"Move the other group, or change the constraint.",
         "followers" => $"Make the node eligible for the colocated groups too.",
         "lower-score" => $"Raise its preference, or move the group there.",
-        "disabled" => $"Enable the group in the topology.",
+        "disabled" => ProblemRemedies.EnableGroup,
         "unmanaged" => $"Turn unmanaged off in the topology.",
         _ => null,
     };

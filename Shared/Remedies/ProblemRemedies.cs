@@ -45,6 +45,8 @@ internal static class ProblemRemedies
 
     public static Sentence CorrectPeerings => $"Make \"routing.peerings\" match the sessions in the routing daemon's configuration.";
 
+    public static Sentence EnableGroup => $"Enable the group in the topology.";
+
     public static Sentence EndDeclaredStandby => $"To let it run groups, turn its standby off in the topology.";
 
     public static Sentence EndDrift => $"Stop that program, and make your changes in the topology. The agent repairs the table.";

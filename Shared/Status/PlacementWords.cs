@@ -74,27 +74,19 @@ public static class PlacementWords
     {
         ArgumentNullException.ThrowIfNull(plan);
         ArgumentNullException.ThrowIfNull(remedy);
-        var (node, program) = (remedy.Node, throughPortal ? "clusterportal" : "clusterportal-agent");
+        var (node, program) = (remedy.Node ?? "", throughPortal ? "clusterportal" : "clusterportal-agent");
         var isRetried = plan.WaitingFor == WaitReasons.NoCandidate && plan.Candidates.Any(c => c.Reason == "failed");
+        var advice = PlacementRemedies.For(remedy, plan.Group);
         return Sentence.Text(remedy.Action switch
         {
-            "cleanup" when isRetried => $"fix the cause on {node}; the cluster tries again by itself",
-            "cleanup" => $"fix the cause on {node}, then run: {program} cleanup {remedy.Group}",
-            "confirm-fenced" when plan.Remedies.Count == 1 =>
-                $"check that {node} is powered off, then run: {program} confirm-fenced {node}",
-            "confirm-fenced" => $"or check that {node} is powered off, then run: {program} confirm-fenced {node}",
-            "stop-copy" => $"stop the copy of {remedy.Group} on {node} by hand; the cluster then goes on by itself",
-            "power-on" => $"bring {node} back",
-            "votes" when remedy.Count <= 0 => $"restore the connection to the ping group that decides quorum", // from an older agent
-            "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed" : $"{remedy.Count} more votes are needed",
-            "restore-gateway" => $"restore the connection from {node} to the ping group {remedy.Group}, or correct its addresses",
-            "online" => throughPortal ? (Sentence)$"run: clusterportal online {node}" : $"run on {node}: clusterportal-agent online",
-            "end-maintenance" => $"run: clusterportal end-maintenance {node}",
-            "fix-condition" or "fix-host" => $"fix the failing condition on {node}; the group then starts by itself",
-            "start-group" => $"get the group {remedy.Group} running first",
-            "allow-node" => $"allow {node} in the group's preferences",
-            "enable" => $"enable the group in the topology",
-            _ => Sentence.Verbatim(string.Join(' ', new[] { remedy.Action, remedy.Group, node }.OfType<string>())),
+            OperationKind.Cleanup when isRetried => PlacementRemedies.AwaitRetry(node),
+            OperationKind.Cleanup => WithCommand(advice, program, remedy.Action, remedy.Group ?? plan.Group),
+            OperationKind.ConfirmFenced => WithCommand(PlacementRemedies.ConfirmOff(node), program, remedy.Action, node),
+            OperationKind.Online when !throughPortal => $"{advice} Run on {node}: clusterportal-agent online",
+            OperationKind.Online or OperationKind.EndMaintenance => WithCommand(advice, "clusterportal", remedy.Action, node),
+            _ => advice,
         });
     }
+
+    private static Sentence WithCommand(Sentence advice, params string[] words) => $"{advice} Command: {string.Join(' ', words)}";
 }

@@ -104,24 +104,18 @@ internal static class OutageRules
         if (plan?.WaitingFor == WaitReasons.Quorum)
             return (ProblemRemedies.RestoreQuorum, null);
         var remedy = plan?.Remedies.OrderBy(r => r.Action != OperationKind.ConfirmFenced).FirstOrDefault() ?? OfClone(group);
-        var (node, name) = (remedy?.Node ?? "", remedy?.Group ?? group.Name);
-        return remedy?.Action switch
+        if (remedy is null)
+            return (plan?.WaitingFor == WaitReasons.NoCandidate ? ProblemRemedies.ChangePlacement : ProblemRemedies.Wait, null);
+        var node = remedy.Node ?? "";
+        OperationRequest? action = remedy.Action switch
         {
-            null when plan?.WaitingFor == WaitReasons.NoCandidate => (ProblemRemedies.ChangePlacement, null),
-            null => (ProblemRemedies.Wait, null),
-            OperationKind.ConfirmFenced =>
-                (ProblemRemedies.ConfirmFenced(node), new(remedy.Action, Target: node)),
-            OperationKind.Cleanup => (ProblemRemedies.CleanUp(name, node), new(remedy.Action, node, name)),
-            OperationKind.Online => (ProblemRemedies.BringOnline(node),
-                view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby) ? null : new(remedy.Action, node)),
-            OperationKind.EndMaintenance => (ProblemRemedies.EndMaintenance(node), new(remedy.Action, node)),
-            "stop-copy" => (ProblemRemedies.StopCopy(name, node), null),
-            "power-on" => (ProblemRemedies.BringBack(node), null),
-            "fix-condition" or "fix-host" => (ProblemRemedies.FixCondition(node), null),
-            "start-group" => (ProblemRemedies.StartGroup(name), null),
-            "allow-node" => (ProblemRemedies.AllowNode(node), null),
-            var other => (ProblemRemedies.SeeGuide(other), null),
+            OperationKind.ConfirmFenced => new(remedy.Action, Target: node),
+            OperationKind.Cleanup => new(remedy.Action, node, remedy.Group ?? group.Name),
+            OperationKind.Online when view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby) => null,
+            OperationKind.Online or OperationKind.EndMaintenance => new(remedy.Action, node),
+            _ => null,
         };
+        return (PlacementRemedies.For(remedy, group.Name), action);
     }
 
     /// <summary>A clone takes no orders, so the coordinator names no remedy for it.</summary>

@@ -65,7 +65,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         using var watch = _user.Start("status", "--watch");
         cluster.Job.Stick(1);
         await _user.OkAsync("move", "job", "b", "--no-wait");
-        await watch.PrintedAsync("remedy: fix the cause on a, then run: clusterportal cleanup job");
+        await watch.PrintedAsync("remedy: Fix the cause on a, then clear the fail count of job. Command: clusterportal cleanup job");
         output.WriteLine(watch.Now.Out);
         cluster.Job.Repair(1);
         await _user.OkAsync("cleanup", "job");

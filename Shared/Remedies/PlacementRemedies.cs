@@ -1,0 +1,35 @@
+using ClusterPortal.Shared.Contracts;
+using static ClusterPortal.Shared.Remedies.ProblemRemedies;
+
+namespace ClusterPortal.Shared.Remedies;
+
+/// <summary>The ways out that the coordinator reports for a waiting group.</summary>
+internal static class PlacementRemedies
+{
+    public static Sentence For(RemedyReport remedy, string waitingGroup)
+    {
+        var (node, name) = (remedy.Node ?? "", remedy.Group ?? waitingGroup);
+        return remedy.Action switch
+        {
+            OperationKind.ConfirmFenced => ConfirmFenced(node),
+            OperationKind.Cleanup => CleanUp(name, node),
+            OperationKind.Online => BringOnline(node),
+            OperationKind.EndMaintenance => EndMaintenance(node),
+            "stop-copy" => StopCopy(name, node),
+            "power-on" => BringBack(node),
+            "votes" when remedy.Count <= 0 => CheckQuorum, // from an older agent
+            "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed." : $"{remedy.Count} more votes are needed.",
+            "restore-gateway" => $"restore the connection from {node} to the ping group {name}, or correct its addresses",
+            "fix-condition" or "fix-host" => FixCondition(node),
+            "start-group" => StartGroup(name),
+            "allow-node" => AllowNode(node),
+            "enable" => EnableGroup,
+            var other => SeeGuide(other),
+        };
+    }
+
+    public static Sentence AwaitRetry(string node) => $"Fix the cause on {node}. The cluster tries again by itself.";
+
+    /// <summary>For a list that already offers to bring the node back, or where the node has been removed.</summary>
+    public static Sentence ConfirmOff(string node) => $"If you have checked that {node} is powered off, confirm that.";
+}
