@@ -66,7 +66,7 @@ internal static class AccessCommands
         {
             var name = session.Args.GetRequiredValue(node);
             await SendDeleteAsync(session, $"{await session.ClusterAsync()}/agents/{PortalRequest.Segment(name)}");
-            Terminal.Note($"{name} still has the heartbeat keys, so it stays in the cluster and gets new revisions from its peers.");
+            Terminal.Note($"{name} still has the heartbeat keys. While the topology names it, it stays a member and gets new revisions.");
             Terminal.Note("To exclude it: stop or fence it, run \"clusterportal rotate-keys\", then change the secrets in the topology.");
         }
     }

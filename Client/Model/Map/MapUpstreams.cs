@@ -46,7 +46,10 @@ internal static class MapUpstreams
     private static string Shape(Box from, Box to, double width, int lane)
     {
         var (edge, away) = to.CenterX < width / 2 ? (to.X, -1) : (to.Right, 1);
-        var (x, y) = (edge + (away * (12 + (3 * lane))), to.Y + 14 + (4 * lane));
+        // Where there is room, outside the partition's frame, clear of its title and the labels of its heartbeats.
+        var room = away < 0 ? edge : width - edge;
+        var distance = room > 44 + (5 * MostDrawn) ? 44 + (5 * lane) : 12 + (3 * lane);
+        var (x, y) = (edge + (away * distance), to.Y + 14 + (4 * lane));
         return FormattableString.Invariant($"M{from.CenterX:0} {from.Bottom:0}v{38 - (5 * lane)}H{x:0}V{y:0}H{edge:0}");
     }
 

@@ -144,7 +144,13 @@ public static class Samples
             new ServiceReport
             {
                 Name = "http", Protocol = "TCP", Local = Vip + ":80", Scheduler = "lc",
-                Statistics = new IpvsStatistics { Connections = 120_000, ConnectionsPerSecond = 310, InBytesPerSecond = 2_100_000 },
+                Statistics = new IpvsStatistics
+                {
+                    Connections = 120_000,
+                    ConnectionsPerSecond = 310,
+                    InPacketsPerSecond = 4_000,
+                    InBytesPerSecond = 2_100_000,
+                },
                 Destinations =
                 [
                     new DestinationReport { Remote = "192.168.2.252:80", Forward = "Route", Weight = 1, ActiveConnections = 1204, InactiveConnections = 88, Statistics = new IpvsStatistics { ConnectionsPerSecond = 310, InPacketsPerSecond = 2_800, InBytesPerSecond = 2_100_000 } },
