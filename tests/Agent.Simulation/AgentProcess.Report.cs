@@ -2,17 +2,20 @@ using System.Net;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>The status report. The core builds most of it, as in the agent; this adds what the agent's host code does.</summary>
 public sealed partial class AgentProcess
 {
-    private readonly Dictionary<string, IReadOnlyList<IpResource>> _served = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ServedVips> _served = new(StringComparer.Ordinal);
 
     /// <value>The VIPs of active-active groups that this process announces. The model ends them with it, without their lifetime.</value>
-    public IEnumerable<string> Anycast => _served.Values.SelectMany(vips => vips).Where(vip => vip.OnEveryMember).Select(v => v.Address);
+    public IEnumerable<string> Anycast => _served.Values.SelectMany(s => s.Vips).Where(vip => vip.OnEveryMember).Select(v => v.Address);
+
+    /// <summary>When the host answers on a group's probe port and attaches its VIPs. The kernel closes the port with the lease.</summary>
+    public bool DrawsCloudTraffic(string group) =>
+        _served.GetValueOrDefault(group) is { HasStarted: true, Vips.Count: > 0 } && _machine.Now < _machine.Kernel.Until;
 
     public NodeReport Report()
     {

@@ -46,7 +46,7 @@ public sealed partial class AgentProcess
         _needs = new HostNeeds(_addresses.Places, () => null);
         _gate = new VipFilterControl(_filter, _addresses, this);
         _groups = new GroupRunner(_addresses, _gate, _addresses, _programs,
-            new RunnerPorts(OnLoop, Answer, (_, _) => { }) { Serving = served => _served[served.Group] = served.Vips });
+            new RunnerPorts(OnLoop, Answer, (_, _) => { }) { Serving = served => _served[served.Group] = served });
         Decisions = new DecisionChecker(this);
         _pump = Pump;
         Enqueue(new FilterChanged(_filter.IsComplete));

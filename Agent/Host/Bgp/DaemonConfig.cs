@@ -9,11 +9,15 @@ namespace ClusterPortal.Agent.Host.Bgp;
 internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAddress> peers, IPAddress? routerId, bool bfd)
 {
     private const string Policy = "clusterportal";
+    private const string Buffer = "netlink rx buffer 16777216;";
 
     public IEnumerable<string> Bird()
     {
         if (peers.Count > 0)
             yield return $"router id {routerId};\nlog syslog all;\nprotocol device {{}}";
+        yield return "# With the default netlink buffer, BIRD misses changes of more than about 50 VIPs. " + (peers.Count > 0
+            ? $"Delete the next line if your BIRD rejects it.\nprotocol kernel {{ {Buffer} ipv4 {{ import none; export none; }}; }}"
+            : $"Add to a kernel protocol: {Buffer}");
         if (peers.Count > 0 && bfd)
             yield return """protocol bfd { interface "*" { interval 300 ms; multiplier 3; }; }""";
         yield return $$"""

@@ -54,6 +54,8 @@ internal static class Expectations
     {
         known.Add("{address} has answered without a gap on {node}", (s, a) => Same("answers, opened once", Gaps(s, a[0], a[1])));
         known.Add("{address} answers on {nodes...}", (s, a) => Same(a[1], Answering(s, a[0])));
+        known.Add("the cloud sends {group} to {node}", (s, a) => Same(a[1],
+            string.Join(", ", s.Cluster.Machines.Where(m => m.Agent?.DrawsCloudTraffic(a[0]) == true).Select(m => m.Name))));
         known.Add("{address} answers nowhere", (s, a) => Same("", Answering(s, a[0])));
         known.Add("{resource} was never stopped on {node}", (s, a) =>
             Same(null, s.AgentOn(a[1])!.Report().ResourceTimes!.Single(time => time.Resource == a[0]).StopMs is null ? null : "stopped"));

@@ -22,7 +22,8 @@ public static class RoutedBenchmark
         new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
         new("Partition", (cluster, _) => cluster.Run(1,
             "nft 'add table ip cut; add chain ip cut in { type filter hook input priority 0; }; "
-            + "add rule ip cut in ip saddr 10.0.2.0/23 drop'; ip route add blackhole 10.0.2.0/23")),
+            + "add rule ip cut in ip saddr 10.0.2.0/23 drop; add chain ip cut out { type filter hook output priority 0; }; "
+            + "add rule ip cut out ip daddr 10.0.2.0/23 drop'")),
         new("Planned move", Move),
         new("SIGTERM", (cluster, ours) => Signal(cluster, ours, "TERM"), Seconds: 3),
         new("Restart (keepalived: reload)", Restart, Seconds: 3),
