@@ -122,7 +122,7 @@ public sealed partial class ClusterNode
         var peer = _peers[other];
         var paths = new List<PathReport>();
         for (var i = 0; i < _cluster.PathCount; i++)
-            paths.Add(Path(peer, i, now));
+            paths.Add(Path(peer, i, now, Uses(other, i) && Uses(_cluster.Self, i)));
         return new PeerReport
         {
             Node = _cluster.Name(other),
@@ -134,14 +134,18 @@ public sealed partial class ClusterNode
         };
     }
 
-    private PathReport Path(Peer peer, int path, Instant now)
+    private bool Uses(int node, int path) =>
+        _cluster.Declared(node) is not { } declared || LocalInterfaces.Uses(declared, _cluster.Topology.Paths[path]);
+
+    /// <param name="isShared">False: a revision has taken one of the two nodes off the path, so its silence is no fault.</param>
+    private PathReport Path(Peer peer, int path, Instant now, bool isShared)
     {
         var receivedAt = peer.Paths.ReceivedAt(path);
         var fresh = receivedAt is { } at && at + _cluster.Deadtime > now;
         return new PathReport
         {
             Path = _cluster.Topology.Paths[path].Name,
-            State = receivedAt is null ? PathState.Unknown
+            State = receivedAt is null || !(fresh || isShared) ? PathState.Unknown
                 : !fresh ? PathState.Down
                 : (peer.Paths.ReceivedByPeer & (1 << path)) != 0 ? PathState.Up : PathState.ReceiveOnly,
             LastHeardMs = receivedAt is { } received ? (now - received).TotalMilliseconds : null,
