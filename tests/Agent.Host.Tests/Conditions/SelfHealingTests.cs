@@ -55,7 +55,7 @@ public sealed class SelfHealingTests
         var route = new RouteResource { Name = "back", Destination = "10.78.0.0/24", Via = "10.88.0.100" };
         var group = new Group { Name = "web", Resources = [service, Vip, route] };
         hosts.StartAll(SeparateHosts.Trio(group));
-        hosts.WaitForStatus(1, "the cluster tries again by itself");
+        hosts.WaitForStatus(1, "The cluster tries again by itself");
         File.WriteAllText(hosts.Own(2, "repaired"), "");
         hosts.WaitForOwner(2);
         hosts.WaitForStatus(2, "web started");
