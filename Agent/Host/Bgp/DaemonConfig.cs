@@ -73,6 +73,9 @@ internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAd
         yield return $"router bgp {localAs}";
         if (peers.Count > 0)
             yield return $" bgp router-id {routerId}\n no bgp ebgp-requires-policy\n no bgp default ipv4-unicast\n timers bgp 3 9";
+        // Even in FRR's default mode, a router without BFD keeps a dead node's route beyond the hold time.
+        if (peers.Count > 0)
+            yield return " bgp graceful-restart-disable";
         foreach (var (i, peer) in peers.Index())
         {
             yield return $" neighbor {peer} remote-as {peerAs}\n neighbor {peer} description router{i + 1}";
