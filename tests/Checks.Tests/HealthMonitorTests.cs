@@ -185,6 +185,27 @@ public sealed class HealthMonitorTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(Behaviour.Slow, "HTTP/1.1 200\n\n", null, CheckState.Up, "http 200")]
+    [InlineData(Behaviour.Endless, "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\npage", "^page$", CheckState.Up, "http 200")]
+    [InlineData(Behaviour.Endless, "HTTP/1.1 200 OK\r\n\r\n", "page", CheckState.Down, "the answer does not match")]
+    [InlineData(Behaviour.Endless, "HTTP/1.1 503 Busy\r\n\r\n", null, CheckState.Down, "http 503")]
+    [InlineData(Behaviour.Endless, "HTTP/1.1 100 Continue\r\n\r\n", null, CheckState.Down, "more than 1048576 bytes")]
+    [InlineData(Behaviour.Echo, "", null, CheckState.Down, "not an HTTP response: GET / HTTP/1.1")]
+    [InlineData(Behaviour.Silent, "", null, CheckState.Down, "no answer within 100 ms")]
+    public async Task A_periodic_HTTP_check_reports_the_response(
+        Behaviour behaviour, string response, string? pattern, CheckState state, string detail)
+    {
+        await using var server = new HostileServer(behaviour, response);
+        var check = Connect with { Type = CheckType.Negotiate, Service = "http", Receive = pattern };
+        var service = Service(server, behaviour == Behaviour.Silent ? check with { TimeoutMs = 100 } : check);
+        Assert.True(HttpWatch.Supports(new CheckTarget(service, service.RealServers[0])));
+        _monitor.Follow([service]);
+        await Wait.UntilAsync(() => Only.State != CheckState.Unknown);
+        Assert.StartsWith(detail, Only.Detail, StringComparison.Ordinal);
+        Assert.Equal(state, Only.State);
+    }
+
     private CheckReport Only => _monitor.Reports().Single();
 
     private static VirtualService Service(HostileServer server, HealthCheck check) =>

@@ -48,7 +48,7 @@ public static class CheckRunner
     }
 
     /// <summary>A message that needs no shortening is passed on itself, so that it keeps its key.</summary>
-    private static Sentence Detail(Exception cause) =>
+    internal static Sentence Detail(Exception cause) =>
         CheckOutcome.Readable(cause.Message) is var readable && cause is CheckFailedException failed && readable == cause.Message
             ? failed.Said
             : Sentence.Verbatim(readable);

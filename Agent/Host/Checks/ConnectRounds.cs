@@ -3,8 +3,8 @@ using ClusterPortal.Agent.Linux.Connect;
 namespace ClusterPortal.Agent.Host.Checks;
 
 /// <summary>
-/// Connects to all servers that are checked so, on one thread of its own and without garbage: with five thousand attempts a second the collector would
-/// otherwise stop the heartbeat's thread again and again.
+/// Runs all connect checks and plain HTTP checks on one thread. Connects leave no garbage: at five thousand a second, the collector would
+/// keep pausing the heartbeat's thread.
 /// </summary>
 internal sealed class ConnectRounds : IDisposable
 {

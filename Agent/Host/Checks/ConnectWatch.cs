@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Checks;
 
 /// <summary>A server that is only connected to; <see cref="ConnectRounds"/> does it, with thousands of others.</summary>
-internal sealed class ConnectWatch(CheckTarget target, CheckSurroundings around, ConnectRounds rounds) : ServerWatch(target, around)
+internal class ConnectWatch(CheckTarget target, CheckSurroundings around, ConnectRounds rounds) : ServerWatch(target, around)
 {
     private double _phase;
     private long _began;
@@ -49,7 +49,7 @@ internal sealed class ConnectWatch(CheckTarget target, CheckSurroundings around,
         return ValueTask.CompletedTask;
     }
 
-    private CheckOutcome Outcome(int errno, TimeSpan took) => errno switch
+    protected virtual CheckOutcome Outcome(int errno, TimeSpan took) => errno switch
     {
         0 => new CheckOutcome(Ok: true, CheckOutcome.Connected, took),
         _ when took.TotalMilliseconds >= Target.Check.TimeoutMs => new CheckOutcome(Ok: false, CheckOutcome.TooLate(Target.Check.TimeoutMs), took),

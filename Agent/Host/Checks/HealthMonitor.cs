@@ -134,7 +134,9 @@ public sealed class HealthMonitor : IAsyncDisposable
 
     private ServerWatch Watch(CheckTarget target, ServerWatch? before)
     {
-        ServerWatch watch = ConnectWatch.Suits(target) ? new ConnectWatch(target, _around, _rounds) : new ConversationWatch(target, _around);
+        ServerWatch watch = ConnectWatch.Suits(target) ? new ConnectWatch(target, _around, _rounds)
+            : HttpWatch.Supports(target) ? new HttpWatch(target, _around, _rounds)
+            : new ConversationWatch(target, _around);
         watch.Inherit(before);
         watch.Start(_phase = (_phase + GoldenRatio) % 1);
         return watch;

@@ -8,16 +8,18 @@ namespace ClusterPortal.Agent.Linux.Connect;
 /// Many TCP connects under way at once, for one thread that waits for all of them with poll(2). They leave no garbage behind, and each socket is closed as
 /// soon as its connect has ended. Only <see cref="Wake"/> may be called from another thread.
 /// </summary>
-/// <typeparam name="T">By what the caller knows a connect.</typeparam>
+/// <typeparam name="T">Identifies a connect. One that is an <see cref="IExchange"/> ends only with its response.</typeparam>
 public sealed unsafe class ConnectPoll<T> : IDisposable
 {
     private const int NonBlockingCloseOnExec = 0x800 | 0x80000; // SOCK_, EFD_ NONBLOCK | CLOEXEC
     private const int SocketLevel = 1; // asm-generic/socket.h SOL_SOCKET
     private const int PendingError = 4; // SO_ERROR
+    private const int NoSignal = 0x4000; // MSG_NOSIGNAL
 
     private readonly FileDescriptor _wake;
     private readonly PollEntry[] _entries; // the eventfd, then what is under way without gaps
-    private readonly (T Who, long Deadline)[] _connects;
+    private readonly (T Who, long Deadline, int Sent)[] _connects;
+    private byte[]? _received;
 
     /// <param name="capacity">The most connects under way at once.</param>
     /// <exception cref="KernelException">No eventfd: no descriptors are left.</exception>
@@ -26,7 +28,7 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
         _wake = Libc.EventFd(0, NonBlockingCloseOnExec).OrThrow("make an eventfd");
         _entries = GC.AllocateArray<PollEntry>(capacity + 1, pinned: true); // the kernel writes into it at every wait
         _entries[0] = new PollEntry { Descriptor = (int)_wake.DangerousGetHandle(), Asked = PollEntry.In };
-        _connects = new (T, long)[capacity + 1];
+        _connects = new (T, long, int)[capacity + 1];
     }
 
     /// <value>Connects under way.</value>
@@ -46,7 +48,7 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
             return Errno.Last;
         var address = InternetAddress.Of(server);
         var errno = Libc.Connect(socket, &address, ipv6 ? InternetAddress.Length6 : InternetAddress.Length4) == 0 ? 0 : Errno.Last;
-        if (errno != Errno.InProgress)
+        if (errno != Errno.InProgress && (errno != 0 || who is not IExchange))
         {
             _ = Libc.Close(socket);
             return errno;
@@ -54,7 +56,7 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
 
         Count++;
         _entries[Count] = new PollEntry { Descriptor = socket, Asked = PollEntry.Out };
-        _connects[Count] = (who, deadline);
+        _connects[Count] = (who, deadline, 0);
         return null;
     }
 
@@ -84,8 +86,8 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
         // Backwards: what takes the place of one that goes was looked at already.
         for (var i = Count; i > 0; i--)
         {
-            if (_entries[i].Got != 0)
-                End(i, _entries[i].Got == PollEntry.Out ? 0 : ErrorOf(_entries[i].Descriptor), ended);
+            if (_entries[i].Got != 0 && Advance(i) is { } errno)
+                End(i, errno, ended);
         }
     }
 
@@ -120,6 +122,40 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
             _ = Libc.Close(_entries[Count].Descriptor);
         _wake.Dispose();
     }
+
+    /// <summary>Null: the connection stays open. Otherwise 0 or the errno that ended it.</summary>
+    private int? Advance(int at)
+    {
+        if (_connects[at].Who is not IExchange exchange)
+            return _entries[at].Got == PollEntry.Out ? 0 : ErrorOf(_entries[at].Descriptor);
+        return _entries[at].Asked == PollEntry.Out ? Send(at, exchange.Request[_connects[at].Sent..]) : Receive(at, exchange);
+    }
+
+    /// <summary>After a failed connect, send(2) returns its error.</summary>
+    private int? Send(int at, ReadOnlySpan<byte> unsent)
+    {
+        fixed (byte* bytes = unsent)
+        {
+            var count = (int)Libc.Send(_entries[at].Descriptor, bytes, unsent.Length, NoSignal);
+            if (count < 0)
+                return LastFailure();
+            _connects[at].Sent += count;
+            if (count == unsent.Length)
+                _entries[at].Asked = PollEntry.In;
+            return null;
+        }
+    }
+
+    private int? Receive(int at, IExchange exchange)
+    {
+        fixed (byte* bytes = _received ??= new byte[64 * 1024])
+        {
+            var count = (int)Libc.Receive(_entries[at].Descriptor, bytes, _received.Length, 0);
+            return count < 0 ? LastFailure() : exchange.Receive(_received.AsSpan(0, count)) || count == 0 ? 0 : null;
+        }
+    }
+
+    private static int? LastFailure() => Errno.Last is var errno and not (Errno.Again or Errno.Interrupted) ? errno : null;
 
     private void End(int at, int errno, Action<T, int> ended)
     {

@@ -83,6 +83,14 @@ internal static unsafe partial class Libc
     [LibraryImport(Name, EntryPoint = "connect", SetLastError = true)]
     public static partial int Connect(int socket, InternetAddress* address, int length);
 
+    /// <summary>send(2).</summary>
+    [LibraryImport(Name, EntryPoint = "send", SetLastError = true)]
+    public static partial nint Send(int socket, void* buffer, nint length, int flags);
+
+    /// <summary>recv(2).</summary>
+    [LibraryImport(Name, EntryPoint = "recv", SetLastError = true)]
+    public static partial nint Receive(int socket, void* buffer, nint length, int flags);
+
     /// <summary>getsockopt(2).</summary>
     [LibraryImport(Name, EntryPoint = "getsockopt", SetLastError = true)]
     public static partial int GetOption(int socket, int level, int option, void* value, int* length);

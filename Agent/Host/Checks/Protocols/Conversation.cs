@@ -19,12 +19,12 @@ internal sealed class Conversation : IAsyncDisposable
     public const int MostBytes = 1024 * 1024;
 
     /// <summary>A line of any of these protocols is far shorter.</summary>
-    private const int LongestLine = 16 * 1024;
+    public const int LongestLine = 16 * 1024;
 
     private readonly Attempt _attempt;
     private readonly Socket _socket;
     private Stream _stream = Stream.Null;
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(2048);
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(8192);
     private int _start;
     private int _end;
     private int _received;
@@ -117,7 +117,7 @@ internal sealed class Conversation : IAsyncDisposable
             }
             looked = _end - _start;
             if (looked > LongestLine)
-                throw new CheckFailedException($"a line of more than {LongestLine} bytes");
+                throw LineTooLong();
             if (!await ReceiveAsync())
                 throw Closed();
         }
@@ -127,7 +127,7 @@ internal sealed class Conversation : IAsyncDisposable
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(int count)
     {
         if (count < 0 || count > Left)
-            throw new CheckFailedException($"more than {MostBytes} bytes");
+            throw TooLong();
         while (_end - _start < count)
         {
             if (!await ReceiveAsync())
@@ -137,8 +137,13 @@ internal sealed class Conversation : IAsyncDisposable
         return _buffer.AsMemory(_start - count, count);
     }
 
-    /// <summary>So many bytes, or as many of them as one attempt reads.</summary>
-    public ValueTask<ReadOnlyMemory<byte>> ReadPartAsync(long count) => ReadAsync((int)Math.Min(count, Left));
+    /// <summary>The bytes that arrive next; none once the server has closed the connection.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> ReadSomeAsync()
+    {
+        if (_start == _end)
+            await ReceiveAsync();
+        return await ReadAsync(_end - _start);
+    }
 
     /// <summary>Until the server ends, or as much as one attempt reads.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadToEndAsync()
@@ -153,7 +158,7 @@ internal sealed class Conversation : IAsyncDisposable
     public async ValueTask<bool> ReceiveAsync()
     {
         if (_received >= MostBytes)
-            throw new CheckFailedException($"more than {MostBytes} bytes");
+            throw TooLong();
         MakeRoom();
         var count = await _stream.ReadAsync(_buffer.AsMemory(_end, Math.Min(_buffer.Length - _end, MostBytes - _received)), _attempt.Deadline);
         _end += count;
@@ -183,7 +188,11 @@ internal sealed class Conversation : IAsyncDisposable
         (_buffer, _start, _end) = (next, 0, unread.Length);
     }
 
-    private static CheckFailedException Closed() => new($"the server closed the connection");
+    public static CheckFailedException TooLong() => new($"more than {MostBytes} bytes");
+
+    public static CheckFailedException LineTooLong() => new($"a line of more than {LongestLine} bytes");
+
+    public static CheckFailedException Closed() => new($"the server closed the connection");
 
     private static Sentence Describe(SslPolicyErrors errors, X509Chain? chain) => errors switch
     {
