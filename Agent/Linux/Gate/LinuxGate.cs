@@ -12,6 +12,9 @@ namespace ClusterPortal.Agent.Linux.Gate;
 /// </summary>
 internal sealed class LinuxGate : IGate, IDisposable
 {
+    /// <summary>From so many on, deleting their elements from nftables adds noticeably to the downtime of a move.</summary>
+    private const int ManyVips = 64;
+
     // Taken in this order. The first is held while waiting for the kernel's network lock, the second while waiting for other programs'
     // nftables transactions. The third guards the lease's end alone, and is the only one that a renewal takes.
     private readonly Lock _hostLock = new();
@@ -34,6 +37,7 @@ internal sealed class LinuxGate : IGate, IDisposable
     private long _end;
     private volatile bool _anyOpen;
     private volatile KernelException? _renewalRefused;
+    private bool _listsClosed;
     private bool _tablesStale;
     private bool _hostStale;
     private bool _removed;
@@ -165,7 +169,16 @@ internal sealed class LinuxGate : IGate, IDisposable
             }
             finally
             {
-                Nft.Close(closed, End);
+                if (_anyOpen || closed.Count < ManyVips)
+                {
+                    Nft.Close(closed, End);
+                }
+                else
+                {
+                    Nft.EndLease();
+                    _listsClosed = true;
+                    _renewer.Ask();
+                }
             }
         }
     }
@@ -266,6 +279,9 @@ internal sealed class LinuxGate : IGate, IDisposable
             {
                 if (_plan is not null && _anyOpen)
                     Nft.Renew(End);
+                else if (_plan is not null && _listsClosed)
+                    Nft.ClearOpenSets();
+                _listsClosed = false;
                 _renewalRefused = null;
             }
             catch (KernelException e)

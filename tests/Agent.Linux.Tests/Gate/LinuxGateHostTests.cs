@@ -75,6 +75,22 @@ public sealed class LinuxGateHostTests : IDisposable
     }
 
     [NeedsBench]
+    public void A_new_lease_does_not_reopen_the_many_vips_that_were_just_closed()
+    {
+        var many = Enumerable.Range(1, 100).Select(i => IPAddress.Parse($"10.97.0.{i}")).Concat(Vips).ToList();
+        var gate = _bench.NewGate(bpf: false);
+        gate.Install(Plan(many));
+        foreach (var reopened in (IPAddress[][])[[], [many[0]], [many[1]], [many[2]]])
+        {
+            Assert.True(gate.Open(many, Long));
+            Assert.All(Vips, _bench.WaitUntilClaimed);
+            gate.Close(many);
+            Assert.True(reopened.Length == 0 || gate.Open(reopened, Long));
+            Assert.All(Vips, vip => Assert.False(_bench.Claimed(vip)));
+        }
+    }
+
+    [NeedsBench]
     public void Every_change_by_another_program_is_undone()
     {
         var gate = Installed(bpf: false);

@@ -65,6 +65,15 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
             SetTimeout(Change.Rewrite, end);
     }
 
+    /// <summary>
+    /// For the last open VIPs. Ending the lease closes any number at once, as its timeout would. They stay listed until
+    /// <see cref="ClearOpenSets"/>, or until the transaction that starts the next lease.
+    /// </summary>
+    public void EndLease() => Flush([GateTable.Lease, GateTable.ArpLease]);
+
+    /// <summary>While no VIP is open.</summary>
+    public void ClearOpenSets() => Flush(GateTable.OpenSets);
+
     public void Remove()
     {
         _layout = GateLayout.Empty;
@@ -82,6 +91,15 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
         _batch.Start();
         _batch.DeleteTable(NftFamily.Netdev);
         _ = _batch.Commit();
+    }
+
+    private void Flush(ReadOnlySpan<NftSet> sets)
+    {
+        _batch.Start();
+        foreach (var set in sets)
+            _batch.Flush(set);
+        if (_batch.Commit().Errno != 0)
+            SetTimeout(Change.Rewrite, end: 0);
     }
 
     // A timeout counts from the moment at which the kernel gets it. After a slow call it is set again, shorter by twice the delay seen:
@@ -127,6 +145,8 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
         {
             _batch.Flush(GateTable.Lease);
             _batch.Flush(GateTable.ArpLease);
+            foreach (var set in GateTable.OpenSets)
+                _batch.Flush(set);
         }
         else
         {
