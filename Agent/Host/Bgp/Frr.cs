@@ -43,7 +43,9 @@ internal sealed class Frr : RoutingDaemon
             Bfd = Text(fields, "peerBfdInfo", "status"),
         };
         string?[] aliases = [Text(fields, "nbrDesc"), Text(fields, "peerGroup")];
-        return new(report, [.. aliases.OfType<string>()], Text(fields, "gracefulRestartInfo", "localGrMode") is "Restart" or "Restart*");
+        // FRR's default, the helper mode, announces the capability too. Only BFD then makes the router drop a dead node's routes.
+        var mode = Text(fields, "gracefulRestartInfo", "localGrMode")?.TrimEnd('*');
+        return new(report, [.. aliases.OfType<string>()], mode == "Restart" || (mode == "Helper" && report.Bfd is null));
 
         bool Carries(string family) => state == "Established"
             && At(fields, "neighborCapabilities", "multiprotocolExtensions", family, "advertisedAndReceived").ValueKind

@@ -121,6 +121,17 @@ public sealed class RoutedVipTests
         cluster.WaitForStatus(3, NodeWarning.GracefulRestart);
     }
 
+    [RootFact]
+    public void The_default_graceful_restart_mode_of_FRR_is_a_warning_without_BFD()
+    {
+        using var cluster = new RoutedCluster(BgpDaemon.Frr) { Bfd = null };
+        cluster.Start();
+        cluster.WaitForService(1);
+        Assert.DoesNotContain(cluster.Report(1).Warnings, w => w.StartsWith(NodeWarning.GracefulRestart, StringComparison.Ordinal));
+        cluster.Reconfigure(1, "", "router bgp 65001", "no bgp graceful-restart-disable");
+        cluster.WaitForStatus(1, NodeWarning.GracefulRestart);
+    }
+
     private static string Routes(RoutedCluster cluster) => cluster.AskRouter("show route all");
 
     /// <summary>As over a stale route.</summary>
