@@ -83,6 +83,32 @@ public sealed class ClusterJudgeTests
     public void A_closed_gate_is_no_owner() =>
         Assert.Equal("address-nowhere", Word(With(Calm(), n => n with { Report = n.Report! with { Addresses = [.. n.Report.Addresses.Select(a => a with { GateOpen = false })] } })));
 
+    [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, false, true)]
+    public void A_VIP_that_a_rollout_has_yet_to_deliver_is_no_outage(bool isRollingOut, bool ownerKnowsIt, bool isOutage)
+    {
+        var status = With(Calm(), n => n with
+        {
+            Report = n.Report! with
+            {
+                RevisionNumber = n.Report.RevisionNumber - 1,
+                Addresses = ownerKnowsIt ? [new() { Address = Samples.Vip }] : [],
+            },
+        });
+        var rollout = new ClusterOperation
+        {
+            Id = Guid.NewGuid(),
+            Kind = OperationKind.Apply,
+            Subject = "",
+            By = "admin",
+            StartedAt = DateTimeOffset.UnixEpoch,
+            State = OperationState.Running,
+        };
+        Assert.Equal(isOutage, Word(status with { Operations = isRollingOut ? [rollout] : [] }) == "address-nowhere");
+    }
+
     [Fact]
     public void Nobody_quorate_is_no_quorum() =>
         Assert.Equal("no-quorum", Word(With(Samples.Healthy(), n => Samples.Node(n.Name, [n.Name], owner: null))));

@@ -39,11 +39,15 @@ internal static class OutageRules
 
     private static Finding? Unanswered(ClusterView view, GroupView group, List<string> faults)
     {
+        var (node, owner) = (group.Owners[0], view.ReportOf(group.Owners[0])!);
+        var isBehind = owner.RevisionNumber < view.Status.Cluster.Revision;
         var missing = group.Addresses.Where(address => !view.HoldersOf(address).Any()).ToList();
+        // A VIP that a rollout has yet to give to the owner has never served. A node lists all VIPs of its revision.
+        if (isBehind && PortalRules.IsRollingOut(view.Status))
+            missing = [.. missing.Intersect(owner.Addresses.Select(known => known.Address), StringComparer.Ordinal)];
         if (missing.Count == 0)
             return null;
-        var (node, owner) = (group.Owners[0], view.ReportOf(group.Owners[0])!);
-        var isPending = owner.RevisionNumber < view.Status.Cluster.Revision || group.Plan?.WaitingFor == WaitReasons.Start;
+        var isPending = isBehind || group.Plan?.WaitingFor == WaitReasons.Start;
         return new(ProblemCode.AddressNowhere, Critical, SubjectKind.Group, group.Name,
             $"Group {group.Name} has started on {node}, but no node answers for {Some(missing)}.",
             owner.Membership.Maintenance ? ProblemRemedies.EndMaintenance(node)

@@ -47,7 +47,7 @@ internal static class PortalRules
     public static IEnumerable<Finding> Agents(ClusterView view)
     {
         var (status, members) = (view.Status, NodeRules.Partition(view));
-        var isRollingOut = status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
+        var isRollingOut = IsRollingOut(status);
         foreach (var node in status.Nodes)
         {
             if (HasNoAgent(node))
@@ -70,6 +70,9 @@ internal static class PortalRules
             }
         }
     }
+
+    public static bool IsRollingOut(ClusterStatus status) =>
+        status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
 }
