@@ -140,10 +140,10 @@ bench_agent() {
 
 # A planned move of many VIPs, IPv4 and IPv6, beside keepalived.
 bench_addresses() { # RUNS COUNT
-  check_runs "${1:-3}"
+  check_runs "${1:-13}" # each has two moves
   [[ ${2:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$2\" is not a valid number of addresses: 1 to 9999."
   prepare_bench
-  dotnet "$benchmarks" addresses "${1:-3}" "${2:-1000}" 4 6
+  dotnet "$benchmarks" addresses "${1:-13}" "${2:-1000}" 4 6
 }
 
 # Routed VIPs beside keepalived with the same routing daemons, then active-active directors in the lab.
@@ -151,7 +151,7 @@ bench_routed() { # RUNS
   check_runs "${1:-3}"
   prepare_bench
   prepare_machine
-  dotnet "$benchmarks" routed "${1:-3}"
+  dotnet "$benchmarks" routed "${1:-3}" "${1:-25}"
   bench_lab_test 900 ActiveActiveBenchmark
 }
 

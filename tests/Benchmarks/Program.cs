@@ -50,8 +50,8 @@ switch (args)
     case ["loss"]:
         LossBenchmark.Run();
         return 0;
-    case ["routed", var runs]:
-        RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture));
+    case ["routed", var runs, var closeRuns]:
+        RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture), int.Parse(closeRuns, CultureInfo.InvariantCulture));
         return 0;
     case ["starts", var starts]:
         return StartSoak.Run(int.Parse(starts, CultureInfo.InvariantCulture));
@@ -77,7 +77,7 @@ switch (args)
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS | starts COUNT | ipvs BARE-LOOP "
+            + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS RUNS | starts COUNT | ipvs BARE-LOOP "
             + "| echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

@@ -16,7 +16,7 @@ public static class RoutedBenchmark
 
     private static readonly Fault[] Faults =
     [
-        new("Power loss", (cluster, _) => cluster.Network.Isolate(1)),
+        new("Power loss", (cluster, _) => cluster.Network.Isolate(1), IsClose: true),
         new("Power loss without BFD", (cluster, _) => cluster.Network.Isolate(1), Seconds: 20, Bfd: null),
         new("Hang", (cluster, ours) => Signal(cluster, ours, "STOP"), Seconds: 7),
         new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
@@ -30,13 +30,15 @@ public static class RoutedBenchmark
         new("Routing daemon killed", (cluster, _) => cluster.SignalDaemon(1, "KILL")),
     ];
 
-    public static void Run(int runs)
+    /// <param name="closeRuns">For the faults whose medians are within 20 % of each other.</param>
+    public static void Run(int runs, int closeRuns)
     {
         var cells = (from fault in Faults
                      from daemon in Enum.GetValues<BgpDaemon>()
                      from ours in (bool[])[true, false]
                      select (Fault: fault, Daemon: daemon, Ours: ours, Series: new Series())).ToList();
-        var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, runs)), EnumerablePartitionerOptions.NoBuffering);
+        var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, cell.Fault.IsClose ? closeRuns : runs)),
+            EnumerablePartitionerOptions.NoBuffering);
         Parallel.ForEach(trials, new ParallelOptions { MaxDegreeOfParallelism = TrialsAtOnce }, cell =>
         {
             var (loss, isDoubled) = Trial(cell.Fault, cell.Daemon, cell.Ours);
@@ -117,5 +119,6 @@ public static class RoutedBenchmark
     }
 
     /// <param name="Cause">Its second argument is false for keepalived.</param>
-    private sealed record Fault(string Name, Action<RoutedCluster, bool> Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd);
+    private sealed record Fault(
+        string Name, Action<RoutedCluster, bool> Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd, bool IsClose = false);
 }

@@ -32,6 +32,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
 
         _cluster.Start();
         Measure(client, "ClusterPortal", $"{Unit} standby", $"{Unit} online");
+        Profile();
         _cluster.Revise("nfs", _cluster.Topology with { Groups = ExampleCluster.Example("web-nfs").Groups });
         _cluster.Lab.Until(() => Pair.All(_cluster.HasNewestRevision), "the pair does not get the built-in kinds");
         _cluster.WaitUntilWhole();
@@ -90,6 +91,22 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         {
             seconds.Sort();
             return $"{seconds[0]:F1} / {seconds[seconds.Count / 2]:F1} / {seconds[^1]:F1}";
+        }
+    }
+
+    /// <summary>The steps of the last failback, and the cost of the call that verifies each stop.</summary>
+    private void Profile()
+    {
+        foreach (var node in Pair)
+            _cluster.Say(_cluster.Run(node, $"journalctl -u {Unit} -o short-precise | grep 'resource .* of ' | tail -n 6"));
+        foreach (var (type, parameters) in Agents)
+        {
+            var environment = string.Join(' ', parameters.Select(p => $"OCF_RESKEY_{p.Key}={p.Value}"));
+            _cluster.Say(_cluster.Run("web2", $"""
+                began=$(date +%s%3N)
+                OCF_ROOT=/usr/lib/ocf {environment} /usr/lib/ocf/resource.d/heartbeat/{type} monitor >/dev/null 2>&1 || true
+                echo "monitor of {type}: $(($(date +%s%3N) - began)) ms"
+                """));
         }
     }
 
