@@ -128,6 +128,9 @@ public sealed class PlanService(
     }
 
     private static IEnumerable<string> Unstaged(Staging staging) => staging.Obstacle is not { } why ? []
+        : staging.Order == RolloutOrder.PathsFirst
+            ? [Sentence.Text($"This change cannot be staged: {why}. A rollout lets a spare node, if there is one, open the new paths. "
+                + $"It then gives the change to all others at once, and rolls it back if it does harm.")]
         : [Sentence.Text($"This change cannot be staged: {why}. "
             + $"A rollout gives it to all nodes at once, and rolls it back if it does harm.")];
 

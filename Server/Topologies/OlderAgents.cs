@@ -36,6 +36,7 @@ public static class OlderAgents
         var vips = topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>()).ToList();
         (string Name, bool IsSet)[] fields =
         [
+            ("restart", topology.Groups.Any(group => group.Constraints.Any(constraint => constraint.Restart is not null))),
             ("routing", topology.Routing is not null),
             ("routed", vips.Exists(vip => vip.Routed is not null)),
             ("attach", vips.Exists(vip => vip.Attach is not null)),

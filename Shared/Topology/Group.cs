@@ -64,6 +64,9 @@ public sealed record GroupConstraint(ConstraintKind Kind, string Group)
 {
     /// <value>For <see cref="ConstraintKind.After"/>: the order counts only when both groups start or both stop.</value>
     public bool? Optional { get; init; }
+
+    /// <value>For <see cref="ConstraintKind.After"/>: this group is stopped while the other restarts in place.</value>
+    public bool? Restart { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ConstraintKind>))]

@@ -27,6 +27,9 @@ internal sealed class GroupOrder
 
     public static bool IsOptional(GroupConstraint constraint) => constraint is { Kind: ConstraintKind.After, Optional: true };
 
+    /// <summary>The group must not run while the other one restarts in place.</summary>
+    public static bool RestartsWith(Group group, string other) => group.Constraints.Any(c => c.Restart == true && c.Group == other);
+
     /// <summary>A chain of <c>with</c> and <c>after</c> leads from one group to the other.</summary>
     public static bool Follows(string group, string other, Func<string, Group?> find)
     {

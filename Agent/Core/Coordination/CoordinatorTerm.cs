@@ -49,7 +49,7 @@ internal sealed class CoordinatorTerm(
         foreach (var member in members.All)
         {
             if (members.HasEchoed(member, group.Order.ReportDueAt(member)))
-                group.Add(member, members.StateOf(member, declared.Name));
+                group.Add(member, members.ReportOf(member, declared.Name));
             else
                 group.AddUnreported(member);
         }

@@ -32,7 +32,7 @@ internal sealed class GroupDecisions(
         if (copies.PreventsMove(group) is { } copy)
             return copy;
         var keeps = group.Owner == group.Target && state is GroupState.Started or GroupState.Starting
-            && dependencies.NeededBy(group).TrueForAll(needed => needed.Stays);
+            && !group.LosesDependency && dependencies.NeededBy(group).TrueForAll(needed => needed.Stays);
         return keeps ? Keep(group) : Evict(group, dependencies);
     }
 

@@ -21,6 +21,8 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
         {
             if (!declared.OnEveryMember && groups[declared.Name] is { Stays: false, LosesDependency: false })
                 PassOnStop(declared.Name);
+            else if (groups[declared.Name].Restarting)
+                PassOnStop(declared.Name, forRestart: true);
         }
     }
 
@@ -94,11 +96,12 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
     private static bool Promotes(Group group, Group clone) =>
         clone.OnEveryMember && group.Resources.OfType<PrimaryResource>().Any(primary => clone.Resources.Any(r => r.Name == primary.Of));
 
-    private void PassOnStop(string group)
+    private void PassOnStop(string group, bool forRestart = false)
     {
         foreach (var declared in cluster.Related(group))
         {
             if (declared.OnEveryMember || declared.Unmanaged == true || !cluster.Order.Requires(declared, group)
+                || (forRestart && !GroupOrder.RestartsWith(declared, group))
                 || _groups[declared.Name] is not { Stays: true, Unreported.IsEmpty: true } other
                 || cluster.Declared(other.Owner) is { Maintenance: true })
                 continue;

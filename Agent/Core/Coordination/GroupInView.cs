@@ -30,6 +30,9 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
     /// <summary>A start or stop is under way.</summary>
     public bool InTransition { get; private set; }
 
+    /// <inheritdoc cref="GroupEntry.Restarting"/>
+    public bool Restarting { get; private set; }
+
     /// <summary>Those that may keep it: a working copy is not given up for one that is leaving.</summary>
     public NodeSet PossibleOwners => Leaving == Running ? Running : Running - Leaving;
 
@@ -44,22 +47,24 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
     /// <summary>Nothing rules the owner out, so another node is merely better.</summary>
     public bool MayStay => Plan.Group.Owner >= 0 && Plan.Candidates[Plan.Group.Owner].Obstacles.Count == 0;
 
-    /// <summary>It has to stop because a group that it needs does, directly or through others.</summary>
+    /// <summary>It has to stop because a group that it needs stops or passes on a restart, directly or through others.</summary>
     public bool LosesDependency { get; set; }
 
     /// <summary>It is started where the plan puts it.</summary>
-    public bool Started => OwnerIsTarget && StartedOn.Contains(Owner);
+    public bool Started => OwnerIsTarget && StartedOn.Contains(Owner) && !Restarting;
 
     /// <summary>It is not known to leave its node, so the groups that need it may keep running.</summary>
     public bool Stays => !Unreported.IsEmpty || OwnerIsTarget;
 
     private bool OwnerIsTarget => Owner >= 0 && Owner == Target && !LosesDependency;
 
-    public void Add(int member, GroupState state)
+    public void Add(int member, GroupEntry report)
     {
+        var state = report.State;
         if (state is GroupState.Stopped or GroupState.Failed)
             return;
         Running = Running.With(member);
+        Restarting |= report.Restarting;
         InTransition |= state is GroupState.Stopping or GroupState.Starting;
         if (state == GroupState.Started)
             StartedOn = StartedOn.With(member);

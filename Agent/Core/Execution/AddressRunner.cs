@@ -121,9 +121,8 @@ internal sealed class AddressRunner(
         if (_stops.Take() is not { } steps)
             return;
         var addresses = steps.SelectMany(s => s.Addresses).ToList();
-        // A routed VIP attracts traffic for as long as it is set, and a resource before a VIP may be the one that provides its interface.
         if (addresses.Count >= ProbeGroup.ManyVips && MayStaySet && steps.TrueForAll(step => step.Run.RestartFrom is null
-            && step.Run.Resources.All(resource => resource is DirectorResource or IpResource { Routed: not true })))
+            && ProbeGroup.MayStage(step.Run.Resources)))
             keeper.RemoveSoon(addresses, () => onLoop(Closed));
         else
             Remove();

@@ -78,6 +78,9 @@ internal sealed class Clones(
     /// <param name="running">The clone runs already, and continues while the other group starts an appended or restarted resource.</param>
     private bool IsMet(GroupConstraint constraint, bool running)
     {
+        if (constraint.Restart == true
+            && (groups.Get(constraint.Group).Restarting || peers.AnyReports(constraint.Group, report => report.Restarting)))
+            return false;
         if (Runs(groups.Get(constraint.Group).State, running))
             return true;
         return constraint.Kind != ConstraintKind.With && cluster.Group(constraint.Group) is not { OnEveryMember: true }

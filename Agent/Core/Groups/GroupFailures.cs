@@ -55,7 +55,7 @@ internal sealed class GroupFailures(
                 when record.Count < declared.MigrationThreshold && !group.BlockedAtEnd && restarts.CanRestartInPlace(group):
                 step.Emit(EventKind.GroupRestarting, EventSeverity.Warning, ("group", group.Name), ("resource", failure.Resource),
                     ("failures", EventField.Number(record.Count)), ("threshold", EventField.Number(declared.MigrationThreshold)));
-                restarts.RestartAfterProbes(group, failure.Resource);
+                restarts.Restart(group, failure.Resource);
                 return;
             case FailureAction.Block:
                 group.Block();

@@ -93,8 +93,16 @@ internal sealed class LocalGroup(string name)
     /// <summary>Its declaration has changed, and that waits until the group is managed again.</summary>
     public DeferredEdit? DeferredEdit { get; set; }
 
-    /// <summary>A restart from this resource on waits for the other candidates to answer this probe round.</summary>
-    public (string Resource, uint Round, Instant Until)? DeferredRestart { get; set; }
+    /// <summary>Its latest restart in place also restarts other groups.</summary>
+    public bool PassesOnRestart { get; set; }
+
+    /// <summary>A restart in place that is passed on is due or under way.</summary>
+    public bool Restarting => PassesOnRestart && State != GroupState.Blocked && (DeferredRestart is not null || RestartsFrom is not null);
+
+    /// <summary>
+    /// A restart from this resource on waits for the other candidates to answer this probe round or, without one, for dependents to stop.
+    /// </summary>
+    public (string Resource, uint? Round, Instant Until)? DeferredRestart { get; set; }
 
     /// <summary>The term and number of the last order obeyed.</summary>
     public (ulong Term, uint Number) Obeyed { get; set; }
@@ -122,6 +130,7 @@ internal sealed class LocalGroup(string name)
         Eligibility = ReportedEligibility,
         Migration = Migration.Report,
         Probe = Probe.Report,
+        Restarting = Restarting,
     };
 
     /// <summary>A coordinator of 0.1.0 does not read conditions, but it avoids a node that has failed.</summary>

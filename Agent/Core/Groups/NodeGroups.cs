@@ -17,7 +17,7 @@ internal sealed class NodeGroups
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
         Control = new GroupControl(step, Table, Probes);
-        _restarts = new GroupRestarts(step, peers, Table, Control, Probes);
+        _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);

@@ -16,8 +16,7 @@ internal sealed class ProbedResources
     public ProbedResources(Group group)
     {
         All = [.. group.Resources.Where(IsProbed)];
-        if (group is { OnEveryMember: false, Resources.Count: >= ProbeGroup.ManyVips }
-            && group.Resources.All(resource => resource is DirectorResource or IpResource { Routed: not true }))
+        if (group is { OnEveryMember: false, Resources.Count: >= ProbeGroup.ManyVips } && ProbeGroup.MayStage(group.Resources))
             Staged = [.. group.Resources.OfType<IpResource>()];
         HoldsData = GroupTakeover.DataOf(group) is not null;
         _timeout = TimeSpan.FromMilliseconds(All.Max(resource => (int?)resource.MonitorTimeoutMs) ?? ShortTimeout.TotalMilliseconds);

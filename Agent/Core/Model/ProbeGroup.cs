@@ -11,6 +11,13 @@ public sealed record ProbeGroup(string Group, IReadOnlyList<Resource> Resources)
     /// <summary>From so many VIPs on, adding and removing them takes a noticeable part of a move.</summary>
     public const int ManyVips = 32;
 
+    /// <summary>
+    /// Its VIPs may be set behind the closed filter while it is stopped. A routed VIP would attract traffic, and another kind of resource
+    /// may provide the interface.
+    /// </summary>
+    internal static bool MayStage(IEnumerable<Resource> group) =>
+        group.All(resource => resource is DirectorResource or IpResource { Routed: not true });
+
     /// <value>One of them that has turned up after its failed start, and is to be stopped first.</value>
     public Resource? Stops { get; init; }
 

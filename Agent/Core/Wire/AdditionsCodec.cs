@@ -39,10 +39,11 @@ internal static class AdditionsCodec
         if (packet.LeaseReleased || packet.AcceptsRelease)
             writer.Byte((byte)((packet.LeaseReleased ? Released : 0) | (packet.AcceptsRelease ? AcceptsRelease : 0)));
         writer.Wrap(HeartbeatAdditions.Release, start);
+        GroupDetailsCodec.WriteRestarts(ref writer, packet.Groups);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
-    /// <param name="groups">Those of the body. Their conditions, migrations and probes are filled in.</param>
+    /// <param name="groups">Those of the body. Their conditions, migrations, probes and restarts are filled in.</param>
     public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
     {
         var read = new Additions { Moves = [], Fenced = [], Replicas = [] };
@@ -53,7 +54,7 @@ internal static class AdditionsCodec
                 reader.Refuse(HeartbeatCodec.Malformed);
             last = tag;
             var length = (int)reader.Number(HeartbeatCodec.MaxLength);
-            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes)
+            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
             switch (tag)
@@ -71,6 +72,7 @@ internal static class AdditionsCodec
                     var bits = reader.Below((Released | AcceptsRelease) + 1);
                     (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
                     break;
+                case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
                 default: reader.Take(length); break;
             }
 
@@ -100,4 +102,5 @@ internal static class HeartbeatAdditions
     public const byte Replicas = 8;
     public const byte Probes = 9;
     public const byte Release = 10;
+    public const byte Restarts = 11;
 }

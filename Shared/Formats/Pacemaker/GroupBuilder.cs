@@ -27,9 +27,6 @@ internal static class GroupBuilder
                 + $"where it is, or starts on the first node by name. To spread them, set preferences for: {Listed(tied)}.");
         }
 
-        var ordered = units.FindAll(u => u.Links.Exists(l => l is { Kind: ConstraintKind.After, Optional: false }));
-        if (ordered.Count > 0)
-            Note("crm-restarts", $"These groups are not restarted when a resource that they follow restarts in place: {Listed(ordered)}.");
         return groups;
     }
 
@@ -48,7 +45,7 @@ internal static class GroupBuilder
                 [.. nodes.Where(n => unit.Scores.TryGetValue(n, out var s) && (s != 0 || !symmetric))
                     .Select(n => new NodePreference(n, unit.Scores[n]))],
             PreferredOnly = !symmetric && !nowhere,
-            Constraints = [.. unit.Links.Select(l => new GroupConstraint(l.Kind, l.Other.Name) { Optional = l.Optional ? true : null })],
+            Constraints = [.. unit.Links.Select(Constraint)],
             Stickiness = unit.Stickiness,
             MigrationThreshold =
                 Common(unit, "migration-threshold", (meta, name) => meta.Score(name) is { } n ? n <= 0 ? CibValues.Infinity : n : null)
@@ -59,6 +56,12 @@ internal static class GroupBuilder
             Conditions = unit.Conditions.Count > 0 ? unit.Conditions : null,
         };
     }
+
+    private static GroupConstraint Constraint(Link link) => new(link.Kind, link.Other.Name)
+    {
+        Optional = link.Optional ? true : null,
+        Restart = link is { Kind: ConstraintKind.After, Optional: false } ? true : null,
+    };
 
     /// <summary>Pacemaker counts failures for each resource. Here they count for the group.</summary>
     private static int? Common(Unit unit, string name, Func<CibSettings, string, int?> read)

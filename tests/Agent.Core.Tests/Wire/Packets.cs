@@ -129,6 +129,7 @@ internal static class Packets
                 Hash = number,
                 Eligibility = eligibility,
                 Migration = migration,
+                Restarting = fails % 3 == 1,
                 Probe = fails % 4 == 3 ? default : new ProbeEntry((ProbeState)(fails % 4), number, fails & ProbeEntry.AllCopies),
             })
         from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Hash = number })

@@ -208,6 +208,7 @@ internal sealed class ClusterDraw
     {
         0 => ["vip2 optionally starts after vip1"],
         1 => ["vip2 runs with vip1", "vip1 runs after vip2"],
+        2 => [$"vip2 {_random.Pick(["runs with", "restarts with", "runs apart from"])} vip1"],
         _ => [$"vip2 runs {_random.Pick(["with", "after", "apart from"])} vip1"],
     };
 }

@@ -110,6 +110,10 @@ internal sealed class Declarations
     {
         known.Add("{group} is taken over by {policy}", (d, a) =>
             d.Group(a[0], group => group with { Takeover = Enum.Parse<TakeoverPolicy>(a[1], ignoreCase: true) }));
+        known.Add("{group} restarts with {group}", (d, a) => d.Group(a[0], group => group with
+        {
+            Constraints = [.. group.Constraints, new GroupConstraint(ConstraintKind.After, a[1]) { Restart = true }],
+        }));
         known.Add("{group} optionally starts after {group}", (d, a) => d.Group(a[0], group => group with
         {
             Constraints = [.. group.Constraints, new GroupConstraint(ConstraintKind.After, a[1]) { Optional = true }],

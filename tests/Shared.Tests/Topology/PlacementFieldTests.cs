@@ -47,6 +47,7 @@ public class PlacementFieldTests
         { "primary-not-exclusive", [Disks, Store with { Resources = [Primary with { Exclusive = false }] }] },
         { "duplicate-resource", [Disks, Store with { Resources = [Primary, Primary with { Name = "second" }] }] },
         { "primary-with-weights", [Disks, Store with { Conditions = [new FileCondition { Name = "f", Path = "/f", Weight = 1 }] }] },
+        { "restart-not-after", [Disks, Store with { Constraints = [Store.Constraints[0] with { Restart = true }] }] },
         { "optional-not-after", [Disks, Store with { Constraints = [Store.Constraints[0] with { Optional = true }] }] },
         { "timeout-with-data", [Disks, Store with { Takeover = TakeoverPolicy.Timeout }] },
     };
