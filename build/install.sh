@@ -96,6 +96,7 @@ install_for_test() {
     "resource-agents|OCF agents, run as they are|test -e /usr/lib/ocf/resource.d/heartbeat/Dummy" \
     "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate" \
     "fence-agents|fence agents, run as they are|have fence_dummy" \
+    "python3-jsonschema|validates the examples against the schema|test -d /usr/lib/python3/dist-packages/jsonschema" \
     "jq|edits topologies in the manual's examples|have jq" \
     "shellcheck|checks these scripts|have shellcheck"
   install_for_checks

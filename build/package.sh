@@ -124,7 +124,7 @@ stage_manual() { # folder
   local file
   while read -r file; do
     install -D -m 0644 "$root/$file" "$1/$file"
-  done < <(cd "$root" && find docs examples -name '*.md' -o -name '*.yaml')
+  done < <(cd "$root" && find docs examples -name '*.md' -o -name '*.yaml' -o -name '*.schema.json')
 }
 
 stage_cli() { install "$built/$name" "$1/usr/bin/"; }

@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Topology;
 /// Compares a JSON document with the model it should have and lists the first hundred differences, where a deserializer would stop at the
 /// first.
 /// </summary>
-internal sealed class DocumentShape
+internal sealed class DocumentShape(List<SecretReference>? references)
 {
     private readonly List<ValidationProblem> _problems = [];
     private readonly Dictionary<JsonTypeInfo, Layout> _layouts = [];
@@ -17,9 +17,10 @@ internal sealed class DocumentShape
     /// <summary>The way to the current value. It becomes a pointer only for a problem, because most documents have none.</summary>
     private readonly List<(string? Name, int Index)> _path = [];
 
-    public static IReadOnlyList<ValidationProblem> Check(JsonElement root, JsonTypeInfo model)
+    /// <param name="references">Collects the secret references; without it they are problems.</param>
+    public static IReadOnlyList<ValidationProblem> Check(JsonElement root, JsonTypeInfo model, List<SecretReference>? references = null)
     {
-        var shape = new DocumentShape();
+        var shape = new DocumentShape(references);
         shape.Value(root, model, nullable: false);
         return shape._problems;
     }
@@ -113,7 +114,7 @@ internal sealed class DocumentShape
             var isMember = layout.Members.TryGetValue(name, out var member);
             if (!isMember && name != discriminator)
             {
-                Add("unknown-property", $"There is no property {name} here. {Known(model)}", name);
+                Add("unknown-property", $"There is no property {name} here. {Known(model, name)}", name);
                 continue;
             }
 
@@ -154,8 +155,29 @@ internal sealed class DocumentShape
             TypeCode.Int64 => kind is JsonValueKind.Number && element.TryGetInt64(out _) ? null : (Sentence)$"a whole number",
             _ => throw new NotSupportedException($"The model has a {type} at {Pointer}, which this check does not know."),
         };
-        if (wanted is not null)
+        if (wanted is null)
+            return;
+        if (type == typeof(string) && kind is JsonValueKind.Object && IsReference(element))
+            return;
+        if (kind is JsonValueKind.String && FieldAdvice.Duration(element.GetString()!, _path[^1].Name ?? "") is { } number)
+            Add("wrong-type", $"{Name} takes no unit; write {number} instead of {Shown(element)}.");
+        else
             WrongType(wanted, element);
+    }
+
+    private bool IsReference(JsonElement element)
+    {
+        // A shortened pointer would not lead back to the value.
+        if (_path.Exists(step => step.Name is { } name && ProblemLimits.Shortened(name) != name)
+            || SecretReference.Of(element, Pointer) is not { } reference)
+        {
+            return false;
+        }
+
+        if (references is null)
+            Add("wrong-type", $"{Name} refers to a secret, which only the CLI reads. Use clusterportal apply, or enter the value.");
+        references?.Add(reference);
+        return true;
     }
 
     /// <summary>The words that an enum is written as, from the serializer itself: attributes may be trimmed away.</summary>
@@ -166,7 +188,13 @@ internal sealed class DocumentShape
 
     private static JsonTypeInfo Info(JsonTypeInfo parent, Type type) => parent.Options.GetTypeInfo(type);
 
-    private static Sentence Known(JsonTypeInfo model) => $"Valid values: {string.Join(", ", model.Properties.Select(p => p.Name))}.";
+    private static Sentence Known(JsonTypeInfo model, string typed)
+    {
+        List<string> fields = [.. model.Properties.Where(p => p.Get is not null).Select(p => p.Name)];
+        return FieldAdvice.Name(typed, fields) is { } meant
+            ? (Sentence)$"Did you mean {meant}?"
+            : $"Valid values: {string.Join(", ", fields)}.";
+    }
 
     private static Sentence Shown(JsonElement element) => element.ValueKind switch
     {

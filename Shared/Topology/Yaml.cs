@@ -10,17 +10,22 @@ namespace ClusterPortal.Shared.Topology;
 public static class Yaml
 {
     /// <exception cref="FormatException">It is no YAML, or nothing that JSON could say; with line and column.</exception>
-    public static string ToJson(string yaml) => Read(yaml, keepLines: false);
+    public static string ToJson(string yaml) => new YamlAsJson(keepLines: false).Write(Read(yaml));
 
-    /// <summary>Each value stays on its line, so that a problem in the JSON names the place in the YAML text.</summary>
+    /// <summary>Reads a topology as people type it. Each value stays on its line, so that a problem names its place in the YAML.</summary>
     /// <inheritdoc cref="ToJson" path="/exception"/>
-    public static string ToJsonOnSameLines(string yaml) => Read(yaml, keepLines: true);
+    public static string ToJsonOnSameLines(string yaml) => new YamlAsJson(keepLines: true).Write(YamlSpelling.Normalize(Read(yaml)));
 
-    private static string Read(string yaml, bool keepLines)
+    private static YamlValue Read(string yaml)
     {
+        var reader = new YamlReader(yaml.TrimStart('\uFEFF'));
         try
         {
-            return new YamlReader(yaml, keepLines).Read();
+            return reader.Read();
+        }
+        catch (YamlException e) when (reader.IndentingTab(e) is { } tab)
+        {
+            throw YamlValue.Refusal(tab, "this is not YAML. The line is indented with a tab; use spaces.");
         }
         catch (YamlException e)
         {

@@ -1,164 +1,135 @@
-using System.Globalization;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace ClusterPortal.Shared.Topology;
 
-/// <summary>Turns YAML into JSON text event by event, so that every limit applies before more is read.</summary>
-internal sealed class YamlReader(string yaml, bool keepLines)
+/// <summary>Reads YAML event by event, so that every limit applies before more is read.</summary>
+internal sealed class YamlReader(string yaml)
 {
     private const int MostNodes = 1_000_000;
     private const int MostDepth = 32;
     private const int LongestTag = 256; // a %TAG prefix is copied into every node that uses it
-
-    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private const string OneDocument = "The input must contain exactly one YAML document.";
 
     private readonly Parser _parser = new(new StringReader(yaml));
-    private readonly List<char> _json = [];
     private readonly Dictionary<AnchorName, Anchored> _anchors = [];
     private int _nodes;
-    private long _line = 1;
-    private int _lineStart;
+    private int _length;
 
-    public string Read()
+    /// <summary>The deepest level within the value that is being read.</summary>
+    private int _deepest;
+
+    public YamlValue Read()
     {
+        YamlValue? document = null;
         _parser.Consume<StreamStart>();
-        if (_parser.TryConsume<DocumentStart>(out _))
+        while (_parser.TryConsume<DocumentStart>(out _))
         {
-            Value(depth: 0);
+            var value = Value(depth: 0);
+            if (value is not YamlScalar { Text: "", Style: ScalarStyle.Plain })
+                document = document is null ? value : throw YamlValue.Refusal(value.At, "a second document begins here. " + OneDocument);
             _parser.Consume<DocumentEnd>();
-            if (_parser.Accept<StreamEnd>(out _))
-                return new string([.. _json]);
         }
 
-        throw new FormatException("The input must contain exactly one YAML document.");
+        return document ?? throw new FormatException(OneDocument);
     }
 
-    /// <summary>Writes the next value; returns how many levels lie below it.</summary>
-    private int Value(int depth)
+    /// <summary>The parser reports a tab at the value before it, or in the first line.</summary>
+    public Mark? IndentingTab(YamlException error)
     {
-        Align(_parser.Current);
+        var first = Math.Max(error.Start.Line, _parser.Current?.End.Line ?? 0);
+        var last = error.Message.Contains(" tab ", StringComparison.Ordinal) ? long.MaxValue : error.End.Line;
+        using var lines = new StringReader(yaml);
+        for (var number = 1; number <= last && lines.ReadLine() is { } line; number++)
+        {
+            if (number >= first && line.AsSpan().TrimStart(' ') is ['\t', ..] rest)
+                return new Mark(0, number, line.Length - rest.Length + 1);
+        }
+
+        return null;
+    }
+
+    private YamlValue Value(int depth, int counts = 1)
+    {
         if (_parser.TryConsume<AnchorAlias>(out var alias))
         {
-            var named = Find(alias);
-            Count(alias, named.Nodes, depth + named.Height, named.Length);
-            _json.AddRange(_json.GetRange(named.Start, named.Length).Where(c => c != '\n'));
-            return named.Height;
+            // An anchor is known only once its value has ended, so nothing can contain itself.
+            var named = _anchors.GetValueOrDefault(alias.Value)
+                ?? throw YamlValue.Refusal(alias.Start, "the alias names no value that ends before it.");
+            Count(alias.Start, named.Nodes, depth + named.Height, named.Length);
+            return named.Value with { At = alias.Start };
         }
 
-        var (start, nodes) = (_json.Count, _nodes);
-        var node = Node(depth);
-        var height = 0;
-        if (node is Scalar scalar)
-            Write(scalar, Yaml.Scalar(scalar.Value, scalar.Style));
-        else
-            height = node is SequenceStart ? Items(depth + 1) : Members(depth + 1);
-        if (!node.Anchor.IsEmpty)
-            _anchors[node.Anchor] = new Anchored(start, _json.Count - start, _nodes - nodes, height, (node as Scalar)?.Value);
-        return height;
-    }
-
-    private int Items(int depth)
-    {
-        var height = 0;
-        _json.Add('[');
-        while (!_parser.TryConsume<SequenceEnd>(out _))
-        {
-            if (height > 0)
-                _json.Add(',');
-            height = Math.Max(height, Value(depth) + 1);
-        }
-
-        _json.Add(']');
-        return height;
-    }
-
-    private int Members(int depth)
-    {
-        var (height, keys) = (0, new HashSet<string>(StringComparer.Ordinal));
-        _json.Add('{');
-        while (!_parser.Accept<MappingEnd>(out _))
-        {
-            if (height > 0)
-                _json.Add(',');
-            var at = _parser.Current!;
-            if (!keys.Add(Key(depth)))
-                throw Refusal(at, "this is not YAML. The key is given twice.");
-            _json.Add(':');
-            height = Math.Max(height, Value(depth) + 1);
-        }
-
-        _parser.MoveNext();
-        _json.Add('}');
-        return height;
-    }
-
-    private string Key(int depth)
-    {
-        Align(_parser.Current);
-        var (at, start) = (_parser.Current!, _json.Count);
-        var key = (_parser.TryConsume<AnchorAlias>(out var alias) ? Find(alias).Text : (Node(depth, nodes: 0) as Scalar)?.Value)
-            ?? throw Refusal(at, "a key must be text, not a list or a mapping.");
-        Write(at, JsonValue.Create(key));
-        if (at is Scalar { Anchor.IsEmpty: false } anchored)
-            _anchors[anchored.Anchor] = new Anchored(start, _json.Count - start, 1, 0, key);
-        return key;
-    }
-
-    private void Align(ParsingEvent? at)
-    {
-        if (!keepLines || at is null)
-            return;
-        for (; _line < at.Start.Line; _line++)
-        {
-            _json.Add('\n');
-            _lineStart = _json.Count;
-        }
-
-        // A block has no bracket in YAML, so the one of JSON goes before its column.
-        var column = at.Start.Column - (at is MappingStart { Style: MappingStyle.Block } ? 2 : 1);
-        while (_json.Count - _lineStart < column)
-            _json.Add(' ');
-    }
-
-    private NodeEvent Node(int depth, int nodes = 1)
-    {
+        var (nodes, length, deepest) = (_nodes, _length, _deepest);
         var node = _parser.Consume<NodeEvent>();
-        Count(node, nodes, depth, length: 0);
-        return node.Tag.IsEmpty || node.Tag.Value.Length <= LongestTag ? node : throw TooLarge(node, LongestTag, "characters in a tag");
+        _deepest = depth;
+        Count(node.Start, counts, depth, (node as Scalar)?.Value.Length ?? 0);
+        if (!node.Tag.IsEmpty && node.Tag.Value.Length > LongestTag)
+            throw YamlValue.TooLarge(node.Start, LongestTag, "characters in a tag");
+        YamlValue value = node switch
+        {
+            Scalar scalar => new YamlScalar(node.Start, scalar.Value, scalar.Style),
+            MappingStart mapping => new YamlMapping(node.Start, Members(mapping, depth + 1), mapping.Style is MappingStyle.Block),
+            _ => new YamlSequence(node.Start, Items(depth + 1)),
+        };
+        if (!node.Anchor.IsEmpty)
+            _anchors[node.Anchor] = new Anchored(value, _length - length, Math.Max(1, _nodes - nodes), _deepest - depth);
+        _deepest = Math.Max(_deepest, deepest);
+        return value;
     }
 
-    /// <summary>An anchor is known only once its value has ended, so nothing can contain itself.</summary>
-    private Anchored Find(AnchorAlias alias) =>
-        _anchors.GetValueOrDefault(alias.Value) ?? throw Refusal(alias, "the alias names no value that ends before it.");
-
-    private void Write(ParsingEvent at, JsonValue? value)
+    private List<YamlValue> Items(int depth)
     {
-        var text = value?.ToJsonString(Unescaped) ?? "null";
-        Count(at, nodes: 0, depth: 0, text.Length);
-        _json.AddRange(text.AsSpan());
+        var items = new List<YamlValue>();
+        while (!_parser.TryConsume<SequenceEnd>(out _))
+            items.Add(Value(depth));
+        return items;
     }
 
-    private void Count(ParsingEvent at, int nodes, int depth, int length)
+    private List<(YamlScalar Key, YamlValue Value)> Members(MappingStart mapping, int depth)
     {
-        if (depth > MostDepth)
-            throw TooLarge(at, MostDepth, "levels of nesting");
+        var (members, keys) = (new List<(YamlScalar, YamlValue)>(), new HashSet<string>(StringComparer.Ordinal));
+        (int Index, IReadOnlyList<YamlValue> Sources) merge = (0, []);
+        while (!_parser.TryConsume<MappingEnd>(out _))
+        {
+            var at = _parser.Current!;
+            if (at is not (Scalar or AnchorAlias) || Value(depth, counts: 0) is not YamlScalar key)
+                throw YamlValue.Refusal(at.Start, "a key must be text, not a list or a mapping.");
+            if (!keys.Add(key.Text))
+                throw YamlValue.Refusal(at.Start, "this is not YAML. The key is given twice.");
+            // YamlDotNet takes the comma after such a value for a part of it.
+            if (mapping.Style is MappingStyle.Flow && _parser.Current is Scalar { Anchor.IsEmpty: false, Style: ScalarStyle.Plain } anchored
+                && anchored.Value.Contains(',', StringComparison.Ordinal))
+            {
+                throw YamlValue.Refusal(anchored.Start, "between braces, a value with an anchor needs quotes.");
+            }
+
+            var value = Value(depth);
+            if (key is { Text: "<<", Style: ScalarStyle.Plain } && value is not YamlScalar)
+                merge = (members.Count, (value as YamlSequence)?.Items ?? [value]);
+            else
+                members.Add((key, value));
+        }
+
+        // The mapping's own keys win, wherever they stand, and then the earlier source.
+        members.InsertRange(merge.Index, [.. merge.Sources.SelectMany(Merged).Where(member => keys.Add(member.Key.Text))]);
+        return members;
+    }
+
+    private static IEnumerable<(YamlScalar Key, YamlValue Value)> Merged(YamlValue source) => source is YamlMapping mapping
+        ? mapping.Members.Select(member => (member.Key with { At = source.At }, member.Value))
+        : throw YamlValue.Refusal(source.At, "<< takes a mapping or a list of mappings.");
+
+    private void Count(Mark at, int nodes, int depth, int length)
+    {
+        if ((_deepest = Math.Max(_deepest, depth)) > MostDepth)
+            throw YamlValue.TooLarge(at, MostDepth, "levels of nesting");
         if ((_nodes += nodes) > MostNodes)
-            throw TooLarge(at, MostNodes, "values");
-        if (_json.Count + length > CanonicalJson.MaxLength)
-            throw TooLarge(at, CanonicalJson.MaxLength, "characters");
+            throw YamlValue.TooLarge(at, MostNodes, "values");
+        if ((_length += length) > CanonicalJson.MaxLength)
+            throw YamlValue.TooLarge(at, CanonicalJson.MaxLength, "characters");
     }
 
-    private static FormatException TooLarge(ParsingEvent at, int most, string what) =>
-        Refusal(at, string.Create(CultureInfo.InvariantCulture,
-            $"the YAML document is too large. At most {most} {what} are read, aliases expanded."));
-
-    private static FormatException Refusal(ParsingEvent at, string why) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"Line {at.Start.Line}, column {at.Start.Column}: {why}"));
-
-    /// <summary>Where a named value stands in the output, and what repeating it costs.</summary>
-    private sealed record Anchored(int Start, int Length, int Nodes, int Height, string? Text);
+    /// <summary>A named value, and what repeating it costs.</summary>
+    private sealed record Anchored(YamlValue Value, int Length, int Nodes, int Height);
 }

@@ -29,7 +29,7 @@ public sealed partial class AccessTests(PortalFixture portal)
     private static readonly string[] Filtered =
     [
         "GET /api/v1/clusters", "GET /api/v1/audit", "GET /api/v1/enrollment-tokens", "POST /api/v1/enrollment-tokens", "GET /api/v1/me",
-        "POST /api/v1/sign-out", "GET /api/v1/schema/topology.json",
+        "POST /api/v1/sign-out", "GET /api/v1/schema/topology.json", "GET /api/v1/schema/topology-file.json",
     ];
 
     [Theory]

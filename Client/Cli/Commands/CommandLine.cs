@@ -40,6 +40,7 @@ internal static class CommandLine
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
             ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(), AlertCommands.Build(),
             ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), .. EditCommands.All(), RollbackCommand.Build(),
+            OfflineCommands.Validate(), OfflineCommands.Schema(),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),
             AccessCommands.Create(), AccessCommands.Delete(),
         ];

@@ -25,15 +25,18 @@ internal static class TopologyCommands
 
     public static Command Plan()
     {
+        var check = new Option<bool>("--check") { Description = "Exit with 10 if apply would create or change the cluster." };
         var command = new Command("plan", "Validate a topology file and show what apply would stop, restart, move and change.")
         {
-            FileOption, Consent.AllowOption, Session.AllWarningsOption,
+            FileOption, check, Consent.AllowOption, Session.AllWarningsOption,
         };
         return Session.Run(command, async session =>
         {
             var change = await PrepareAsync(session);
             Show(session, change.Forecast, $"No changes: {change.Cluster} matches the file.",
                 $"apply would {(change.Current is null ? "create" : "change")} {change.Cluster}:", change.File);
+            if (session.Args.GetValue(check) && (change.Current is null || change.Forecast.Plan.Changes.Count > 0))
+                throw new CliException(ExitCode.WouldChange, $"{change.Cluster} does not match {change.File.Path}.");
         });
     }
 
@@ -139,6 +142,7 @@ internal static class TopologyCommands
     private static async Task<Change> PrepareAsync(Session session)
     {
         var file = TopologyFile.Read(session.Args.GetRequiredValue(FileOption));
+        ResolveSecrets(file);
         if (session.NamedCluster is { } named && file.Name is { } declared && named != declared)
         {
             throw new CliException(ExitCode.Invalid,
@@ -156,6 +160,18 @@ internal static class TopologyCommands
         }
 
         return new Change(file, cluster, current, forecast);
+    }
+
+    /// <summary>A file without references is left to the portal, which may know more fields than this program.</summary>
+    private static void ResolveSecrets(TopologyFile file)
+    {
+        if (ResolvedTopology.WithSecrets(file) is not { HasSecrets: true } resolved)
+            return;
+        file.JsonWithSecrets = resolved.Problems.Count == 0 ? resolved.Json
+            : throw new CliException(ExitCode.Invalid, $"{file.Path} cannot be used. Nothing was changed.")
+            {
+                Details = [.. resolved.Problems.Select(file.Describe)],
+            };
     }
 
     private static async Task<Forecast> ForecastAsync(Session session, string cluster, TopologyFile file, PortalAnswer? current)

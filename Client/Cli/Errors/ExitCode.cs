@@ -13,6 +13,7 @@ internal enum ExitCode
     Conflict = 7,
     TimedOut = 8,
     Unhealthy = 9,
+    WouldChange = 10,
     Interrupted = 130,
     PipeClosed = 141,
 }

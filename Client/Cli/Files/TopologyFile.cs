@@ -10,12 +10,13 @@ using YamlDotNet.Core.Events;
 
 namespace ClusterPortal.Client.Cli.Files;
 
-/// <summary>A topology in YAML or JSON. The portal validates it; here it is only searched for its name and for line numbers.</summary>
+/// <summary>A topology in YAML or JSON, with its name and the line of each field.</summary>
 internal sealed partial class TopologyFile
 {
     private const int MostDepth = 32;
 
     private readonly Dictionary<string, Mark> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<AnchorName, string> _anchors = [];
 
     private TopologyFile(string path, string text)
     {
@@ -26,12 +27,16 @@ internal sealed partial class TopologyFile
         {
             var parser = new Parser(new StringReader(IsJson ? text.Replace('\t', ' ') : text));
             parser.Consume<StreamStart>();
-            if (parser.TryConsume<DocumentStart>(out _))
+            while (_places.Count <= 1 && parser.TryConsume<DocumentStart>(out _))
+            {
+                _places.Clear(); // of an empty document
                 Index(parser, "", depth: 0);
+                parser.Consume<DocumentEnd>();
+            }
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException or OverflowException)
         {
-            // The portal reports what is wrong with it.
+            // Validation reports what is wrong with it.
         }
 
         if (json is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("name", out var name))
@@ -43,6 +48,9 @@ internal sealed partial class TopologyFile
     public string Text { get; }
 
     public bool IsJson { get; }
+
+    /// <value>Sent in place of the text; null if the file refers to no secret.</value>
+    public string? JsonWithSecrets { get; set; }
 
     /// <value>Null: it is no YAML export, or has lost that comment.</value>
     public ExportStamp? Stamp { get; }
@@ -102,8 +110,10 @@ internal sealed partial class TopologyFile
         _places.TryAdd(pointer, value.Start);
         if (depth > MostDepth)
             throw new YamlException("It is nested too deeply.");
-        if (pointer == "/name" && value is Scalar name)
-            Name = name.Value;
+        if (value is Scalar { Anchor.IsEmpty: false } anchored)
+            _anchors[anchored.Anchor] = anchored.Value;
+        if (pointer == "/name")
+            Name = value is AnchorAlias alias ? _anchors.GetValueOrDefault(alias.Value) : (value as Scalar)?.Value;
         for (var i = 0; value is SequenceStart && !parser.TryConsume<SequenceEnd>(out _); i++)
             Index(parser, JsonPointer.Append(pointer, i), depth + 1);
         while (value is MappingStart && !parser.TryConsume<MappingEnd>(out _))

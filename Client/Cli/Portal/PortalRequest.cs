@@ -28,8 +28,9 @@ internal sealed record PortalRequest(HttpMethod Method, string Path)
     public HttpRequestMessage ToMessage()
     {
         var message = new HttpRequestMessage(Method, Path);
-        if ((File?.Text ?? Json?.ToJsonString()) is { } body)
-            message.Content = new StringContent(body, Encoding.UTF8, File is { IsJson: false } ? "application/yaml" : "application/json");
+        var isYaml = File is { IsJson: false, JsonWithSecrets: null };
+        if ((File?.JsonWithSecrets ?? File?.Text ?? Json?.ToJsonString()) is { } body)
+            message.Content = new StringContent(body, Encoding.UTF8, isYaml ? "application/yaml" : "application/json");
         foreach (var (name, value) in Headers.Where(header => header.Value is not null))
             message.Headers.TryAddWithoutValidation(name, value!.ReplaceLineEndings(" "));
         return message;

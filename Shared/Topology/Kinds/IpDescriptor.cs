@@ -32,6 +32,12 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
             findings.Error(at + "/label", "label-form", $"A label has 1 to 15 characters, e.g. eth0:0.");
         findings.Range(at + "/arpBurst", ip.ArpBurst, 1, 60);
         BgpRules.Check(ip, topology, at, findings);
+        if (ip.Address.Split('/', 2) is [var bare, _] && AddressForm.Parse(bare) is not null)
+        {
+            findings.Error(at + "/address", "not-an-address", $"Write {bare} as the address, and its prefix length in prefixLength.");
+            return;
+        }
+
         if (AddressForm.Check(ip.Address, at + "/address", findings) is not { } address)
             return;
         if (IPAddress.IsLoopback(address) || Multicasting.IsGroup(address)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Shared.Topology;
 
@@ -31,7 +32,7 @@ public sealed class ExampleTests
         if (block.ContainsKey("name"))
             AssertValid(Read(block.ToJsonString()));
         else
-            Read(Completed(block).ToJsonString());
+            Assert.Empty(SecretReference.In(JsonElement.Parse(Completed(block).ToJsonString())).Problems);
     });
 
     [Fact]

@@ -18,7 +18,7 @@ internal sealed class TopologyReference
         <!-- Generated from the JSON Schema by TopologyReferenceTests. Edit the descriptions in Shared/Topology instead. -->
 
         A topology describes one cluster, in YAML or JSON. The portal rejects unknown fields, and serves the JSON Schema at
-        `/api/v1/schema/topology.json`. Start from one of the [examples](../examples).
+        `/api/v1/schema/topology.json`. Start from one of the [examples](../examples), and see [how to write the YAML](guides/git.md).
 
         """;
 
