@@ -11,6 +11,7 @@ nodes:
     roles: [director]
     addresses: [{ path: lan, address: 192.0.2.12 }]
   - name: web1
+    votes: 2                   # four equal votes could split evenly
     roles: [real-server]
     addresses: [{ path: lan, address: 192.0.2.21 }]
   - name: web2

@@ -11,6 +11,7 @@ nodes:
     roles: [director]
     addresses: [{ path: inside, address: 198.51.100.12 }]
   - name: web1
+    votes: 2                   # four equal votes could split evenly
     roles: [real-server]
     addresses: [{ path: inside, address: 198.51.100.21 }]
   - name: web2

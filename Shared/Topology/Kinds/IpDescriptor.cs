@@ -13,7 +13,7 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
         ["IpResource.interface"] = "The interface for the VIP; unless set, the one whose connected network contains it.",
         ["IpResource.label"] = "An address label, such as eth0:0.",
         ["IpResource.broadcast"] = "For IPv4: the broadcast address.",
-        ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a takeover.",
+        ["IpResource.arpBurst"] = "The number of gratuitous ARP or unsolicited neighbour advertisements after a failover.",
         ["IpResource.routed"] = "Announce the VIP through the routing daemon instead of ARP, so that it can move between networks.",
         ["IpResource.attach"] = "A program and its arguments, which make a cloud deliver the VIP to the owner.",
         ["IpResource.virtualMac"] = "A MAC address that moves with an IPv4 VIP, for routers that ignore gratuitous ARP.",
