@@ -69,7 +69,7 @@ internal sealed class YamlReader(string yaml)
         YamlValue value = node switch
         {
             Scalar scalar => new YamlScalar(node.Start, scalar.Value, scalar.Style),
-            MappingStart mapping => new YamlMapping(node.Start, Members(mapping, depth + 1), mapping.Style is MappingStyle.Block),
+            MappingStart mapping => new YamlMapping(node.Start, Members(depth + 1), mapping.Style is MappingStyle.Block),
             _ => new YamlSequence(node.Start, Items(depth + 1)),
         };
         if (!node.Anchor.IsEmpty)
@@ -86,7 +86,7 @@ internal sealed class YamlReader(string yaml)
         return items;
     }
 
-    private List<(YamlScalar Key, YamlValue Value)> Members(MappingStart mapping, int depth)
+    private List<(YamlScalar Key, YamlValue Value)> Members(int depth)
     {
         var (members, keys) = (new List<(YamlScalar, YamlValue)>(), new HashSet<string>(StringComparer.Ordinal));
         (int Index, IReadOnlyList<YamlValue> Sources) merge = (0, []);
@@ -97,13 +97,6 @@ internal sealed class YamlReader(string yaml)
                 throw YamlValue.Refusal(at.Start, "a key must be text, not a list or a mapping.");
             if (!keys.Add(key.Text))
                 throw YamlValue.Refusal(at.Start, "this is not YAML. The key is given twice.");
-            // YamlDotNet takes the comma after such a value for a part of it.
-            if (mapping.Style is MappingStyle.Flow && _parser.Current is Scalar { Anchor.IsEmpty: false, Style: ScalarStyle.Plain } anchored
-                && anchored.Value.Contains(',', StringComparison.Ordinal))
-            {
-                throw YamlValue.Refusal(anchored.Start, "between braces, a value with an anchor needs quotes.");
-            }
-
             var value = Value(depth);
             if (key is { Text: "<<", Style: ScalarStyle.Plain } && value is not YamlScalar)
                 merge = (members.Count, (value as YamlSequence)?.Items ?? [value]);

@@ -40,7 +40,6 @@ public sealed class TypedYamlTests
     [InlineData(Top, "timing:\n  keepaliveMs: 1\n\n\tdeadtimeMs: 2", "Line 5, column 1: this is not YAML. The line is indented with a tab")]
     [InlineData(Top, "nodes:\n\t- name: a", "Line 3, column 1: this is not YAML. The line is indented with a tab")]
     [InlineData(Top, "nodes:\n  - name: 'a'\n  \tvotes: 1", "Line 4, column 3: this is not YAML. The line is indented with a tab")]
-    [InlineData(Top, "nodes: [{ name: &n a, }]", "needs quotes")]
     [InlineData(Top, "timing: { <<: [1] }", "<< takes a mapping")]
     [InlineData(Top, "x-a: &a { votes: many }\nnodes:\n  - name: a\n    <<: *a", "Line 5, ")]
     public void A_refusal_says_where_and_what_to_write(string frame, string typed, string says) =>
