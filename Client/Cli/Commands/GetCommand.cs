@@ -14,6 +14,8 @@ internal static class GetCommand
         OfStatus("nodes", "List the nodes and their states.", Listing.Nodes, view => view.Nodes()),
         OfStatus("groups", "List the groups, where they run and why.", Listing.Groups, view => view.Groups()),
         OfStatus("services", "List the virtual services and how many real servers are up.", Listing.Services, view => view.Services()),
+        OfStatus("real-servers", "List each service's real servers, and whether they get new connections.",
+            new("service", "server", "drained", "check", "serving"), view => view.RealServers()),
         Session.Run(new Command("topology", "Print the topology, with secrets masked."), async session =>
         {
             var topology = await session.Portal.GetAsync(await session.ClusterAsync() + "/topology");

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
@@ -33,6 +35,13 @@ internal sealed class StatusView
     {
         var checks = _view.Deciding.SelectMany(r => r.Checks).ToLookup(c => c.Service, StringComparer.Ordinal);
         return new([.. _status.Topology.VirtualServices.Select(service => ServiceRow(service, checks[service.Name]))]);
+    }
+
+    public JsonArray RealServers()
+    {
+        var directed = _view.Services.ToLookup(service => service.Declared.Name, StringComparer.Ordinal);
+        return new([.. _status.Topology.VirtualServices.SelectMany(service =>
+            service.RealServers.Select(server => ServerRow(service, server, directed[service.Name].FirstOrDefault())))]);
     }
 
     public IEnumerable<string> Lines()
@@ -122,6 +131,20 @@ internal sealed class StatusView
             ["servers"] = service.RealServers.Count,
             ["up"] = servers.Count == 0 ? null : servers.Count(s => s.All(c => c.State is CheckState.Up or CheckState.Failing)),
             ["drained"] = service.RealServers.Count(r => r.Drain),
+        };
+    }
+
+    private static JsonObject ServerRow(VirtualService service, RealServer server, ServiceView? directed)
+    {
+        var name = IpvsCompiler.ServerName(service, server);
+        return new JsonObject
+        {
+            ["service"] = service.Name,
+            ["server"] = name,
+            ["address"] = IPAddress.Parse(server.Address).ToString(),
+            ["drained"] = server.Drain,
+            ["check"] = directed?.Checks.FirstOrDefault(c => c.RealServer == name) is { } check ? Wording.Of(check.State) : null,
+            ["serving"] = directed?.Row?.Destinations.Any(d => d.Remote == name && d.Weight > 0),
         };
     }
 

@@ -33,6 +33,7 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await _user.OkAsync("end-maintenance", "c");
         await _user.OkAsync("drain", "http", "10.88.0.4:80");
         Assert.Equal(1, (int)(await _user.JsonAsync("get", "services"))[0]!["drained"]!);
+        Assert.Matches(@"\nhttp +10\.88\.0\.4:80 +true ", await _user.OkAsync("get", "real-servers"));
         await _user.OkAsync("undrain", "http", "10.88.0.4:80");
         Assert.Contains("10.88.0.4:80", await _user.OkAsync("run-check", "http", "--node", "b"), StringComparison.Ordinal);
         Assert.Matches(@"\nvip +a +b +\d+ ms", await _user.OkAsync("preview", "--lose", "a"));
