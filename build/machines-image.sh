@@ -3,16 +3,18 @@
 
 # MACHINES_PACKAGES adds to these, and gives an image of its own.
 guest_packages=(systemd systemd-sysv udev dbus kmod ifupdown network-manager iproute2 nftables ipvsadm procps iputils-ping
-  curl ca-certificates openssh-server busybox-static postgresql)
+  curl ca-certificates openssh-server busybox-static postgresql python3-apt)
+declare -A codename_of=([12]=bookworm [13]=trixie)
 
 digest() { sha256sum | cut -c1-12; }
 
 # Sets guest_image, and builds what is missing.
 prepare_guest_image() {
-  local extra names tree
+  local extra names tree debian=${MACHINES_DEBIAN:-12}
+  [[ $debian =~ ^1[23]$ ]] || fail "MACHINES_DEBIAN is \"$debian\": it must be 12 or 13."
   read -ra extra <<<"${MACHINES_PACKAGES:-}"
   names=("${guest_packages[@]}" "${extra[@]}")
-  tree=$machines_cache/root-$(say "${names[*]}" | digest)
+  tree=$machines_cache/root-$(say "$debian ${names[*]}" | digest)
   guest_image=$machines_cache/image-$({ say "$tree"; declare -f configure_guest; cat "$root/build/machines/boot"; } | digest)
   [ ! -e "$guest_image" ] || return 0
   mkdir -p "$machines_cache"
@@ -30,13 +32,14 @@ prepare_guest_image() {
 # Package scripts run in namespaces of their own and start no service.
 # shellcheck disable=SC2016 # mmdebstrap gives its hooks the folder as $1
 install_guest() { # folder, packages...
-  step "Installing Debian 12 for the machine lab (once, about a minute)"
+  step "Installing Debian $debian for the machine lab (once, about a minute)"
   rm -rf "$1.new"
   unshare --mount --uts --ipc --pid --fork --kill-child --mount-proc mmdebstrap --quiet --mode=root --variant=apt --include="${*:2}" \
     --aptopt='Acquire::Retries "3"' --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/locale/*' \
     --setup-hook='mkdir -p "$1/etc/postgresql-common/createcluster.d"' \
     --setup-hook='echo "create_main_cluster = false" >"$1/etc/postgresql-common/createcluster.d/lab.conf"' \
-    bookworm "$1.new" http://deb.debian.org/debian </dev/null || fail "Debian could not be installed into $1.new: see the messages above."
+    "${codename_of[$debian]}" "$1.new" http://deb.debian.org/debian </dev/null ||
+    fail "Debian could not be installed into $1.new: see the messages above."
   mv "$1.new" "$1"
 }
 

@@ -24,6 +24,7 @@ The second disk is the guest's own, the third is shared by all. "modprobe softdo
 
 Environment: MACHINES_KERNEL    uml (default); qemu, which is slower and has all of nftables; or arm64, emulated, without disk and
                                 systemd. It is read at each power-on
+             MACHINES_DEBIAN    12 (default) or 13. The kernel is the same for both
              MACHINES_PACKAGES  more Debian packages for the image, separated by spaces
              MACHINES_LIFE      seconds after which a guest is switched off (default 7200)
              MACHINES_TIMEOUT   seconds for "run", "copy" and "wait" (default 300); exit code 124 when they are over
