@@ -98,10 +98,18 @@ install_for_test() {
     "fence-agents|fence agents, run as they are|have fence_dummy" \
     "python3-jsonschema|validates the examples against the schema|test -d /usr/lib/python3/dist-packages/jsonschema" \
     "jq|edits topologies in the manual's examples|have jq" \
+    "ansible-core|runs the Ansible collection|have ansible-playbook" \
+    "ansible-lint|checks the collection|have ansible-lint" \
+    "mypy|checks the types of its module|have mypy" \
     "shellcheck|checks these scripts|have shellcheck"
   install_for_checks
   install_identity_provider
   install_linter
+}
+
+install_for_repository() {
+  install_packages "gnupg|signs the repositories|have gpg" "apt-utils|indexes .deb files|have apt-ftparchive" \
+    "rpm|signs .rpm files|have rpmsign" "createrepo-c|indexes .rpm files|have createrepo_c"
 }
 
 # The OpenID provider of the single sign-on tests.

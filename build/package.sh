@@ -11,6 +11,8 @@ source "$packaging/notices.sh"
 source "$packaging/deb.sh"
 # shellcheck source=build/packaging/rpm.sh
 source "$packaging/rpm.sh"
+# shellcheck source=build/packaging/collection.sh
+source "$packaging/collection.sh"
 
 about='ClusterPortal provides high availability and layer 4 load balancing for Linux.'
 declare -A package_of=([agent]=clusterportal-agent [cli]=clusterportal [server]=clusterportal-server)
@@ -22,36 +24,47 @@ declare -A description_of=(
   [server]='The portal stores cluster definitions, shows their status and serves the agent to new nodes. Failover does not depend on it.')
 
 package() {
-  local archs=() wanted=() arch program version maintainer
+  local archs=() wanted=() arch program version maintainer key=''
   while [ $# -gt 0 ]; do
     case $1 in
       --arch) [[ ${2:-} =~ ^(x64|arm64)$ ]] || fail "--arch takes x64 or arm64."; archs+=("$2"); shift ;;
-      agent | cli | server) wanted+=("$1") ;;
-      *) fail "usage: ./portal package [--arch x64|arm64] [agent|cli|server...]" ;;
+      --sign) [ -n "${2:-}" ] || fail "--sign takes the fingerprint or the mail address of a GnuPG key."; key=$2; shift ;;
+      agent | cli | server | ansible) wanted+=("$1") ;;
+      *) fail "usage: ./portal package [--arch x64|arm64] [--sign KEY] [agent|cli|server|ansible...]" ;;
     esac
     shift
   done
   [ ${#archs[@]} -gt 0 ] || archs=(x64 arm64)
-  [ ${#wanted[@]} -gt 0 ] || wanted=(agent cli server)
+  [ ${#wanted[@]} -gt 0 ] || wanted=(agent cli server ansible)
   [[ " ${wanted[*]} " != *" server "* ]] || wanted+=(agent) # the portal serves it to new nodes
   check_sdk
   check_space "$root" 3000
   install_packages "dpkg|makes .deb files|have dpkg-deb" "rpm|makes .rpm files|have rpmbuild" "binutils|reads programs|have readelf"
-  version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props")
+  if [ -n "$key" ]; then
+    install_for_repository
+    "$packaging/repository" "$key" # before the long compilation
+  fi
+  version=$(product_version)
   grep -qxF "## $version" "$root/CHANGELOG.md" || fail "CHANGELOG.md has no section \"## $version\". Add one."
   maintainer=${PACKAGE_MAINTAINER:-ClusterPortal maintainers <maintainers@clusterportal.example>}
   export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || now)}
   umask 022
   mkdir -p "$packages"
-  find "$packages" -type f ! -name "*[-_]${version}[-_]*" -delete
+  find "$packages" -type f ! -name "*[-_]${version}[-_.]*" -delete
   for program in agent cli server; do
     [[ " ${wanted[*]} " == *" $program "* ]] || continue
     for arch in "${archs[@]}"; do package_program; done
   done
+  [[ " ${wanted[*]} " != *" ansible "* ]] || package_collection
   write_checksums "$packages"
   step "Packages in $packages"
   ls "$packages"
+  [ -n "$key" ] || return 0
+  step "Writing the apt and dnf repositories to $programs/repository"
+  "$packaging/repository" "$key" "$packages" "$programs/repository"
 }
+
+product_version() { sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' "$root/Directory.Build.props"; }
 
 write_checksums() (cd "$1" && sha256sum clusterportal* >SHA256SUMS)
 

@@ -103,8 +103,9 @@ static_checks() {
   step "Format, scripts and migrations"
   dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
   shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
-  shellcheck build/machines/{boot,qemu-root,client,arm64-init}
-  shellcheck build/packaging/{link,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
+  shellcheck build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
+  shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
+  check_collection
   dotnet ef migrations has-pending-model-changes --project Server --configuration Release --no-build
 }
 
@@ -135,7 +136,7 @@ run_computing() {
   if needs_released_agent; then publish_agent; fi
   if ((whole)) && [ "$suite" = all ]; then
     # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
-    (package --arch "$host_arch" agent cli)
+    (package --arch "$host_arch" agent cli ansible)
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
   fi
   wait "$beside"
@@ -171,6 +172,8 @@ run_guests() {
 
 prepare_guests() {
   local image
+  install_for_repository
+  install_packages "dnf|reads the signed repository|have dnf"
   machines build &
   image=$!
   (package --arch x64)

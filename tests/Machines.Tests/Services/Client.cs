@@ -67,12 +67,14 @@ internal sealed class Client : IDisposable
     }
 
     /// <summary>The body of a page, over a new connection.</summary>
-    public static string? Get(string address, string path)
+    /// <param name="patienceMs">By default short enough to measure a failover.</param>
+    public static string? Get(string address, string path, int? patienceMs = null)
     {
         try
         {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 2_000 };
-            if (!socket.ConnectAsync(IPAddress.Parse(address), 80).Wait(250))
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.ReceiveTimeout = patienceMs ?? 2_000;
+            if (!socket.ConnectAsync(IPAddress.Parse(address), 80).Wait(patienceMs ?? 250))
                 return null;
             socket.Send(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.0\r\n\r\n"));
             using var reader = new StreamReader(new NetworkStream(socket));

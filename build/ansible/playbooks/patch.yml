@@ -1,0 +1,27 @@
+---
+- name: Find the nodes that run no group
+  hosts: clusterportal_nodes
+  become: true
+  any_errors_fatal: true
+  roles: [clusterportal.ha.common]
+  tasks:
+    - name: List the groups
+      ansible.builtin.command: "{{ clusterportal_cli }} get groups --output json"
+      delegate_to: "{{ clusterportal_cli_host }}"
+      register: clusterportal_groups
+      changed_when: false
+      check_mode: false
+
+    - name: Take idle nodes first, so that groups move less often
+      ansible.builtin.group_by:
+        key: clusterportal_idle
+      changed_when: false
+      when: clusterportal_node_name not in clusterportal_groups.stdout | from_json | map(attribute='nodes') | flatten
+
+# A failed host is a whole failed batch, which ends the playbook.
+- name: Patch and reboot one node at a time
+  hosts: clusterportal_idle:clusterportal_nodes
+  become: true
+  gather_facts: false
+  serial: 1
+  roles: [clusterportal.ha.patch]

@@ -1,0 +1,2 @@
+---
+clusterportal_agent_settings: {}

@@ -1,0 +1,3 @@
+---
+clusterportal_patch_tasks: upgrade.yml
+clusterportal_addresses: "{{ ansible_facts['all_ipv4_addresses'] + ansible_facts['all_ipv6_addresses'] }}"

@@ -1,0 +1,2 @@
+---
+clusterportal_url: "https://{{ ansible_facts['fqdn'] }}:5443"
