@@ -58,7 +58,7 @@ public sealed class BodyLimits(RequestDelegate next) : IDisposable
     {
         if (request.ContentLength is { } length)
             return length > SmallBytes;
-        request.EnableBuffering(Requests.MaxBodyBytes); // in memory: it may hold secrets
+        request.EnableBuffering(ImportApi.MaxBodyBytes); // in memory: it may hold secrets
         var buffer = ArrayPool<byte>.Shared.Rent(16 * 1024);
         try
         {

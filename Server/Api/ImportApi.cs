@@ -1,13 +1,18 @@
 using System.Text.Json;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 
 namespace ClusterPortal.Server.Api;
 
 /// <summary>Creates a cluster from the files of keepalived, heartbeat, ldirectord, ipvsadm or Pacemaker.</summary>
 public static class ImportApi
 {
+    /// <summary>The files grow by a third in base64; the rest is for their names and the answers.</summary>
+    internal const int MaxBodyBytes = ImportLimits.MaxBytes / 2 * 3;
+
     public static void Map(RouteGroupBuilder api) =>
         api.MapPost("/import", Import).WithTags("Import").WithSummary("Create a cluster from keepalived, heartbeat, ldirectord, ipvsadm or Pacemaker files").RequireAuthorization(Roles.Admin)
             .WithDescription(
@@ -15,7 +20,7 @@ public static class ImportApi
             + "JSON with base64 contents, or multipart/form-data with the fields name, timing, acceptSplitRisk, answers.KEY and "
             + "the files.")
             .Accepts<ImportRequest>("application/json", "multipart/form-data").DisableAntiforgery()
-            .WithMetadata(new BodyExample(Examples.Import));
+            .WithMetadata(new BodyExample(Examples.Import), new RequestSizeLimitAttribute(MaxBodyBytes));
 
     private static async Task<Results<Ok<ImportReport>, Created<ClusterInfo>, ProblemHttpResult>> Import(HttpContext http, ImportService imports, bool dryRun = false)
     {

@@ -70,7 +70,8 @@ public static class Problems
         if (problem.Status == StatusCodes.Status400BadRequest)
             problem.Detail ??= "The path, query or body does not match the description at /swagger.";
         if (problem.Status == StatusCodes.Status413PayloadTooLarge)
-            problem.Detail ??= $"A body has at most {BodyLimits.SmallBytes} bytes; a topology or an import {Requests.MaxBodyBytes}.";
+            problem.Detail ??= $"A body has at most {BodyLimits.SmallBytes} bytes; a topology {Requests.MaxBodyBytes}, "
+                + $"and an import {ImportApi.MaxBodyBytes}.";
         if (context.Exception is not BadHttpRequestException bad)
             return;
         var misunderstood = Misunderstanding.Of(bad);

@@ -60,7 +60,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         if (live.Find(cluster)?.Head is not { } head)
             return Answers.NoCluster<TopologyPlan>(cluster);
         var (meant, missing) = TopologySecrets.Restore(topology, head.Topology);
-        var problems = ProblemLimits.First([.. NameProblems(cluster, meant), .. missing, .. TopologyRules.Check(meant)]);
+        var problems =
+            ProblemLimits.First([.. NameProblems(cluster, meant), .. missing, .. TopologyRules.CheckChange(meant, head.Topology)]);
         return Answers.Ok(new TopologyPlan(problems, TopologyDiff.Compute(head.Topology, meant)));
     }
 
@@ -74,7 +75,8 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         var (meant, missing) = edit.Restores is { } number
             ? (SecretMark.AddTo(edit.Topology, there.Head.MarksSince(number)), [])
             : TopologySecrets.Restore(edit.Topology, there.Head.Topology);
-        List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. TopologyRules.Check(meant)];
+        var stored = edit.Restores is null && edit.EndsTrial is null ? there.Head.Topology : meant;
+        List<ValidationProblem> problems = [.. NameProblems(edit.Cluster, meant), .. missing, .. TopologyRules.CheckChange(meant, stored)];
         return HasErrors(problems) ? Answers.Invalid<PreparedEdit>(problems) : Answers.Ok(new PreparedEdit(there, meant));
     }
 
@@ -212,7 +214,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             : null;
 
     private static List<ValidationProblem> CreationProblems(ClusterTopology topology) =>
-        [.. TopologySecrets.Restore(topology, current: null).Problems, .. TopologyRules.Check(topology)];
+        [.. TopologySecrets.Restore(topology, current: null).Problems, .. TopologyRules.CheckChange(topology, stored: null)];
 
     private static bool HasErrors(IEnumerable<ValidationProblem> problems) => problems.Any(p => p.Severity == "error");
 

@@ -47,6 +47,10 @@ internal static class FormatSniffer
         return Decide(file, statements, named, votes);
     }
 
+    /// <summary>Whether a script or a document has lines that only a configuration would have.</summary>
+    public static bool QuotesConfiguration(SourceFile file) => file.Statements.Any(s =>
+        HasAny(s, "vrrp_instance ", "virtual_server ", "virtual=", "primitive ", "ring0_addr", "totem {", "IPaddr::", "auto_failback "));
+
     private static FormatKind Decide(SourceFile file, List<string> statements, FormatKind named, Dictionary<FormatKind, int> votes)
     {
         var shell = votes.GetValueOrDefault(FormatKind.Script);
@@ -112,10 +116,11 @@ internal static class FormatSniffer
             return FormatKind.Authkeys;
         if (HaCfDirectives.All.Contains(first.ToLowerInvariant()) && words.Count > 1)
             return FormatKind.HaCf;
-        if (Addresses.Parse(first) is not null)
+        if (Addresses.ParseOctal(first) is not null)
             return words is [_, not ("dev" or "via" or "label"), ..] ? FormatKind.Hosts : FormatKind.Unknown;
         return words.Exists(w => w.Contains("::", StringComparison.Ordinal) && char.IsAsciiLetter(w[0]))
-            || (words.Count > 1 && Addresses.Parse(words[1].Split('/')[0]) is not null && !first.Contains('_', StringComparison.Ordinal))
+            || (words.Count > 1 && Addresses.ParseOctal(words[1].Split('/')[0]) is not null
+                && !first.Contains('_', StringComparison.Ordinal))
                 ? FormatKind.Haresources
                 : FormatKind.Unknown;
     }

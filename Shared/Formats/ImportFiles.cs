@@ -9,10 +9,6 @@ internal sealed class ImportFiles
     /// <summary>XML may be one long line; in other formats such a line is damage, and costly to read.</summary>
     public const int LongestLine = 65_536;
 
-    private static readonly string[] BackupEndings =
-        [".bak", ".old", ".orig", ".ori", ".save", ".sample", ".example", ".default", ".dist",
-            ".rpmsave", ".rpmnew", ".dpkg-", ".ucf-", "~", "_bak", "-bak"];
-
     private readonly List<SourceFile> _all;
 
     private ImportFiles(List<SourceFile> all) => _all = all;
@@ -30,8 +26,7 @@ internal sealed class ImportFiles
 
     public static ImportFiles Open(IReadOnlyList<ImportFile> uploaded)
     {
-        var names = uploaded.Select(f => f.Name).ToList();
-        var files = new ImportFiles([.. uploaded.SelectMany(f => Parts(f, names))]);
+        var files = new ImportFiles([.. uploaded.SelectMany(f => Parts(f, isAlone: uploaded.Count == 1))]);
         var readable = files._all.FindAll(f => !f.IsRefused);
         foreach (var file in readable)
         {
@@ -40,21 +35,39 @@ internal sealed class ImportFiles
                 file.Refuse(files.Severity(file), $"This line has more than {LongestLine} characters, so the file was not read.",
                     line.Number);
         }
-        KeepalivedFolders.Arrange(files._all);
-        files.RefuseUnusable();
-        files.RefuseCopies();
-        files.RefuseRivals();
         return files;
+    }
+
+    /// <summary>Before the readers: decides which files they get.</summary>
+    public void Choose(ImportContext context)
+    {
+        KeepalivedFolders.MarkIncluded(_all);
+        new OldCopies(_all, context).LeaveOut();
+        var given = _all.Where(f => !f.IsRefused && !HereDocuments.AreIn(f)).Select(f => f.Kind).ToHashSet();
+        var unpacked = _all.SelectMany(f => HereDocuments.Unpack(f, given)).ToList();
+        if (unpacked.Count > _all.Count && unpacked.Count <= ImportLimits.MaxFiles)
+        {
+            _all.Clear();
+            _all.AddRange(unpacked);
+            KeepalivedFolders.MarkIncluded(_all);
+        }
+        Templates.Refuse(_all);
+        KeepalivedFolders.MarkFragments(_all);
+        RefuseUnusable();
+        RefuseCopies();
+        RefuseRivals();
     }
 
     /// <summary>After the readers: says why each remaining file was not read.</summary>
     public void Close()
     {
-        var anyRead = _all.Exists(f => f is { IsRefused: false, Kind: not (FormatKind.Unknown or FormatKind.Script) });
+        var anyRead = _all.Exists(f => f.Kind is not (FormatKind.Unknown or FormatKind.Script) && (!f.IsRefused || f.Lines[0].HasError));
         foreach (var file in _all.Where(f => f is { IsRefused: false, WasIncluded: false }))
         {
             if (file.IsIncluded)
                 file.Refuse(ImportOutcome.Warning, $"Not read: no include line that applies names this file.");
+            else if (file.Kind is FormatKind.Script && FormatSniffer.QuotesConfiguration(file))
+                RefuseQuoting(file, anyRead ? ImportOutcome.Warning : ImportOutcome.Error);
             else if (file.Kind is FormatKind.Script && anyRead)
                 file.Refuse(ImportOutcome.Ignored,
                     $"A script that declares no virtual service. If the cluster runs it, it must stay on the nodes.");
@@ -66,28 +79,19 @@ internal sealed class ImportFiles
             _all.FirstOrDefault()?.Lines[0].Error(1, $"None of the files is a configuration that can be imported.");
     }
 
-    private static List<SourceFile> Parts(ImportFile file, List<string> names)
+    private static List<SourceFile> Parts(ImportFile file, bool isAlone)
     {
-        var needed = names.Count == 1 || FormatKinds.IsUsualName(FormatKinds.LastPart(file.Name));
+        var needed = isAlone || FormatKinds.IsUsualName(FormatKinds.LastPart(file.Name));
         var source = SourceFile.Read(file, needed ? ImportOutcome.Error : ImportOutcome.Warning);
-        if (names.Find(original => IsBackupOf(file.Name, original)) is { } current)
-            return [source.Refuse(ImportOutcome.Ignored, $"Not read: this is a backup or a sample of {current}.")];
         var last = FormatKinds.LastPart(file.Name);
         if (!needed && (last.StartsWith("readme", StringComparison.Ordinal) || last.EndsWith(".md", StringComparison.Ordinal)))
-            return [source.Refuse(ImportOutcome.Ignored, $"Not read: this is documentation.")];
+            return [FormatSniffer.QuotesConfiguration(source) ? RefuseQuoting(source, ImportOutcome.Warning)
+                : source.Refuse(ImportOutcome.Ignored, $"Not read: this is documentation.")];
         return source.IsRefused ? [source] : PastedText.Split(source);
     }
 
-    /// <summary>keepalived.conf.backup is not among them: it usually belongs to the backup node.</summary>
-    private static bool IsBackupOf(string name, string original)
-    {
-        if (original.Length == 0 || name.Length <= original.Length || !name.StartsWith(original, StringComparison.Ordinal))
-            return false;
-        var ending = name[original.Length..];
-        var isDate = ending.Length > 6 && ending.All(c => char.IsAsciiDigit(c) || c is '.' or '-' or '_')
-            && ending.Count(c => c == '.') < 2;
-        return isDate || Array.Exists(BackupEndings, e => ending.StartsWith(e, StringComparison.OrdinalIgnoreCase));
-    }
+    private static SourceFile RefuseQuoting(SourceFile file, ImportOutcome outcome) => file.Refuse(outcome,
+        $"Not read, although it contains lines of a configuration. If they are in use, import the finished file from the node.");
 
     private ImportOutcome Severity(SourceFile file) =>
         file.Kind is FormatKind.Unknown or FormatKind.Script && _all.Count > 1 ? ImportOutcome.Warning : ImportOutcome.Error;

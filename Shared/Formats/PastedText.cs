@@ -18,11 +18,13 @@ internal static class PastedText
         var parts = new List<(string Name, List<SourceLine> Lines)> { (file.Name, []) };
         var inCommands = false;
         var headed = FormatKinds.Of(file.Name) is FormatKind.Unknown && !file.Lines[0].Text.StartsWith("#!", StringComparison.Ordinal);
+        var exported = !FormatKinds.IsUsualName(file.Path[^1]) || ExportHeading(file.Lines[0].Text) is not null;
         foreach (var line in file.Lines)
         {
             var prompt = Prompt(line.Text);
             var command = prompt is { } at ? line.Text[at.End..].Trim() : null;
             var shown = command is null ? Heading(line.Text.Trim(), file.Name, headed) : Shown(command, prompt!.Value.Host, file.Name);
+            shown ??= exported ? ExportHeading(line.Text) : null;
             if (shown is not null || (command is not null && !inCommands))
             {
                 // A fence right after a heading belongs to the same file.
@@ -67,6 +69,12 @@ internal static class PastedText
         }
         return Array.Exists(Printers, p => string.Join(' ', words).StartsWith(p, StringComparison.Ordinal)) ? $"{host}/{pasted}" : null;
     }
+
+    /// <summary>Only with a name that an export gives, because people also decorate their comments this way.</summary>
+    private static string? ExportHeading(string text) =>
+        text.Contains("# ==> ", StringComparison.Ordinal) && text.Trim().Split(' ') is ["#", "==>", var name, "<=="]
+        && (FormatKinds.IsUsualName(FormatKinds.LastPart(name))
+            || (FormatKinds.Of(name) is FormatKind.Keepalived && name.EndsWith(".conf", StringComparison.Ordinal))) ? name : null;
 
     private static string? Heading(string text, string pasted, bool headed)
     {

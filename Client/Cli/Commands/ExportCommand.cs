@@ -36,7 +36,8 @@ internal static class ExportCommand
             var files = answer.Select(file => chosen == "yaml"
                 ? (Name: "topology.yaml", Lines: Yaml($"{file?["text"]}", stamp))
                 : (Name: Path.GetFileName($"{file?["name"]}"), Lines: $"{file?["text"]}".TrimEnd('\n').Split('\n'))).ToList();
-            foreach (var lost in answer.SelectMany(file => file?["unsaid"]?.AsArray() ?? []))
+            foreach (var lost in answer.SelectMany(file => file?["unsaid"]?.AsArray() ?? []).Select(text => $"{text}")
+                .Distinct(StringComparer.Ordinal))
                 Terminal.Note($"Not exported: {lost}");
             if (session.Args.GetValue(directory) is { } folder)
                 Write(session, files.ConvertAll(file => (Path.Combine(folder, file.Name), file.Lines)));

@@ -61,17 +61,18 @@ internal static class ImportCommand
         var body = CliJson.Write(request);
         var preview = await session.Portal.PostAsync("import?dryRun=true", body);
         var report = CliJson.Read<ImportReport>(preview);
-        foreach (var line in ImportText.Summary(report))
-            Terminal.Note(line);
         if (isDryRun)
             session.Printer.Print(preview, () => report.Lines.Where(line => line.Outcome != ImportOutcome.Empty).Select(Describe));
+        // What matters most comes last, where it stays on the screen.
         string[] findings =
         [
-            .. report.Lines.Where(line => !isDryRun && line.Outcome is ImportOutcome.Warning or ImportOutcome.Error).Select(Describe),
-            .. report.Problems.Select(problem => $"{problem.Severity}: {problem.Pointer}: {problem.Message}"),
+            .. report.Lines.Where(line => !isDryRun && line.Outcome is ImportOutcome.Warning).Select(Describe),
             .. report.Notes.Where(note => report.Differences.All(d => d.Message != note.Message)).Select(note => "note: " + note.Message),
             .. report.PossibleVoters.Where(possible => request.Voters.All(voter => voter.Address != possible.Address))
                 .Take(MostVoters).Select(v => $"note: a real server can vote: --voter {v.Name}={v.Address}"),
+            .. ImportText.Summary(report),
+            .. report.Lines.Where(line => line.Outcome is ImportOutcome.Error).Select(Describe),
+            .. report.Problems.Select(problem => $"{problem.Severity}: {problem.Pointer}: {problem.Message}"),
         ];
         Array.ForEach(findings, Terminal.Note);
         if (ImportText.HasErrors(report))

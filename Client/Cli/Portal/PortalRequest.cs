@@ -8,6 +8,8 @@ namespace ClusterPortal.Client.Cli.Portal;
 /// <param name="Path">Below /api/v1/, with its query.</param>
 internal sealed record PortalRequest(HttpMethod Method, string Path)
 {
+    private const int LargeBody = 256 * 1024;
+
     public JsonNode? Json { get; init; }
 
     /// <value>The body, sent as it was written; problems are then reported by line.</value>
@@ -31,6 +33,9 @@ internal sealed record PortalRequest(HttpMethod Method, string Path)
         var isYaml = File is { IsJson: false, JsonWithSecrets: null };
         if ((File?.JsonWithSecrets ?? File?.Text ?? Json?.ToJsonString()) is { } body)
             message.Content = new StringContent(body, Encoding.UTF8, isYaml ? "application/yaml" : "application/json");
+        // A server that refuses a large body closes the connection, and its answer would be lost in the middle of the upload.
+        if (message.Content?.Headers.ContentLength > LargeBody)
+            message.Headers.ExpectContinue = true;
         foreach (var (name, value) in Headers.Where(header => header.Value is not null))
             message.Headers.TryAddWithoutValidation(name, value!.ReplaceLineEndings(" "));
         return message;

@@ -12,12 +12,12 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
 
     public ImportRequest Request { get; } = request;
 
-    public Func<string, string?> HostAddress { get; init; } = _ => null;
+    public Func<string, string?> HostAddress { get; set; } = _ => null;
 
-    public Func<string, string?> HostName { get; init; } = _ => null;
+    public Func<string, string?> HostName { get; set; } = _ => null;
 
     /// <value>The names, in lower case, by which other files may refer to the ldirectord files that are here.</value>
-    public IReadOnlySet<string> LdirectordConfigs { get; init; } = new HashSet<string>(StringComparer.Ordinal);
+    public IReadOnlySet<string> LdirectordConfigs { get; set; } = new HashSet<string>(StringComparer.Ordinal);
 
     public IReadOnlyList<ImportQuestion> Questions => [.. _questions.Values];
 
@@ -59,7 +59,8 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
         if (string.IsNullOrEmpty(answer))
             answer = null;
         else if (kind is ImportQuestionKind.Address)
-            answer = Addresses.Parse(answer)?.ToString() ?? Wrong(key, $"The answer to {key} must be an IP address.");
+            answer = Addresses.Parse(answer)?.ToString()
+                ?? Wrong(key, Addresses.IsAmbiguous(answer) ? Addresses.Readings(answer) : $"The answer to {key} must be an IP address.");
         else if (choices is not null && !choices.Contains(answer, StringComparer.Ordinal))
             answer = Wrong(key, $"The answer to {key} must be one of: {string.Join(", ", choices)}.");
         _questions[key] = new ImportQuestion(key, kind, question.ToString())

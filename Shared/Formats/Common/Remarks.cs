@@ -23,6 +23,19 @@ internal static class Remarks
         return text;
     }
 
+    /// <summary>The text before anything that is a comment or a remark in one of the formats.</summary>
+    public static string Before(string text)
+    {
+        var quoted = false;
+        for (var i = 0; i < text.Length; i++)
+        {
+            quoted ^= text[i] == '"';
+            if (!quoted && (text[i] is '#' or '!' || BeginsRemark(text, i)))
+                return text[..i];
+        }
+        return text;
+    }
+
     private static bool BeginsRemark(string text, int at)
     {
         var rest = text.AsSpan(at);

@@ -40,6 +40,9 @@ internal sealed class SourceLine
 
     public bool HasError => _outcome is ImportOutcome.Error;
 
+    /// <value>A reader has made something of it, or tried to.</value>
+    public bool Counts => _outcome is not null && _said.Exists(s => s.Outcome is not ImportOutcome.Ignored);
+
     public bool Said => _outcome is not null;
 
     /// <value>Nothing but a comment, in a format that has other signs for it than #.</value>

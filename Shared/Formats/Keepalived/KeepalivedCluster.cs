@@ -16,6 +16,9 @@ internal static class KeepalivedCluster
         var members = new KeepalivedMembers(context, files, routers).Build();
         var builder = new KeepalivedGroups(context, interfaces, files.Count, members.Nodes[files.Count..]);
         var groups = builder.Build(routers);
+        KeepalivedLostFailover.WarnOfScripts(context, files);
+        foreach (var group in groups)
+            KeepalivedLostFailover.WarnOfWeights(group, builder.GroupOf.First(instance => instance.Value == group.Name).Key.Line);
         var cluster = new ImportedCluster { Members = members, Mail = files.SelectMany(file => file.Globals.Mail) };
         cluster.Services.AddRange(new KeepalivedServiceMerge(context, files).Join());
         var (daemon, synced) = Daemon(files, interfaces);
@@ -39,7 +42,7 @@ internal static class KeepalivedCluster
         {
             cluster.Notes.Add(ImportNote.Of("one-file",
                 $"This keepalived.conf describes only one node. "
-                + $"Import the other nodes' files too, each under its own name (keepalived-node2.conf)."));
+                + $"Import the other nodes' files too, each in a directory named after its node."));
         }
 
         return cluster;

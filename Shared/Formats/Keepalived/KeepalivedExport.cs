@@ -33,7 +33,12 @@ internal static class KeepalivedExport
         file.Line($"    router_id {node.Name}");
         file.Line("    script_user root\n    enable_script_security");
         if (topology.Alerts.Mail.Count > 0)
+        {
             file.Line($"    notification_email {{\n        {string.Join("\n        ", topology.Alerts.Mail.Select(file.Word))}\n    }}");
+            file.Line("    smtp_alert");
+            file.Unsaid($"The mail server: add smtp_server to global_defs.");
+        }
+
         var daemons = topology.Groups.SelectMany(g => g.Resources.OfType<DirectorResource>().Select(d => (Group: g, d.SyncDaemon)));
         if (daemons.FirstOrDefault(d => d.SyncDaemon is not null) is (var group, { } daemon))
         {
@@ -58,6 +63,8 @@ internal static class KeepalivedExport
         var omitted = topology.Groups.Where(g =>
             !IsInstance(g) && (g.Notify is [_, ..] || g.Resources.Any(r => r is IpResource or RouteResource or RuleResource)))
             .Select(g => g.Name).ToList();
+        file.UnsaidWhen(topology.Groups.Any(IsInstance),
+            $"The topology has no virtual_router_id, so the ids count from 1. Choose ids that are free in your network.");
         file.UnsaidWhen(omitted.Count > 0, $"Groups that are disabled or have no VIP are left out: {string.Join(", ", omitted)}.");
         file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),
             $"Routed VIPs are written as ordinary VIPs, which no routing daemon announces.");

@@ -20,6 +20,9 @@ internal sealed class KeepalivedFile(SourceFile source, string? id)
     /// <value>The node's name, once all files are read.</value>
     public string Node { get; set; } = "";
 
+    /// <value>Of all levels.</value>
+    public List<Statement> Statements { get; } = [];
+
     public KeepalivedGlobals Globals { get; } = new();
 
     public List<VrrpInstance> Instances { get; } = [];
@@ -48,6 +51,10 @@ internal sealed class KeepalivedFile(SourceFile source, string? id)
             Take(statement, servers);
         foreach (var block in statements.Where(statement => statement.Name == "vrrp_sync_group").Take(TopologyRules.MaxGroups * 4))
             SyncGroups.Add(VrrpSyncGroup.Read(block, this));
+        Statements.AddRange(statements);
+        for (var i = 0; i < Statements.Count; i++)
+            Statements.AddRange(Statements[i].Block);
+        Globals.ReadMail(Statements);
         return this;
     }
 

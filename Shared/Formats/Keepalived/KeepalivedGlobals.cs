@@ -8,6 +8,8 @@ internal sealed class KeepalivedGlobals
 {
     private static readonly string[] Taken = ["router_id", "notification_email", "script_user", "lvs_sync_daemon", "vrrp_version"];
 
+    private readonly List<Statement> _recipients = [];
+
     public Statement? RouterId { get; private set; }
 
     /// <value>As user or user:group; null: root.</value>
@@ -37,6 +39,26 @@ internal sealed class KeepalivedGlobals
                 statement.Line.Applied($"Settings of this node.");
             else
                 KeepalivedDirectives.Other(statement, Taken);
+        }
+    }
+
+    /// <summary>keepalived mails only where smtp_alert is on. For real servers it is on unless it is turned off.</summary>
+    /// <param name="all">The node's statements of all levels.</param>
+    public void ReadMail(List<Statement> all)
+    {
+        var switches = all.FindAll(s => s.Name is "smtp_alert" or "smtp_alert_vrrp" or "smtp_alert_checker");
+        var asked = switches.Exists(s => s.IsOn());
+        var ofServers = all.Exists(s => s.Name == "smtp_server") && all.Exists(s => s.Name == "real_server")
+            && !all.Where(s => s.Name == "global_defs").SelectMany(s => s.Block)
+                .Any(s => s.Name is "no_checker_emails" or "smtp_alert" or "smtp_alert_checker");
+        foreach (var entry in _recipients)
+        {
+            if (entry.Words.All(word => word.Text.EndsWith("@firewall.loc", StringComparison.Ordinal)))
+                entry.Line.Ignored($"An address from keepalived's sample file. It gets no alerts.");
+            else if (asked || ofServers)
+                Recipients(entry, asked);
+            else
+                entry.Line.Ignored($"Without smtp_alert, keepalived sent no mail to this address. It gets no alerts here either.");
         }
     }
 
@@ -74,7 +96,7 @@ internal sealed class KeepalivedGlobals
                 RouterId = statement.Value is [not '$', ..] ? statement : RouterId;
                 return true;
             case "notification_email":
-                statement.Entries().ForEach(Recipients);
+                _recipients.AddRange(statement.Entries());
                 return true;
             case "script_user":
                 ScriptUser = KeepalivedCommands.User(statement, skip: 1) is { Length: > 0 } user ? user : null;
@@ -99,9 +121,13 @@ internal sealed class KeepalivedGlobals
         }
     }
 
-    private void Recipients(Statement entry)
+    private void Recipients(Statement entry, bool asked)
     {
-        entry.Line.Applied($"Receives alerts about failovers and failures.");
+        if (asked)
+            entry.Line.Applied($"Receives alerts about failovers and failures.");
+        else
+            entry.Line.Warning(entry.Column,
+                $"Without smtp_alert, this address got mail only about real servers. Now it gets all alerts.");
         foreach (var word in entry.Words)
         {
             var address = word.Text.Trim(',', '<', '>');

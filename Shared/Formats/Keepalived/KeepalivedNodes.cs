@@ -35,11 +35,13 @@ internal static class KeepalivedNodes
         [
             (file => file.Source.Name.Split('/') is [.., var node, "etc", "keepalived", _] ? node : null, true),
             (file => Roles.Contains(file.Id?.TrimEnd([.. "0123456789"]), StringComparer.OrdinalIgnoreCase) ? null : file.Id, true),
+            (file => files.Count > 1 && hostName(file) is null ? OwnDirectory(file, files) : null, false),
             (file => file.Globals.RouterId?.Value is [>= 'a' and <= 'z', ..] name && !name.Contains('_', StringComparison.Ordinal)
                 ? name : null,
                 false),
             (hostName, true),
-            (file => file.Globals.RouterId?.Value is "LVS_DEVEL" ? null : file.Globals.RouterId?.Value, false),
+            (file => file.Source.Path.Length == 2 ? OwnDirectory(file, files) : null, false),
+            (file => file.Globals.RouterId?.Value is { } id and not "LVS_DEVEL" && id.Any(char.IsAsciiLetter) ? id : null, false),
             (file => file.Id, false),
             (file => Hints(file.Source).FirstOrDefault(hint => files.Count(other => Hints(other.Source).Contains(hint)) == 1), false),
         ];
@@ -67,6 +69,15 @@ internal static class KeepalivedNodes
     public static string Unused(IReadOnlyCollection<string> names) =>
         Enumerable.Range(names.Count(name => name.Length > 0) + 1, int.MaxValue / 2)
         .Select(number => FormattableString.Invariant($"node{number}")).First(name => !names.Contains(name, StringComparer.Ordinal));
+
+    /// <summary>A directory that holds only this node's file, unless it names a role or abbreviates the router_id.</summary>
+    private static string? OwnDirectory(KeepalivedFile file, List<KeepalivedFile> files) => file.Source.Path[..^1].LastOrDefault(name =>
+        name is not ("etc" or "conf" or "config") && Uri.CheckHostName(name) is UriHostNameType.Dns && name.Any(char.IsAsciiLetter)
+        && !name.EndsWith(".sh", StringComparison.Ordinal)
+        && !Roles.Append("slave").Contains(name.TrimEnd([.. "-_0123456789"]), StringComparer.OrdinalIgnoreCase)
+        && !name.Contains("keepalived", StringComparison.OrdinalIgnoreCase)
+        && file.Globals.RouterId?.Value.StartsWith(name + ".", StringComparison.Ordinal) is not true
+        && files.Count(other => other.Source.Path.Contains(name, StringComparer.Ordinal)) == 1);
 
     /// <summary>Each file with the config id for which it is read. Ids that no file claims are further nodes that share a file.</summary>
     private static List<(SourceFile Source, string? Id)> Readers(

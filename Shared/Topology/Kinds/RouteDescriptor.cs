@@ -25,6 +25,7 @@ internal sealed class RouteDescriptor : ResourceDescriptor<RouteResource>
 
     protected override void Check(RouteResource route, ClusterTopology topology, string at, Findings findings)
     {
+        AddressForm.Ambiguous(route.Destination, at + "/destination", findings);
         var address = route.Destination == "default" ? null : AddressForm.Parse(route.Destination.Split('/', 2)[0]);
         if (route.Destination != "default"
             && (address is null || (route.Destination.Contains('/', StringComparison.Ordinal)

@@ -32,6 +32,7 @@ internal sealed class RuleDescriptor : ResourceDescriptor<RuleResource>
         {
             if (network is null)
                 continue;
+            AddressForm.Ambiguous(network, $"{at}/{name}", findings);
             if (AddressForm.Parse(network.Split('/', 2)[0]) is not { } address
                 || (network.Contains('/', StringComparison.Ordinal) && !IPNetwork.TryParse(network, out _)))
             {

@@ -6,15 +6,27 @@ namespace ClusterPortal.Shared.Topology.Rules;
 /// <summary>Addresses of a topology: written out in full, without prefix and port.</summary>
 internal static class AddressForm
 {
-    public static IPAddress? Parse(string? text) => text is not null ? Addresses.Parse(text) : null;
+    public static IPAddress? Parse(string? text) => text is not null ? Addresses.ParseOctal(text) : null;
 
     /// <summary>The address, or null and an error.</summary>
     public static IPAddress? Check(string? text, string pointer, Findings findings)
     {
         var address = Parse(text);
-        if (address is null)
+        if (!Ambiguous(text, pointer, findings) && address is null)
             findings.Error(pointer, "not-an-address", $"\"{text}\" is not a valid IPv4 or IPv6 address. Omit the prefix length and port.");
         return address;
+    }
+
+    /// <summary>Reports an address or a network that has two readings. A cluster that was stored with it keeps the octal one.</summary>
+    public static bool Ambiguous(string? network, string pointer, Findings findings)
+    {
+        if (network?.Split('/')[0] is not { } text || !Addresses.IsAmbiguous(text))
+            return false;
+        if (Parse(text) is { } address && findings.IsStored(text))
+            findings.Warning(pointer, "leading-zero", $"{text} is read as octal and means {address}. Write it without the leading zero.");
+        else
+            findings.Error(pointer, "leading-zero", Addresses.Readings(text));
+        return text == network;
     }
 
     public static bool IsIpv6(IPAddress address) => address.AddressFamily is AddressFamily.InterNetworkV6;

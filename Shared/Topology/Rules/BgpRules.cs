@@ -14,6 +14,8 @@ internal static class BgpRules
         findings.Range("/routing/peerings", routing.Peerings.Count, 0, BgpRouting.MostPeerings);
         foreach (var (i, _) in routing.Peerings.Index().Where(p => !Names.WellFormed(p.Item) && AddressForm.Parse(p.Item) is null))
             findings.Error($"/routing/peerings/{i}", "name-form", $"Give the name of a BGP session, or its neighbour's address.");
+        foreach (var (i, peering) in routing.Peerings.Index().Where(p => AddressForm.Parse(p.Item) is not null))
+            AddressForm.Ambiguous(peering, $"/routing/peerings/{i}", findings);
         if (routing.Socket is { } path
             && (!path.StartsWith('/') || path.Any(char.IsControl) || System.Text.Encoding.UTF8.GetByteCount(path) > LongestSocketPath))
             findings.Error("/routing/socket", "socket-form", $"Give the socket's absolute path, of at most {LongestSocketPath} bytes.");

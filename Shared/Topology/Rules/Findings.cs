@@ -10,6 +10,9 @@ internal sealed class Findings(ClusterTopology topology)
 
     public TopologyIndex Index { get; } = new(topology);
 
+    /// <value>Whether the cluster already has a value that earlier releases accepted, and that is refused when it is new.</value>
+    public Func<string, bool> IsStored { get; set; } = _ => true;
+
     /// <summary>Runs rules until they end, have found as many errors as are shown, or find the cluster too large.</summary>
     public static IReadOnlyList<ValidationProblem> Of(ClusterTopology topology, Action<Findings> rules)
     {

@@ -90,6 +90,7 @@ internal static class ServiceRules
             findings.Error(at + "/persistence/engine", "engine-protocol", $"The persistence engine sip reads UDP only.");
         if (persistence.Netmask is not { } mask)
             return;
+        AddressForm.Ambiguous(mask, at + "/persistence/netmask", findings);
         var ipv6 = address is not null ? AddressForm.IsIpv6(address) : int.TryParse(mask, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out _);
         var length = Addresses.PrefixLength(mask, ipv6 ? System.Net.Sockets.AddressFamily.InterNetworkV6
             : System.Net.Sockets.AddressFamily.InterNetwork);

@@ -149,6 +149,15 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_import_may_be_larger_than_a_topology()
+    {
+        var padding = string.Concat(Enumerable.Repeat(new string('#', 1023) + "\n", 7 * 1024));
+        await _user.OkAsync("import", _user.Write("ha.cf", "bcast eth0\nnode lb1\n" + padding),
+            _user.Write("haresources", "lb1 192.0.2.9\n" + padding));
+        Assert.Single(portal.Live.Find(_name)!.Head.Topology.Groups);
+    }
+
+    [Fact]
     public async Task An_imported_cluster_can_be_exported_again()
     {
         var files = Path.Combine(AppContext.BaseDirectory, "lvs-dr-pair");

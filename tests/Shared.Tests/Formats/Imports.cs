@@ -10,6 +10,9 @@ internal static class Imports
 {
     public const string HaCf = "keepalive 1\ndeadtime 5\nbcast eth0\nnode lb1\nnode lb2\n";
 
+    public static string Vrrp(int priority, string more = "") => $"vrrp_instance WEB {{\ninterface eth0\nvirtual_router_id 51\n"
+        + $"priority {priority}\nvirtual_ipaddress {{\n192.0.2.100/24\n}}\n{more}\n}}\n";
+
     public static ImportReport Read(params (string Name, string Text)[] files) => Answered([], files);
 
     public static ImportReport Answered(string[] answers, params (string Name, string Text)[] files) => Importer.Read(
