@@ -67,6 +67,7 @@ install_without_services() (
   install_packages "$@"
   for service in "${fresh[@]}"; do
     systemctl disable --quiet "${service/#bird2/bird}" 2>/dev/null || true
+    [ "$service" != pcs ] || systemctl disable --quiet pcsd pcsd-ruby 2>/dev/null || true
   done
 )
 
@@ -80,6 +81,7 @@ install_for_test() {
     "ldirectord|the original to compare with|test -e /usr/sbin/ldirectord" \
     "bird2|announces routed VIPs, and is the tests' router|have bird" \
     "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
+    "pcs|the original to compare with|have pcs" \
     "haproxy|a real service for node conditions|have haproxy"
   install_packages \
     "psmisc|killall, as keepalived's track scripts use it|have killall" \

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Formats.Heartbeat;
 using ClusterPortal.Shared.Formats.Ldirectord;
+using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats;
@@ -32,11 +33,10 @@ internal static class FormatSniffer
         var statements = file.Statements.Take(LinesAsked).ToList();
         var named = FormatKinds.Of(file.Name);
         if (statements.Count == 0)
-            return named;
+            return PcsFiles.Recognises(file) ? FormatKind.Pcs : named;
         if (statements[0].StartsWith('<') && statements.Exists(s => HasAny(s, "<cib", "<configuration", "<resources", "<primitive")))
             return FormatKind.Cib;
-        if (statements.Exists(s =>
-            s.StartsWith("Cluster Name:", StringComparison.Ordinal) || s.StartsWith("Corosync Nodes:", StringComparison.Ordinal)))
+        if (PcsFiles.Recognises(file))
             return FormatKind.Pcs;
         if (statements.Exists(s => s.StartsWith("Prot LocalAddress:Port Scheduler", StringComparison.Ordinal)))
             return FormatKind.IpvsListing;
@@ -96,7 +96,7 @@ internal static class FormatSniffer
             return FormatKind.Keepalived;
         if ((Corosync.Contains(first) && words.Count == 1) || first is "ring0_addr:" or "bindnetaddr:")
             return FormatKind.Corosync;
-        if (Crm.Contains(first) || first is "crm" or "pcs" && words.Count > 2
+        if (Crm.Contains(first) || first is "crm" && words.Count > 2
             || (CrmWithValues.Contains(first) && words.Count > 1 && (line.AsSpan().ContainsAny(":=\\") || first is "clone" or "ms")))
             return FormatKind.Crm;
         return Plain(line, words, name);

@@ -102,12 +102,9 @@ internal sealed class ImportFiles
         foreach (var file in _all.Where(f =>
             f is { IsRefused: false, IsIncluded: false, Kind: not (FormatKind.Unknown or FormatKind.Script) }))
         {
-            if (file.Kind is FormatKind.Pcs)
-                file.Refuse(pacemaker is null ? ImportOutcome.Error : ImportOutcome.Ignored,
-                    $"The text of \"pcs config\" is not read. Import what \"pcs cluster cib\" prints instead.");
-            else if (file.Kind is FormatKind.Haresources && pacemaker is not null)
+            if (file.Kind is FormatKind.Pcs or FormatKind.Haresources && pacemaker is not null)
                 file.Refuse(ImportOutcome.Warning, $"Not read: under Pacemaker, the resources are those of {pacemaker.Name}.");
-            else if (!file.Statements.Any())
+            else if (!file.Statements.Any() && file.Kind is not FormatKind.Pcs)
                 file.Refuse(FormatKinds.Manager(file.Kind) is null && _all.Count > 1 ? ImportOutcome.Ignored : ImportOutcome.Error,
                     $"The file has no statement, only comments or blank lines. Check that it is the right file, or leave it out.");
         }
@@ -124,6 +121,8 @@ internal sealed class ImportFiles
             // In Pacemaker's syntax # also begins #uname.
             if (file.Kind is FormatKind.Crm or FormatKind.Cib)
                 key.Item2 = string.Join('\n', file.Statements);
+            else if (file.Kind is FormatKind.Pcs)
+                key.Item2 = file.Text;
             if (!seen.TryAdd(key, file))
                 file.Refuse(ImportOutcome.Applied, $"Same as {seen[key].Name}; it counts once.");
         }

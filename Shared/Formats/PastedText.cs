@@ -67,6 +67,9 @@ internal static class PastedText
             var operands = words.TakeWhile(w => w != "|").ToList();
             return $"{host}/{operands[^1].TrimStart('/')}";
         }
+        // With a file name, and as cib-push, it prints nothing.
+        if (words is ["pcs", "cluster", "cib" or "cib-push", [not ('-' or '|'), ..], ..] or [_, _, "cib-push", ..])
+            return null;
         return Array.Exists(Printers, p => string.Join(' ', words).StartsWith(p, StringComparison.Ordinal)) ? $"{host}/{pasted}" : null;
     }
 

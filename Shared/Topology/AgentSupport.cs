@@ -18,6 +18,7 @@ public static class AgentSupport
             "heartbeat" => ForChecks(type) ?? ForStorage(type, parameters) ?? ForServices(type, parameters, promotable),
             "pacemaker" => ForChecks(type) ?? ForStorage(type, parameters),
             "ocfs2" or "lvm2" => ForStorage(type, parameters),
+            "suse" => ForServices(type, parameters, promotable),
             _ => null,
         };
         return instead is null ? null : Unsupported($"ocf:{provider}:{type}", instead);
@@ -73,6 +74,7 @@ public static class AgentSupport
     {
         "mysql" or "mariadb" or "redis" or "db2" when promotable => OneInstance(),
         "pgsql" when parameters.GetValueOrDefault("rep_mode") is "sync" or "async" => OneInstance(),
+        "pgsqlms" or "SAPHana" or "SAPHanaController" or "SAPHanaTopology" => OneInstance(),
         "galera" or "rabbitmq-cluster" or "rabbitmq-server-ha" =>
             (Sentence)$"Let the service manage its own cluster, and put a virtual service with a health check in front of it.",
         "SAPInstance" when parameters.GetValueOrDefault("IS_ERS")?.ToLowerInvariant() is "true" or "yes" or "on" or "1" =>

@@ -25,7 +25,7 @@ internal enum FormatKind
     /// <summary>Pacemaker's configuration as XML.</summary>
     Cib,
 
-    /// <summary>What <c>pcs config</c> prints.</summary>
+    /// <summary>pcs commands, or what <c>pcs config</c> prints.</summary>
     Pcs,
     Keepalived,
     Unknown,
@@ -62,7 +62,7 @@ internal static class FormatKinds
     public static string? Manager(FormatKind kind) => kind switch
     {
         FormatKind.HaCf or FormatKind.Haresources or FormatKind.Authkeys => "heartbeat",
-        FormatKind.Corosync or FormatKind.Crm or FormatKind.Cib => "Pacemaker",
+        FormatKind.Corosync or FormatKind.Crm or FormatKind.Cib or FormatKind.Pcs => "Pacemaker",
         FormatKind.Keepalived => "keepalived",
         _ => null,
     };

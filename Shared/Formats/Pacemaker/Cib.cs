@@ -26,8 +26,8 @@ internal sealed class Cib
     /// <value>The limit of work is reached, and an error says so.</value>
     public bool Exhausted => _steps > MaxSteps;
 
-    /// <summary>Reads the CIB as XML if there is one, and otherwise all of crm's text.</summary>
-    public static Cib Read(ImportContext context)
+    /// <summary>Reads the CIB as XML if there is one, and otherwise all of crm's or pcs's text.</summary>
+    public static Cib Read(ImportContext context, CorosyncFile corosync)
     {
         var documents = context.Each(FormatKind.Cib).Select(f => (File: f, Root: CibXml.Read(f.Text, f.Lines)))
             .Where(d => d.Root is not null)
@@ -35,8 +35,10 @@ internal sealed class Cib
         var text = new CibElement("configuration", new Place(new SourceLine("", 0, ""), 1));
         var reader = new CrmReader(text);
         foreach (var file in context.Each(FormatKind.Crm))
-            reader.Read(file);
+            reader.Read(file, context);
         reader.Link();
+        if (context.One(FormatKind.Pcs) is not null)
+            Pcs.PcsFiles.Read(context, text, corosync);
         if (documents is not [var newest, ..])
             return new Cib(text);
         foreach (var other in documents.Skip(1).Select(d => d.Root!).Append(text))

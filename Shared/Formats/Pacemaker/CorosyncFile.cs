@@ -27,7 +27,7 @@ internal sealed class CorosyncFile
     /// <value>bindnetaddr, by the number of the ring.</value>
     public SortedDictionary<int, string> Networks { get; } = [];
 
-    public bool TwoNode { get; private set; }
+    public bool TwoNode { get; set; }
 
     public bool WaitsForAll => _waitForAll ?? TwoNode;
 
@@ -101,7 +101,7 @@ internal sealed class CorosyncFile
             Unknown(section, section.Name is "resources" or "nozzle");
     }
 
-    private void Take(string section, Statement statement)
+    public void Take(string section, Statement statement)
     {
         var on = CibValues.Boolean(statement.Value) is true;
         switch (section, statement.Name)

@@ -6,12 +6,13 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Formats.Pacemaker;
 
 /// <summary>Splits crm's text, a shell script or a pasted session into statements. Quotes and backslashes work as in the shell.</summary>
-internal sealed partial class CrmLexer
+internal sealed partial class CrmLexer(ImportContext context)
 {
     private const int LongestWord = 65_536;
 
     private readonly List<CrmStatement> _statements = [];
     private readonly Dictionary<string, string> _variables = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _open = new(StringComparer.Ordinal);
     private readonly StringBuilder _word = new();
     private CrmStatement _current = new();
     private Place? _start;
@@ -23,12 +24,15 @@ internal sealed partial class CrmLexer
 
     private bool Expands => _current.ForShell || (_documentEnd is not null && _expandInDocument);
 
-    public static List<CrmStatement> Read(SourceFile source)
+    public static List<CrmStatement> Read(SourceFile source, ImportContext context)
     {
         // Manuals print root's prompt as #. In a file that has other commands, such a line is a comment.
         var plain = source.Lines.Select(l => l.Clean.TrimStart()).ToList();
         var hashIsPrompt = !plain.Exists(l => Command().IsMatch(l[Prompt().Match(l).Length..]));
-        var lexer = new CrmLexer { _isScript = plain.Exists(l => l.StartsWith("#!", StringComparison.Ordinal) || ShellCall().IsMatch(l)) };
+        var lexer = new CrmLexer(context)
+        {
+            _isScript = plain.Exists(l => l.StartsWith("#!", StringComparison.Ordinal) || ShellCall().IsMatch(l)),
+        };
         foreach (var line in source.Lines)
             lexer.Read(line, hashIsPrompt);
         lexer.EndStatement();
@@ -128,7 +132,7 @@ internal sealed partial class CrmLexer
         else if (c is '$' or '`' && Expands && (_quote != '\'' || _documentEnd is not null)
             && Variable().Match(text, i) is { Success: true } variable)
         {
-            if (_variables.TryGetValue(variable.Groups["name"].Value, out var value) && _word.Length < LongestWord)
+            if (ValueOf(variable.Groups["name"].Value) is { } value && _word.Length < LongestWord)
                 _word.Append(value);
             else
                 _current.Unresolved ??= new Place(line, i + 1);
@@ -138,6 +142,11 @@ internal sealed partial class CrmLexer
             _word.Append(c);
         return i;
     }
+
+    /// <summary>Loops and functions are not followed here, so only a variable that a plain assignment leaves open is asked for.</summary>
+    private string? ValueOf(string name) => _variables.GetValueOrDefault(name)
+        ?? (_open.GetValueOrDefault(name) == 1 && (!_current.ForShell || _current.Words.Take(2).Any(w => w.Is("crm")))
+            ? ScriptVariables.Ask(context, name) : null);
 
     /// <summary>In a rule, #uname and its kin are attributes.</summary>
     private bool IsComment(string text, int at) => !(text.AsSpan(at).StartsWith("#health", StringComparison.Ordinal)
@@ -194,6 +203,8 @@ internal sealed partial class CrmLexer
         var words = statement.Words;
         if (words.Count == (words[0].Is("export", "readonly") ? 2 : 1) && words[^1] is { Key.Length: > 0 } assignment)
         {
+            // An indented assignment may be in a loop, where one answer would not do.
+            _open[assignment.Key] = _open.GetValueOrDefault(assignment.Key) + (words[0].Place.Column == 1 ? 1 : 2);
             if (statement.Unresolved is null)
                 _variables[assignment.Key] = assignment.Value;
             else

@@ -15,9 +15,9 @@ internal sealed class CrmReader(CibElement root)
     private readonly Dictionary<string, CibElement> _byId = new(StringComparer.Ordinal);
     private bool _sawPcs;
 
-    public void Read(SourceFile source)
+    public void Read(SourceFile source, ImportContext context)
     {
-        foreach (var statement in CrmLexer.Read(source).SelectMany(Commands))
+        foreach (var statement in CrmLexer.Read(source, context).SelectMany(Commands))
         {
             Run(statement);
             if (statement.Failed)
@@ -91,11 +91,10 @@ internal sealed class CrmReader(CibElement root)
         }
     }
 
-    /// <summary>What pcs makes of a command depends on the agents installed on the node.</summary>
     private void Pcs(CrmStatement statement)
     {
         if (!_sawPcs)
-            statement.Fail($"pcs commands are not read. Import the output of \"pcs cluster cib\" instead.");
+            statement.Fail($"pcs is not read among crm commands. Import the output of \"pcs cluster cib\" instead.");
         statement.Lines.Where(l => !l.Said).ToList().ForEach(l => l.Ignored($"Not imported."));
         _sawPcs = true;
     }

@@ -14,7 +14,7 @@ internal static class PacemakerCluster
         members.Failback = FailbackMode.On;
         var cluster = new ImportedCluster { Members = members, OwnFailurePolicy = true };
         var corosync = CorosyncFile.Read(context.Each(FormatKind.Corosync));
-        var cib = Cib.Read(context);
+        var cib = Cib.Read(context, corosync);
         var options = new ClusterOptions(cib);
         var nodes = new ClusterNodes(context, members);
         nodes.Read(cib, options, corosync, cluster.Notes);
@@ -69,9 +69,11 @@ internal static class PacemakerCluster
         var voters = members.Nodes.Count(n => n.Votes > 0);
         var fenced = members.FenceDevices.SelectMany(d => d.Nodes).ToHashSet(StringComparer.Ordinal);
         members.NoQuorum = options.NoQuorum(voters, members.Nodes.TrueForAll(n => fenced.Contains(n.Name)));
-        if (!hasCorosync)
+        if (!hasCorosync && corosync.Nodes.Count == 0)
             return;
         corosync.SetTiming(members);
+        // pcs sets two_node for a pair.
+        corosync.TwoNode |= !hasCorosync && voters == 2;
         if (corosync.WaitsForAll)
         {
             cluster.Notes.Add(ImportNote.Of("wait-for-all",

@@ -57,7 +57,10 @@ internal sealed class Primitive
     /// <value>The interfaces that must have a carrier where it runs.</value>
     public List<string> Links { get; } = [];
 
-    public string Role => (Meta["target-role"] ?? "started").ToLowerInvariant();
+    /// <value>The user has chosen not to run it.</value>
+    public bool IsDisabled { get; set; }
+
+    public string Role => (Meta["target-role"] ?? "started") is var role && IsDisabled ? "stopped" : role.ToLowerInvariant();
 
     /// <summary>All parameters, to be passed on to an agent. It asks for those that crm has masked.</summary>
     public SortedDictionary<string, string> Values(ImportContext context, Func<string, bool> wanted)

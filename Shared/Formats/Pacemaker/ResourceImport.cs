@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Topology;
 
@@ -94,7 +95,7 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
         {
             var promotable = clone && UnitBuilder.IsPromotable(primitive) && !primitive.Agent.IsOcf("IPaddr2", "Filesystem");
             if (AgentSupport.OfOcf(ocf.Provider, ocf.Type, ocf.Parameters, promotable) is { } unsupported)
-                primitive.Element.Warn(unsupported);
+                AskAboutUnsupported(primitive, unsupported);
             else if (promotable && primitive.Agent.IsOcf("drbd"))
                 primitive.Element.Warn(
                     $"Replace crm-fence-peer.sh (DRBD 8.4) or .9.sh (DRBD 9, untested) with clusterportal-agent drbd-fence-peer.");
@@ -112,6 +113,15 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
         primitive.Element.Translated($"Resource {resource.Name}: {resource.Identity}.");
         if (primitive.Resource.MonitorIntervalMs == 0)
             primitive.Element.Translated($"It has no monitor operation, so it is not monitored.");
+    }
+
+    /// <summary>The cluster would not work, so it is created only once the user has decided.</summary>
+    private void AskAboutUnsupported(Primitive primitive, Sentence why)
+    {
+        primitive.Element.Warn(why);
+        primitive.IsDisabled = context.Ask("unsupported." + primitive.Id, ImportQuestionKind.Choice,
+            $"{primitive.Id} cannot work without Pacemaker. Disable it, which also stops what depends on it, or run it anyway?",
+            required: true, choices: ["disable", "run"]) is "disable";
     }
 
     /// <summary>The meta attributes that need no translation. Those that nothing reads are warned about.</summary>

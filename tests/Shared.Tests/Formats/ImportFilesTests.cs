@@ -75,7 +75,6 @@ public class ImportFilesTests
     [InlineData("keepalived.conf", "")]
     [InlineData("keepalived.conf", "! nothing\r# here\r")]
     [InlineData("ha.cf", "# nothing\n")]
-    [InlineData("x", "Cluster Name: shop\nCorosync Nodes:\n n1 n2\n")]
     public void A_file_without_a_readable_statement_is_one_error(string name, string text) =>
         Assert.Equal(ImportOutcome.Error, Assert.Single(Imports.Read((name, text)).Lines).Outcome);
 

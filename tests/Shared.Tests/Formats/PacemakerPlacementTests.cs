@@ -51,7 +51,7 @@ public class PacemakerPlacementTests
     [InlineData("location k a rule 2000: set_by_an_agent eq 1", "", "set at run time")]
     [InlineData("clone all a meta clone-max=2", "", "fixed to n1, n2")]
     [InlineData("ms m a meta master-max=2", "a-primary with a", "Only one copy is promoted")]
-    [InlineData("primitive h ocf:suse:SAPHana\nms m h", "h-primary with h", "no other attribute")]
+    [InlineData("primitive h ocf:own:replica\nms m h", "h-primary with h", "no other attribute")]
     [InlineData("rsc_ticket k site: a loss-policy=stop", "", "imported disabled")]
     public void What_cannot_be_kept_says_how_it_will_differ(string text, string constraints, string warning)
     {

@@ -56,7 +56,7 @@ public class PacemakerSyntaxTests
     [InlineData("primitive a Dummy\ngroup g a b", "cannot contain b")]
     [InlineData("primitive a Dummy\nlocation l a rule 1: a eq 1 and b eq 2 or c eq 3", "cannot mix")]
     [InlineData("primitive a Dummy\norder o ( a ]", "brackets")]
-    [InlineData("pcs resource create a Dummy password=hunter2\npcs resource enable a", "pcs cluster cib")]
+    [InlineData("pcs resource create a Dummy password=hunter2\ncrm configure primitive b Dummy", "pcs cluster cib")]
     [InlineData("primitive a Dummy\nlocation l /(/ 1: n1", "pattern")]
     public void A_mistake_is_an_error_that_shows_no_secret(string text, string expected)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Formats.Common.Shell;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;

@@ -1,8 +1,7 @@
 using System.Text;
-using ClusterPortal.Shared.Formats.Common;
-using static ClusterPortal.Shared.Formats.Ipvsadm.Scripts.ShellVariables;
+using static ClusterPortal.Shared.Formats.Common.Shell.ShellVariables;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>Expands words as the shell does: braces, variables, arithmetic and splitting. A program's output is unknown.</summary>
 internal sealed class ShellWords(ShellVariables variables)

@@ -1,7 +1,6 @@
-using ClusterPortal.Shared.Formats.Common;
-using static ClusterPortal.Shared.Formats.Ipvsadm.Scripts.ShellSyntax;
+using static ClusterPortal.Shared.Formats.Common.Shell.ShellSyntax;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>
 /// Follows the control flow of a script without running anything. A status is true, false, or null where only the node knows; then both

@@ -1,4 +1,4 @@
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>The variables of a script that is being read, and the budget that bounds the reading.</summary>
 /// <param name="answer">The user's value for a variable that the script does not determine.</param>

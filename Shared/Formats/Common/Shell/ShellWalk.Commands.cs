@@ -1,7 +1,6 @@
-using ClusterPortal.Shared.Formats.Common;
-using static ClusterPortal.Shared.Formats.Ipvsadm.Scripts.ShellSyntax;
+using static ClusterPortal.Shared.Formats.Common.Shell.ShellSyntax;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>Simple commands: assignments, the shell's own commands, functions, and calls of programs.</summary>
 internal sealed partial class ShellWalk

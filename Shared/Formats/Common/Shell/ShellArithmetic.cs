@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>The integer expressions that scripts count with. Null is an unknown value, and the result of any other syntax.</summary>
 internal sealed class ShellArithmetic(string text, ShellVariables variables)

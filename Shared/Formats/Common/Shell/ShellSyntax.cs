@@ -1,6 +1,4 @@
-using ClusterPortal.Shared.Formats.Common;
-
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>A construct of a shell script. Words are kept as written, with their quotes.</summary>
 internal abstract record ShellSyntax(SourceLine Line)

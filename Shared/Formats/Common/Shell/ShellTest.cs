@@ -1,6 +1,4 @@
-using ClusterPortal.Shared.Formats.Common;
-
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>test, [ and [[. Null: the result depends on the node, such as whether a file exists.</summary>
 internal static class ShellTest

@@ -1,7 +1,6 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Common;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>Ends the reading of a script that is malformed or exceeds a limit.</summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1032", Justification = "It always has a line and a sentence.")]

@@ -1,15 +1,15 @@
-using ClusterPortal.Shared.Formats.Common;
-using Word = ClusterPortal.Shared.Formats.Ipvsadm.Scripts.ShellSyntax.Word;
+using Word = ClusterPortal.Shared.Formats.Common.Shell.ShellSyntax.Word;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>Splits a shell script into words and operators.</summary>
-internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines)
+/// <param name="shown">What the shell gets of a line, with the line's length.</param>
+internal sealed class ShellLexer(IReadOnlyList<SourceLine> lines, Func<SourceLine, string>? shown = null)
 {
     private static readonly string[] Operators =
         ["<<<", "<<-", "&>>", ";;", "&&", "||", "<<", ">>", ">&", "<&", "&>", ">|", ";", "&", "|", "<", ">", "(", ")", "\n"];
 
-    private readonly string _text = string.Concat(lines.Select(l => l.Clean + "\n"));
+    private readonly string _text = string.Concat(lines.Select(l => (shown?.Invoke(l) ?? l.Clean) + "\n"));
     private readonly List<Word> _words = [];
     private readonly Queue<Word> _documents = new();
     private int _at;

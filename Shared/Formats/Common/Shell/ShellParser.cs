@@ -1,6 +1,6 @@
-using static ClusterPortal.Shared.Formats.Ipvsadm.Scripts.ShellSyntax;
+using static ClusterPortal.Shared.Formats.Common.Shell.ShellSyntax;
 
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>The grammar of the POSIX shell, with bash's functions, [[ ]] and (( )).</summary>
 internal sealed class ShellParser(List<Word> words)

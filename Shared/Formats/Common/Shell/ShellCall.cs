@@ -1,6 +1,4 @@
-using ClusterPortal.Shared.Formats.Common;
-
-namespace ClusterPortal.Shared.Formats.Ipvsadm.Scripts;
+namespace ClusterPortal.Shared.Formats.Common.Shell;
 
 /// <summary>A program that a script would run, with its expanded arguments.</summary>
 /// <param name="Uncertain">It runs under a condition that only the node can decide.</param>

@@ -1,0 +1,74 @@
+using System.Text.RegularExpressions;
+using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Formats.Pacemaker.Pcs;
+
+/// <summary>Recognises and reads pcs commands and the text of <c>pcs config</c>.</summary>
+internal static partial class PcsFiles
+{
+    public static bool Recognises(SourceFile file)
+    {
+        if (IsListing(file))
+            return true;
+        var lines = file.Lines.Select(l => l.Clean.Trim()).Where(l => l.Contains("pcs", StringComparison.OrdinalIgnoreCase)).ToList();
+        // Manuals print root's prompt as #. In another format, such a line is a comment.
+        return lines.Exists(l => Configures(l) && (l[0] != '#' || FormatKinds.Of(file.Name) is FormatKind.Unknown or FormatKind.Crm
+                && !file.Lines[0].Text.StartsWith("#!", StringComparison.Ordinal) && !file.Statements.Any(s => s.EndsWith('{'))))
+            && !file.Statements.Any(s => s.Contains("crm configure", StringComparison.Ordinal)
+                || s.StartsWith("primitive ", StringComparison.Ordinal));
+    }
+
+    public static bool Configures(string line) => Change().IsMatch(line);
+
+    public static void Read(ImportContext context, CibElement root, CorosyncFile corosync)
+    {
+        var (cib, files) = (new PcsCib(root), context.Each(FormatKind.Pcs));
+        var cluster = new PcsCluster(cib, context, corosync);
+        var commands = new PcsCommands(cib, cluster);
+        foreach (var listing in files.Where(IsListing))
+            new PcsListing(cib, cluster).Read(listing);
+        // The parts of one pasted session share their variables.
+        foreach (var parts in files.Where(f => !IsListing(f)).GroupBy(f => f.Lines[0].File, StringComparer.Ordinal))
+            new PcsScript(context, commands).Read([.. parts.SelectMany(f => f.Lines)]);
+        commands.Close();
+        cluster.Close();
+        foreach (var line in files.SelectMany(f => f.Lines))
+        {
+            HideSecrets(line);
+            cib.At = new Place(line, 1);
+            // A session's output is skipped, which must not lose a resource.
+            if (line.Clean.Trim().Split(' ') is ["Resource:", var id, ['(', 'c', ..], ..])
+                cib.Need(id);
+        }
+    }
+
+    private static bool IsListing(SourceFile file) =>
+        file.Statements.Any(Heading().IsMatch) && !file.Lines.Any(l => Configures(l.Clean));
+
+    private static void HideSecrets(SourceLine line)
+    {
+        foreach (var found in Setting().Matches(line.Clean)
+            .Where(m => !m.Groups["name"].Success || Secrets.IsSecret(m.Groups["name"].Value)))
+        {
+            var value = found.Groups["value"];
+            // In "password=a b" the quote comes before the name.
+            var quoted = found.Index > 0 && line.Clean[found.Index - 1] is '"' or '\'';
+            line.Secret(value.Index + 1, quoted ? line.Clean.Length : value.Length);
+        }
+    }
+
+    [GeneratedRegex(@"(\bpcs|\$\{?PCS)\w{0,9}\}?""?\s+(-\S{1,200}\s+(\S{1,200}\s+)?){0,3}"
+        + @"(cluster\s+setup|property\s+set|stonith\s+(create|level)"
+        + @"|constraint\s+(order|location|colocation)\s|resource\s+(create|update|meta|group|clone|master|promotable|defaults|op)\s)",
+        RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Change();
+
+    [GeneratedRegex(@"^(Cluster Name:|Corosync Nodes:|(Location|Colocation|Order|Ordering) Constraints:|Resource:\s+\S+\s+\(class=)",
+        RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"(\b(?<name>[\w-]{1,64})=|\s-p\s*)(?=(?<value>(""[^""]{0,999}""|'[^']{0,999}'|\\.|\S){1,999}))",
+        RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Setting();
+}
