@@ -121,6 +121,8 @@ internal sealed class DocumentShape(List<SecretReference>? references)
             ref var isSeen = ref seen[isMember ? member.Place : layout.Members.Count];
             if (isSeen)
                 Twice(name);
+            else if (property.Value.ValueKind is JsonValueKind.Null && layout.Required.Contains(name) && !member.Property.IsSetNullable)
+                Add("null", $"{name} needs a value.", name);
             else if (isMember)
                 Below((name, 0), property.Value, Info(model, member.Property.PropertyType), member.Property.IsSetNullable);
             isSeen = true;

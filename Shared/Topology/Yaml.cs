@@ -23,9 +23,9 @@ public static class Yaml
         {
             return reader.Read();
         }
-        catch (YamlException e) when (reader.IndentingTab(e) is { } tab)
+        catch (YamlException e) when (reader.Explain(e) is { } explained)
         {
-            throw YamlValue.Refusal(tab, "this is not YAML. The line is indented with a tab; use spaces.");
+            throw new FormatException(explained.Message, e);
         }
         catch (YamlException e)
         {

@@ -34,19 +34,32 @@ internal sealed class YamlReader(string yaml)
         return document ?? throw new FormatException(OneDocument);
     }
 
-    /// <summary>The parser reports a tab at the value before it, or in the first line.</summary>
-    public Mark? IndentingTab(YamlException error)
+    /// <summary>The common causes that the parser does not name, or reports at the wrong line; null for any other.</summary>
+    public FormatException? Explain(YamlException error)
     {
-        var first = Math.Max(error.Start.Line, _parser.Current?.End.Line ?? 0);
+        var first = _parser.Current?.End.Line ?? 0;
         var last = error.Message.Contains(" tab ", StringComparison.Ordinal) ? long.MaxValue : error.End.Line;
         using var lines = new StringReader(yaml);
         for (var number = 1; number <= last && lines.ReadLine() is { } line; number++)
         {
-            if (number >= first && line.AsSpan().TrimStart(' ') is ['\t', ..] rest)
-                return new Mark(0, number, line.Length - rest.Length + 1);
+            if (number >= first && Cause(line) is var (index, why))
+                return YamlValue.Refusal(new Mark(0, number, index + 1), "this is not YAML. " + why);
         }
 
         return null;
+    }
+
+    private static (int Index, string Why)? Cause(string line)
+    {
+        var text = line.TrimStart(' ');
+        var odd = line.Split('#', '"', '\'')[0].AsSpan().IndexOfAny("\u00a0\u3000\uff1a");
+        return text switch
+        {
+            ['\t', ..] => (line.Length - text.Length, "The line is indented with a tab; use spaces."),
+            ['`', '`', '`', ..] => (line.Length - text.Length, "Remove the lines of the Markdown code fence."),
+            _ when odd >= 0 => (odd, "Replace the no-break or full-width character with a plain space or colon."),
+            _ => null,
+        };
     }
 
     private YamlValue Value(int depth, int counts = 1)
