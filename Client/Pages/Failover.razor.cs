@@ -1,5 +1,6 @@
 using ClusterPortal.Client.Text;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Components;
 
@@ -29,7 +30,9 @@ public sealed partial class Failover
 
     private string Failback()
     {
-        var rule = Status!.Topology.Groups.FirstOrDefault(g => g.Name == Story!.Group)?.Failback ?? Status.Topology.Failback;
+        var topology = Status!.Topology;
+        var group = topology.Groups.FirstOrDefault(g => g.Name == Story!.Group);
+        var rule = group?.FailbackTo(ClusterJudge.Preferred(topology, group), topology.Failback) ?? topology.Failback;
         return rule.Mode switch
         {
             FailbackMode.On => L.Say("Failback_on"),

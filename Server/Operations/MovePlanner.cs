@@ -68,10 +68,10 @@ internal static class MovePlanner
         var nodes = topology.Nodes.Where(n => Planner.IsCandidate(topology, group.Declared, n.Name)).ToList();
         return nodes.Find(n => n.Name == target) is { } preferred && nodes.TrueForAll(other => other.Name == target
             || (Rank(preferred, 0).CompareTo(Rank(other, 0)) > 0
-                && Rank(preferred, WeightOf(preferred) + group.Declared.Stickiness).CompareTo(Rank(other, WeightOf(other))) >= 0));
+                && Rank(preferred, WeightOf(preferred), group.Declared.Stickiness).CompareTo(Rank(other, WeightOf(other))) >= 0));
 
-        (long, int) Rank(Node node, long extra) =>
-            ((group.Declared.Preferences.FirstOrDefault(p => p.Node == node.Name)?.Score ?? 0) + extra, node.Priority);
+        (long, int) Rank(Node node, long weight, int stickiness = 0) =>
+            (group.Declared.ScoreOf(node.Name, weight) + stickiness, node.Priority);
 
         long WeightOf(Node node) => group.Plan?.Candidates.FirstOrDefault(c => c.Node == node.Name)?.Weight ?? 0;
     }

@@ -56,7 +56,11 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         return topology with
         {
             Failback = AtOnce(topology.Failback),
-            Groups = [.. topology.Groups.Select(group => group.Failback is { } own ? group with { Failback = AtOnce(own) } : group)],
+            Groups = [.. topology.Groups.Select(group => group with
+            {
+                Failback = group.Failback is { } own ? AtOnce(own) : null,
+                Preferences = [.. group.Preferences.Select(p => p.Failback is { } its ? p with { Failback = AtOnce(its) } : p)],
+            })],
         };
 
         static Failback AtOnce(Failback failback) => failback.Mode == FailbackMode.After ? new() { Mode = FailbackMode.On } : failback;
@@ -65,7 +69,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     private IEnumerable<string> DelayedFailbacks(WhatIfAnswer answer) => answer.Groups.Any(moved =>
         moved is { Before: not null, After: not null } && moved.Before != moved.After
         && action?.Kind is null or OperationKind.Online or OperationKind.EndMaintenance
-        && delta.After.Groups.Any(g => g.Name == moved.Group && (g.Failback ?? delta.After.Failback).Mode == FailbackMode.After))
+        && delta.After.Groups.Any(g => g.Name == moved.Group && g.FailbackTo(moved.After, delta.After.Failback).Mode == FailbackMode.After))
         ? [Sentence.Text($"A failback is listed even if it happens only after its delay.")]
         : [];
 

@@ -42,6 +42,10 @@ public static class OlderAgents
             ("attach", vips.Exists(vip => vip.Attach is not null)),
             ("virtualMac", vips.Exists(vip => vip.VirtualMac is not null)),
             ("probePort", topology.Groups.Any(group => group.ProbePort is not null)),
+            ("trackCarrier", topology.Groups.SelectMany(group => group.Resources)
+                .Any(resource => resource is IpResource { TrackCarrier: not null } or RouteResource { TrackCarrier: not null })),
+            ("preferences.failback", topology.Groups.Any(group => group.Preferences.Any(p => p.Failback is not null))),
+            ("scoreRange", topology.Groups.Any(group => group.ScoreRange is not null)),
         ];
         return fields.Where(one => one.IsSet).Select(one => one.Name);
     }

@@ -20,6 +20,9 @@ public sealed record Group
     /// <value>0 by default. Added to the score of the node that runs the group.</value>
     public int Stickiness { get; init; }
 
+    /// <value>Null: weights count in full.</value>
+    public ScoreRange? ScoreRange { get; init; }
+
     /// <value>1 by default. Failures on a node after which the group may not run there.</value>
     public int MigrationThreshold { get; set; } = 1;
 
@@ -57,7 +60,14 @@ public sealed record Group
 
 /// <param name="Node">The node's name.</param>
 /// <param name="Score">The higher the better; below zero: never.</param>
-public sealed record NodePreference(string Node, int Score);
+public sealed record NodePreference(string Node, int Score)
+{
+    /// <value>Whether this node takes the group from a healthy owner with a lower score. The group's, unless set.</value>
+    public Failback? Failback { get; init; }
+}
+
+/// <summary>The limits beyond which weights do not take a score, like 1 and 254 for a priority of VRRP.</summary>
+public sealed record ScoreRange(int Lowest, int Highest);
 
 /// <summary>How a group stands to another.</summary>
 public sealed record GroupConstraint(ConstraintKind Kind, string Group)

@@ -99,6 +99,9 @@ public sealed record IpResource : Resource
 
     public VirtualMac? VirtualMac { get; init; }
 
+    /// <value>False: the group may run where the interface has no carrier (keepalived: no_track).</value>
+    public bool? TrackCarrier { get; init; }
+
     /// <summary>The interface that gets the VIP; null: the one in its network.</summary>
     [JsonIgnore]
     public string? Device => Routed == true ? BgpRouting.RouteDevice : VirtualMac?.Device ?? Interface;
@@ -272,6 +275,9 @@ public sealed record RouteResource : Resource
 
     /// <value>It goes before other routes to the same destination, as in keepalived. Otherwise such a route fails the start.</value>
     public bool? Prepend { get; init; }
+
+    /// <value>False: the group may run where the interface has no carrier (keepalived: no_track).</value>
+    public bool? TrackCarrier { get; init; }
 
     [JsonIgnore]
     public override string Identity => "route " + Destination;

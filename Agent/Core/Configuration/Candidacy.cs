@@ -16,18 +16,7 @@ internal static class Candidacy
 
     public static bool Allows(Group group, string node)
     {
-        var preference = Preference(group, node);
+        var preference = group.PreferenceOf(node);
         return preference is null ? !group.PreferredOnly : preference.Score >= 0;
-    }
-
-    public static NodePreference? Preference(Group group, string node)
-    {
-        foreach (var preference in group.Preferences)
-        {
-            if (preference.Node == node)
-                return preference;
-        }
-
-        return null;
     }
 }

@@ -68,7 +68,7 @@ internal sealed class RevisionHistory
     {
         DirectorResource => resource.Identity,
         IpResource ip => $"{ip.Identity}/{ip.PrefixLength} {ip.Device} {ip.Label} {ip.Broadcast} "
-            + $"{ip.Interface} {ip.VirtualMac?.Address} {ip.OnEveryMember}",
+            + $"{ip.Interface} {ip.VirtualMac?.Address} {ip.OnEveryMember}{(ip.TrackCarrier == false ? " untracked" : "")}",
         OcfResource { SecretParameters: not null } ocf => AsRun(ocf with { SecretParameters = null }),
         VmResource machine when machine.AllowMigrate || machine.MigrationUri is not null || machine.MigrateTimeoutMs is not null =>
             AsRun(machine with { AllowMigrate = false, MigrationUri = null, MigrateTimeoutMs = null }),

@@ -16,6 +16,9 @@ public enum LinkState
 /// <param name="Address">Null: no interface was found for it, and <paramref name="Trouble"/> says why.</param>
 public record AddressPlace(IpResource Resource, InterfaceAddress? Address, LinkState State, Sentence? Trouble)
 {
+    /// <summary>The interface exists but carries nothing, and the resource tracks that.</summary>
+    public bool LacksCarrier => State is LinkState.NoCarrier or LinkState.Down && Resource.TrackCarrier != false;
+
     /// <summary>Null when the interface can carry traffic.</summary>
     public static Sentence? TroubleOf(string name, LinkState state) => state switch
     {

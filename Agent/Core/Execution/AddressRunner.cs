@@ -92,7 +92,7 @@ internal sealed class AddressRunner(
 
     private static void Place(AddressStep step, List<AddressPlace> resolved)
     {
-        if (resolved.Find(r => r.Address is null || r.State is LinkState.NoCarrier or LinkState.Down) is { } bad)
+        if (resolved.Find(r => r.Address is null || r.LacksCarrier) is { } bad)
         {
             step.Failure = (bad.Resource, bad.Trouble ?? NoCarrier(bad.Address!.Interface));
             step.WithoutCarrier = bad.Address?.Interface;

@@ -32,7 +32,8 @@ public sealed partial class GroupRunner(
     {
         foreach (var run in _runs.Values)
         {
-            if (run.Addresses.FirstOrDefault(a => a.Value.Interface == name && run.InService(a.Key)).Key is { } resource)
+            if (run.Addresses.FirstOrDefault(a => a.Value.Interface == name && a.Key is not IpResource { TrackCarrier: false }
+                && run.InService(a.Key)).Key is { } resource)
                 Failed(run, resource, AddressRunner.NoCarrier(name));
         }
     }

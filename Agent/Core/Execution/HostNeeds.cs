@@ -70,7 +70,8 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     public static Sentence? Trouble(AddressPlace place)
     {
         ArgumentNullException.ThrowIfNull(place);
-        return place.Address is { } address ? AddressPlace.TroubleOf(address.Interface, place.State) : place.Trouble;
+        return place.Address is not { } address ? place.Trouble
+            : place.LacksCarrier || place.State == LinkState.Missing ? AddressPlace.TroubleOf(address.Interface, place.State) : null;
     }
 
     private static ConditionReport Report(string group, string resource, ConditionState state, Sentence detail) => new()
@@ -96,7 +97,13 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         {
             certain &= resource.Has(ResourceTraits.NetworkOnly);
             var need = resource is RouteResource { Type: null } route
-                ? new IpResource { Name = route.Name, Address = route.Via ?? "0.0.0.0", Interface = route.Interface }
+                ? new IpResource
+                {
+                    Name = route.Name,
+                    Address = route.Via ?? "0.0.0.0",
+                    Interface = route.Interface,
+                    TrackCarrier = route.TrackCarrier,
+                }
                 : resource as IpResource;
             if (need is null || !IPAddress.TryParse(need.Address, out var address))
                 continue;

@@ -105,9 +105,8 @@ public static class Planner
         var steadyAt = SteadyAt(input, group, best, followers);
         var (target, reason, again) = Choose(input, group, obstacles, best, steadyAt);
         reason = lastResort && reason == CandidateReason.Preferred ? CandidateReason.Retry : reason;
-        var awaited = reason == CandidateReason.Sticky && group.Failback.Mode != FailbackMode.Off && !IsReady(group, best, followers)
-            ? best
-            : -1;
+        var awaited = reason == CandidateReason.Sticky && FailbackTo(input, group, best).Mode != FailbackMode.Off
+            && !IsReady(group, best, followers) ? best : -1;
         var candidates = new Candidate[obstacles.Length];
         for (var i = 0; i < candidates.Length; i++)
         {
@@ -189,21 +188,29 @@ public static class Planner
     }
 
     private static int Score(PlacementInput input, GroupFacts group, int node) =>
-        (Candidacy.Preference(group.Declared, input.Nodes[node].Name)?.Score ?? 0)
-        + (node == group.Owner ? group.Declared.Stickiness : 0)
-        + group.At(node).Eligibility.Weight;
+        (int)group.Declared.ScoreOf(input.Nodes[node].Name, group.At(node).Eligibility.Weight)
+        + (node == group.Owner ? group.Declared.Stickiness : 0);
+
+    private static Failback FailbackTo(PlacementInput input, GroupFacts group, int node) =>
+        group.Declared.FailbackTo(input.Nodes[node].Name, group.Failback);
 
     /// <summary>By score, then priority. On a tie the owner wins, so that nothing moves between equals, and then the first name.</summary>
     private static int Best(PlacementInput input, GroupFacts group, List<Obstacle>[] obstacles)
     {
-        var best = -1;
+        // A node that does not fail back leaves a healthy owner to the next one that does.
+        var owner = group.Owner >= 0 && obstacles[group.Owner].Count == 0 ? group.Owner : -1;
+        var (best, taker) = (-1, owner);
         for (var i = 0; i < obstacles.Length; i++)
         {
-            if (obstacles[i].Count == 0 && (best < 0 || Better(input, group, i, best)))
+            if (obstacles[i].Count > 0)
+                continue;
+            if (best < 0 || Better(input, group, i, best))
                 best = i;
+            if (owner >= 0 && FailbackTo(input, group, i).Mode != FailbackMode.Off && Better(input, group, i, taker))
+                taker = i;
         }
 
-        return best;
+        return taker == owner ? best : taker;
     }
 
     private static bool Better(PlacementInput input, GroupFacts group, int node, int than)
@@ -229,11 +236,12 @@ public static class Planner
             return (group.MoveTarget, CandidateReason.Move, Instant.Never);
         if (best < 0 || owner < 0 || owner == best || obstacles[owner].Count > 0)
             return (best, CandidateReason.Preferred, Instant.Never);
-        var dueAt = group.Failback.Mode switch
+        var failback = FailbackTo(input, group, best);
+        var dueAt = failback.Mode switch
         {
             FailbackMode.On => input.Now,
             FailbackMode.After when input.Nodes[best].MemberSince != Instant.Never =>
-                input.Nodes[best].MemberSince + TimeSpan.FromMilliseconds(group.Failback.AfterMs),
+                input.Nodes[best].MemberSince + TimeSpan.FromMilliseconds(failback.AfterMs),
             _ => Instant.Never,
         };
         dueAt = Instant.Max(dueAt, steadyAt);
@@ -254,7 +262,8 @@ public static class Planner
             || followers.Append(group).Any(moved => moved.At(group.Owner).Eligibility.State == EligibilityState.Pending))
             return Instant.Never;
         var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs) ?? 0;
-        var delay = Math.Max(Math.Min(damping, LongestDampingMs), group.Failback.Mode == FailbackMode.After ? group.Failback.AfterMs : 0);
+        var failback = FailbackTo(input, group, best);
+        var delay = Math.Max(Math.Min(damping, LongestDampingMs), failback.Mode == FailbackMode.After ? failback.AfterMs : 0);
         var bestSince = group.Best.Node == best ? group.Best.Since : input.Now;
         return Instant.Min(Instant.Max(to.ChangedAt, from.ChangedAt), bestSince) + TimeSpan.FromMilliseconds(delay);
     }

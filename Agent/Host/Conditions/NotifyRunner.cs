@@ -66,8 +66,7 @@ internal sealed class NotifyRunner(string node, Func<ClusterTopology?> topology,
         if (topology() is not { } cluster || cluster.Groups.FirstOrDefault(g => g.Name == name) is not { Notify: { } hooks } group
             || !Planner.IsCandidate(cluster, group, node))
             return;
-        var score = (group.Preferences.FirstOrDefault(p => p.Node == node)?.Score ?? 0)
-            + conditions().Where(c => c.Group == name).Sum(c => (long)c.Weight);
+        var score = group.ScoreOf(node, conditions().Where(c => c.Group == name).Sum(c => (long)c.Weight));
         _queues.GetOrAdd(name, NewQueue).Add(hooks
             .Where(h => h.On == on && (h.Nodes.Count == 0 || h.Nodes.Contains(node, StringComparer.Ordinal)))
             .Select(hook => (hook, Call(name, hook, score.ToString(CultureInfo.InvariantCulture)))));

@@ -139,9 +139,9 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
         var answers = AddressProbe.Run(kernel, isAsked[true], own)
             .Concat(isAsked[false].Select(place => KeyValuePair.Create(place, (string?)null)))
             .DistinctBy(answer => answer.Key.Address).ToDictionary(answer => answer.Key.Address, answer => answer.Value);
-        // The group itself may create the interface, so its start cannot wait for a probe.
-        var required = groups.SelectMany(HostNeeds.Of).Where(need => need.Certain).Select(need => need.Address.Name)
-            .ToHashSet(StringComparer.Ordinal);
+        // The group itself may create the interface, or run without its carrier, so its start cannot wait for a probe.
+        var required = groups.SelectMany(HostNeeds.Of).Where(need => need.Certain && need.Address.TrackCarrier != false)
+            .Select(need => need.Address.Name).ToHashSet(StringComparer.Ordinal);
         var later = places.Where(place => place.State != LinkState.Up && !required.Contains(place.Resource.Name))
             .Select(place => AddressOf(place.Resource)).ToHashSet();
         var now = LeaseClock.Now;

@@ -28,7 +28,8 @@ internal static class HaresourcesExport
                     + $"{(group.Disabled ? (Sentence)$"it is disabled" : $"haresources cannot express any of its resources")}.");
             file.UnsaidWhen(group.Constraints.Count > 0,
                 $"Constraints of {group.Name}: heartbeat does not support dependencies between groups.");
-            file.UnsaidWhen(group.Failback is not null, $"Failback of {group.Name} alone: auto_failback applies to all groups.");
+            file.UnsaidWhen(group.Failback is not null || group.Preferences.Any(p => p.Failback is not null),
+                $"Failback of {group.Name} alone: auto_failback applies to all groups.");
         }
 
         file.UnsaidWhen(topology.Groups.SelectMany(BgpRouting.VipsOf).Any(),

@@ -41,8 +41,8 @@ internal static class KeepalivedAddresses
             Label = label is { Length: > 0 and <= 15 } && !address.IsIpv6() ? label : null,
             Broadcast = address.IsIpv6() ? null : KeepalivedValues.Address(broadcast)?.ToString(),
         };
-        // The agent restores a deleted address whether or not keepalived tracked it.
-        _ = options.Flag("no_track");
+        if (options.Flag("no_track") || (!instance.TracksInterface && vip.Interface == instance.Interface))
+            vip = vip with { TrackCarrier = false };
         options.WarnOfRest(entry, options["scope"] is null or "global" or "universe" || address.IsIpv6() ? null : "scope",
             label != vip.Label ? "label" : null, broadcast is null or "+" || vip.Broadcast is not null ? null : "brd");
         return vip;

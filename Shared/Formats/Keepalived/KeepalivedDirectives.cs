@@ -70,7 +70,7 @@ internal static class KeepalivedDirectives
         ($"keepalived may drop packets to the VIPs in this mode. The agent accepts them; use a firewall rule to drop them.",
             "no_accept vrrp_strict strict_mode"),
         ($"A group leaves a node as soon as the interface of one of its VIPs loses its carrier.",
-            "dont_track_primary interface_up_down_delays"),
+            "interface_up_down_delays"),
         ($"The agent does not watch the source address. Its loss shows as lost heartbeats.", "track_src_ip"),
         ($"The agent starts without this delay. At its first start it waits for the other nodes for up to initdeadMs.",
             "vrrp_startup_delay"),

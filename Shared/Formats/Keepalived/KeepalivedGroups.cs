@@ -33,17 +33,6 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
         return groups;
     }
 
-    /// <summary>Only the node that would preempt decides whether it does, so the best node's setting counts.</summary>
-    private static Failback Failback(List<VrrpInstance> instances)
-    {
-        var best = instances.MaxBy(instance => instance.Priority)!;
-        var lowest = instances.Min(instance => instance.Priority);
-        var weighted = instances.Exists(instance => instance.Tracking.HasWeights);
-        foreach (var other in instances.Where(i => i.Failback != best.Failback && (weighted || i.Priority > lowest)))
-            other.Line.Warning(1, $"A group has one failback setting. That of {best.Line} applies, not this instance's own preemption.");
-        return best.Failback;
-    }
-
     private Group Group(List<VirtualRouter> routers)
     {
         var instances = routers.SelectMany(router => router.Instances).ToList();
@@ -55,7 +44,7 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
         if (routers.Count > 1)
             WarnOfDifferences(routers, nodes);
         var merge = new KeepalivedMerge(nodes.Count);
-        return new Group
+        var group = new Group
         {
             Name = name,
             Resources = _resources.Of(instances),
@@ -65,8 +54,8 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
             Preferences =
                 [.. nodes.Select(own => new NodePreference(own.Key.Node, own.Max(i => i.Priority))), .. Assumed(name, instances)],
             PreferredOnly = nodes.Count < files,
-            Failback = Failback(instances),
         };
+        return KeepalivedElection.Apply(group, nodes);
     }
 
     private static void WarnOfDifferences(List<VirtualRouter> routers, List<IGrouping<KeepalivedFile, VrrpInstance>> nodes)
@@ -88,10 +77,13 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
             var file = instance.File;
             var unweighted = instance.Priority == VrrpInstance.Owner
                 || file.SyncGroupOf(instance) is { KeepsWeights: false, Members.Count: > 1 };
-            said.AddRange(instance.Tracking.Conditions(file, unweighted, file.Instances.IndexOf(instance)).Select(c => (file, c)));
+            said.AddRange(instance.Tracking.Conditions(file, unweighted, file.Instances.IndexOf(instance))
+                // keepalived skips a track_interface that names the instance's own.
+                .Where(c => instance.TracksInterface || c is not InterfaceCondition link || link.Interface != instance.Interface)
+                .Select(c => (file, c)));
             // The agent watches the interfaces of VIPs by itself. keepalived also watches the one that carries the adverts.
             if (instance is { TracksInterface: true, Interface: { } primary }
-                && !instances.Exists(i => i.File == file && i.Vips.Any(vip => vip.Interface == primary)))
+                && !instances.Exists(i => i.File == file && i.Vips.Any(vip => vip.Interface == primary && vip.TrackCarrier != false)))
             {
                 said.Add((file, KeepalivedTrackers.Link(primary)));
             }

@@ -38,7 +38,12 @@ internal sealed class KeepalivedInstanceExport(FileWriter file, ClusterTopology 
         Setting("virtual_router_id", routerId);
         Setting("priority", Priority());
         Timing(ipv6);
-        Failback(group.Failback ?? topology.Failback);
+        Failback(group.FailbackTo(node.Name, topology.Failback));
+        if (_vips.FindAll(vip => (vip.Interface ?? device) == device).TrueForAll(vip => vip.TrackCarrier == false)
+            && !GroupConditions.Of(group).Any(condition => condition is InterfaceCondition link && link.Interface == device))
+            file.Line("    dont_track_primary");
+        file.UnsaidWhen(group.ScoreRange is not null && group.ScoreRange != KeepalivedElection.Priorities,
+            $"The score range of {group.Name}: keepalived holds priorities between 1 and 254.");
         if (path is not null && Candidates(topology, group).Where(n => n.Name != node.Name)
             .Select(n => AddressOn(n, path)).ToList() is [_, ..] peers)
         {
@@ -99,14 +104,15 @@ internal sealed class KeepalivedInstanceExport(FileWriter file, ClusterTopology 
 
     private string Address(IpResource vip) => string.Create(CultureInfo.InvariantCulture,
         $"{vip.Address}{(vip.PrefixLength is null ? "" : "/")}{vip.PrefixLength}{Option("brd", vip.Broadcast)}"
-        + $"{Option("dev", vip.Interface)}{Option("label", IsIpv6(vip.Address) ? null : vip.Label)}");
+        + $"{Option("dev", vip.Interface)}{Option("label", IsIpv6(vip.Address) ? null : vip.Label)}")
+        + (vip.TrackCarrier == false ? " no_track" : "");
 
     /// <summary>keepalived can track only a route that names its interface, and complains of others.</summary>
     private string Route(RouteResource route) => RoutingText.Of(route with
     {
         Destination = route.Destination != "default" ? route.Destination : IsIpv6(route.Via ?? "") ? "::/0" : "0.0.0.0/0",
         Interface = Quoted(route.Interface),
-    }) + (route.Interface is null ? " no_track" : "");
+    }) + (route.Interface is null || route.TrackCarrier == false ? " no_track" : "");
 
     private string Rule(RuleResource rule) =>
         RoutingText.Of(

@@ -9,7 +9,7 @@ internal static class KeepalivedInstances
     private static readonly string[] Settings =
     [
         "state", "interface", "virtual_router_id", "priority", "advert_int", "version", "down_timer_adverts", "nopreempt", "preempt",
-        "preempt_delay", "unicast_src_ip", "mcast_src_ip",
+        "preempt_delay", "unicast_src_ip", "mcast_src_ip", "dont_track_primary",
     ];
 
     private static readonly string[] Taken =
@@ -129,7 +129,8 @@ internal static class KeepalivedInstances
         var delayMs = delay?.Milliseconds(zero: true, mostSeconds: 1_000) ?? 0;
         if (never is not null && cleared)
             never.Lose(
-                $"keepalived ignores this with state MASTER or priority 255, and so does the import: this node takes the group back.");
+                $"keepalived ignores this with state MASTER or priority 255, and so does the import: "
+                + $"this node takes the group from one with a lower priority.");
         else if (never is not null)
             instance.Failback = new Failback { Mode = FailbackMode.Off };
         else if (delayMs > 0 && (cleared || strict))

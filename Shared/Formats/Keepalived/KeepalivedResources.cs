@@ -15,7 +15,7 @@ internal sealed class KeepalivedResources(InterfaceNames interfaces)
     {
         var files = instances.DistinctBy(instance => instance.File).Count();
         var resources = new List<Resource>();
-        var entries = instances.SelectMany(i => i.Resources.Select(r => (i.File, r.Resource, r.Entry)))
+        var entries = instances.SelectMany(i => i.Resources.Select(r => (i.File, Resource: Tracked(r.Resource, i), r.Entry)))
             .OrderBy(entry => entry.Resource switch { IpResource => 0, RouteResource => 1, _ => 2 });
         foreach (var same in entries.GroupBy(entry => Key(entry.Resource), StringComparer.Ordinal))
         {
@@ -27,6 +27,12 @@ internal sealed class KeepalivedResources(InterfaceNames interfaces)
 
         return resources;
     }
+
+    /// <summary>keepalived tracks no interface for a route that names none, so the gateway must not undo a VIP's no_track.</summary>
+    private static Resource Tracked(Resource resource, VrrpInstance instance) =>
+        resource is RouteResource { Type: null, Interface: null } route && instance.Vips.Any(vip => vip.TrackCarrier == false)
+            ? route with { TrackCarrier = false }
+            : resource;
 
     private static string Key(Resource resource) => resource switch
     {

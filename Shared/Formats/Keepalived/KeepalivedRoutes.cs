@@ -58,6 +58,7 @@ internal static class KeepalivedRoutes
             Table = table,
             TableName = tableName,
             Prepend = options.Flag("add") ? null : true,
+            TrackCarrier = type is null && device is not null && options.Flag("no_track") ? false : null,
         };
         _ = options["proto", "protocol", "scope"];
         options.Bare.RemoveAll(word => word == written || word is "no_track" or "inet" or "unicast" or "prepend");

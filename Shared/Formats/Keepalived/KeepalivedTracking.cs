@@ -24,9 +24,6 @@ internal sealed class KeepalivedTracking(string type, string name)
     private readonly List<NotifyHook> _generic = [];
     private readonly HashSet<string> _notified = new(StringComparer.Ordinal);
 
-    /// <value>Known once <see cref="Conditions"/> has been read.</value>
-    public bool HasWeights { get; private set; }
-
     /// <summary>False: the line is about something else.</summary>
     public bool Take(Statement statement)
     {
@@ -65,7 +62,8 @@ internal sealed class KeepalivedTracking(string type, string name)
             if (entry.Words.Count > 1 && entry.Value != "weight")
                 entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
             var condition = KeepalivedTrackers.Weighted(defined, entry);
-            HasWeights |= !unweighted && condition.Weight != 0;
+            if (unweighted && position is not null && condition is FileCondition { Weight: 1 })
+                condition = condition with { Weight = 0 }; // keepalived drops only the default weight, not the file
             if (unweighted && condition.Weight != 0)
                 entry.Lose(
                     $"keepalived ignores weighted tracking in an instance that has priority 255 or is in a sync group. "

@@ -17,6 +17,7 @@ internal sealed class IpDescriptor : ResourceDescriptor<IpResource>
         ["IpResource.routed"] = "Announce the VIP through the routing daemon instead of ARP, so that it can move between networks.",
         ["IpResource.attach"] = "A program and its arguments, which make a cloud deliver the VIP to the owner.",
         ["IpResource.virtualMac"] = "A MAC address that moves with an IPv4 VIP, for routers that ignore gratuitous ARP.",
+        ["IpResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. True unless set.",
         ["VirtualMac.address"] = "A unicast MAC address that is unique in the network, such as 00:00:5e:00:01:33.",
         ["VirtualMac.device"] = "The name of the macvlan device that the agent creates, such as vrrp.51.",
     };

@@ -18,6 +18,7 @@ internal sealed class RouteDescriptor : ResourceDescriptor<RouteResource>
         ["RouteResource.type"] = "Makes a route that forwards nothing, without via and interface.",
         ["RouteResource.onLink"] = "The gateway is on the interface's link, although it is outside its networks.",
         ["RouteResource.prepend"] = "The route goes before other routes to the same destination. Otherwise such a route fails the start.",
+        ["RouteResource.trackCarrier"] = "When false, the group may run where the interface has no carrier. True unless set.",
     };
 
     protected override ResourceTraits Traits(RouteResource route) =>

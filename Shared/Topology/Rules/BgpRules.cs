@@ -32,7 +32,7 @@ internal static class BgpRules
         [
             ("interface", vip.Interface is not null), ("label", vip.Label is not null), ("broadcast", vip.Broadcast is not null),
             ("prefixLength", (vip.PrefixLength ?? hostPrefix) != hostPrefix),
-            ("attach", vip.Attach is not null), ("virtualMac", vip.VirtualMac is not null),
+            ("attach", vip.Attach is not null), ("virtualMac", vip.VirtualMac is not null), ("trackCarrier", vip.TrackCarrier == false),
         ];
         foreach (var (field, _) in lanFields.Where(one => one.IsSet))
             findings.Error($"{at}/{field}", "routed-field", $"A routed VIP is a host route on the agent's own device. Remove {field}.");

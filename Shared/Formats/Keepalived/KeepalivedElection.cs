@@ -1,0 +1,41 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Formats.Keepalived;
+
+/// <summary>Gives a group the failback and score range with which it moves as its instances did, leaving out what cannot matter.</summary>
+internal static class KeepalivedElection
+{
+    public static readonly ScoreRange Priorities = new(1, 254);
+
+    public static Group Apply(Group group, List<IGrouping<KeepalivedFile, VrrpInstance>> nodes)
+    {
+        var weighted = (group.Conditions ?? []).Where(condition => condition.Weight != 0).ToList();
+        var common = FailbackOf(nodes.MaxBy(own => own.Max(instance => instance.Priority))!);
+        var lowest = group.Preferences.Min(preference => preference.Score);
+        return group with
+        {
+            Failback = common,
+            Preferences = [.. group.Preferences.Select(p => weighted.Count > 0 || p.Score > lowest ? WithOwn(p) : p)],
+            ScoreRange = group.Preferences.Any(preference => MayLeaveRange(preference, weighted)) ? Priorities : null,
+        };
+
+        NodePreference WithOwn(NodePreference preference) =>
+            nodes.Find(own => own.Key.Node == preference.Node) is { } instances && FailbackOf(instances) != common
+                ? preference with { Failback = FailbackOf(instances) }
+                : preference;
+    }
+
+    /// <summary>A sync group preempts only when all its instances do.</summary>
+    private static Failback FailbackOf(IEnumerable<VrrpInstance> own) => own.Select(instance => instance.Failback)
+        .MaxBy(failback => failback.Mode switch { FailbackMode.Off => int.MaxValue, FailbackMode.After => failback.AfterMs, _ => 0 })!;
+
+    /// <summary>A file's weight is multiplied by any number that the file holds.</summary>
+    private static bool MayLeaveRange(NodePreference preference, List<NodeCondition> weighted)
+    {
+        var own = weighted.FindAll(c => c.Nodes.Count == 0 || c.Nodes.Contains(preference.Node, StringComparer.Ordinal));
+        var changes = own.ConvertAll(condition => condition.Reverse ? -condition.Weight : condition.Weight);
+        return own.Count > 0 && (own.Exists(condition => condition is FileCondition)
+            || preference.Score + changes.Where(change => change < 0).Sum() < Priorities.Lowest
+            || preference.Score + changes.Where(change => change > 0).Sum() > Priorities.Highest);
+    }
+}
