@@ -7,6 +7,7 @@ soak() {
   case $kind in
     simulate) soak_simulate "$@" ;;
     pacemaker) soak_pacemaker "$@" ;;
+    keepalived) soak_keepalived "$@" ;;
     machines) soak_machines "$@" ;;
     guests) soak_guests "$@" ;;
     clients) soak_clients "$@" ;;
@@ -17,7 +18,7 @@ soak() {
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
     *) fail "usage: ./portal soak tests | simulate | mutants | changes | rollouts | pacemaker | machines | guests | clients |" \
-      "starts | fuzz; \"./portal help\" has their arguments." ;;
+      "keepalived | starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 
@@ -57,6 +58,19 @@ soak_pacemaker() {
   check_sdk
   install_packages "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate"
   dotnet run --project "$root/tests/Agent.Simulation" -c Release -- --pacemaker "1..$clusters" </dev/null
+}
+
+# Who holds the VIPs of imported pairs under faults, against keepalived itself.
+soak_keepalived() { # pairs, first seed
+  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of pairs."
+  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
+  is_root || fail "Network namespaces of several hosts need root."
+  check_sdk
+  install_packages "keepalived|the original to compare with|have keepalived"
+  cd "$root"
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || { publish_agent; build_tests Agent.Host.Tests; }
+  KEEPALIVED_PAIRS=${1:-8} KEEPALIVED_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
+    --filter KeepalivedBehaviourTests --logger 'console;verbosity=detailed' </dev/null
 }
 
 # Feeds the importers and exporters with files that AFL++ mutates, guided by coverage. Later runs go on from the inputs found so far.

@@ -25,6 +25,32 @@ internal static class KeepalivedElection
                 : preference;
     }
 
+    /// <summary>Names the elections that a group cannot reproduce.</summary>
+    public static void Warn(Group group, List<VirtualRouter> routers)
+    {
+        var weighted = group.Conditions?.Any(condition => condition.Weight != 0) == true;
+        foreach (var other in routers.Skip(1).Where(router => !RankAlike(routers[0], router, weighted)))
+            other.Instances[0].Line.Warning(1,
+                $"The instances of {group.Name} differ in priorities or weights. keepalived preempts only when all of them would. "
+                + $"The group goes by each node's highest priority and all weights, so it can move at other times.");
+        if (routers.SelectMany(router => router.Instances).GroupBy(instance => instance.File)
+            .FirstOrDefault(own => own.All(instance => !instance.TracksInterface)) is { } untracked)
+        {
+            untracked.First().Line.Warning(1,
+                $"With dont_track_primary, a lost link can make both nodes hold {group.Name}. "
+                + $"When it returns, the agents may keep the group on another node than keepalived would.");
+        }
+    }
+
+    /// <summary>Without weights, only the order of the priorities matters.</summary>
+    private static bool RankAlike(VirtualRouter one, VirtualRouter other, bool weighted)
+    {
+        var pairs = one.Instances.Join(other.Instances, a => a.File, b => b.File, (a, b) => (A: a, B: b)).ToList();
+        return pairs.TrueForAll(x => x.A.Tracking.Weights.SetEquals(x.B.Tracking.Weights) && pairs.TrueForAll(y => weighted
+            ? x.A.Priority - y.A.Priority == x.B.Priority - y.B.Priority
+            : x.A.Priority.CompareTo(y.A.Priority) == x.B.Priority.CompareTo(y.B.Priority)));
+    }
+
     /// <summary>A sync group preempts only when all its instances do.</summary>
     private static Failback FailbackOf(IEnumerable<VrrpInstance> own) => own.Select(instance => instance.Failback)
         .MaxBy(failback => failback.Mode switch { FailbackMode.Off => int.MaxValue, FailbackMode.After => failback.AfterMs, _ => 0 })!;

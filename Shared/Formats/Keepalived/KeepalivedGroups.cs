@@ -55,6 +55,7 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
                 [.. nodes.Select(own => new NodePreference(own.Key.Node, own.Max(i => i.Priority))), .. Assumed(name, instances)],
             PreferredOnly = nodes.Count < files,
         };
+        KeepalivedElection.Warn(group, routers);
         return KeepalivedElection.Apply(group, nodes);
     }
 
@@ -63,24 +64,24 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
         foreach (var own in nodes.Where(own => own.Key.SyncGroupOf(own.First())?.Members.Count != routers.Count))
             own.First()
                 .Line.Warning(1, $"The files differ in their sync groups. All instances that any file ties together now move together.");
-        var best = routers.ConvertAll(router => router.Instances.MaxBy(instance => instance.Priority)!);
-        foreach (var other in best.Where(instance => instance.File != best[0].File))
-            other.Line.Warning(1, $"The instances of this sync group prefer different nodes. Each node's highest priority applies.");
     }
 
     private List<(string Node, NodeCondition Condition)> Conditions(
         List<VrrpInstance> instances, List<(KeepalivedFile File, VrrpSyncGroup Sync)> syncs)
     {
         var said = new List<(KeepalivedFile File, NodeCondition Condition)>();
+        var untracked = KeepalivedResources.Untracked(instances);
         foreach (var instance in instances)
         {
             var file = instance.File;
-            var unweighted = instance.Priority == VrrpInstance.Owner
-                || file.SyncGroupOf(instance) is { KeepsWeights: false, Members.Count: > 1 };
-            said.AddRange(instance.Tracking.Conditions(file, unweighted, file.Instances.IndexOf(instance))
+            var owner = instance.Priority == VrrpInstance.Owner;
+            var synced = file.SyncGroupOf(instance) is { KeepsWeights: false, Members.Count: > 1 };
+            said.AddRange(instance.Tracking.Conditions(file, owner, synced, file.Instances.IndexOf(instance))
                 // keepalived skips a track_interface that names the instance's own.
                 .Where(c => instance.TracksInterface || c is not InterfaceCondition link || link.Interface != instance.Interface)
                 .Select(c => (file, c)));
+            said.AddRange(instance.Vips.Where(vip => vip is { TrackCarrier: null, Interface: not null } && untracked.Contains(vip.Address))
+                .Select(vip => (file, (NodeCondition)KeepalivedTrackers.Link(vip.Interface!))));
             // The agent watches the interfaces of VIPs by itself. keepalived also watches the one that carries the adverts.
             if (instance is { TracksInterface: true, Interface: { } primary }
                 && !instances.Exists(i => i.File == file && i.Vips.Any(vip => vip.Interface == primary && vip.TrackCarrier != false)))
@@ -92,7 +93,7 @@ internal sealed class KeepalivedGroups(ImportContext context, InterfaceNames int
         foreach (var (file, sync) in syncs)
         {
             var owner = sync.Members.Exists(member => member.Priority == VrrpInstance.Owner);
-            said.AddRange(sync.Tracking.Conditions(file, owner, position: null).Select(condition => (file, condition)));
+            said.AddRange(sync.Tracking.Conditions(file, owner, synced: false, position: null).Select(condition => (file, condition)));
         }
 
         return said.ConvertAll(one =>

@@ -15,7 +15,8 @@ internal sealed class KeepalivedResources(InterfaceNames interfaces)
     {
         var files = instances.DistinctBy(instance => instance.File).Count();
         var resources = new List<Resource>();
-        var entries = instances.SelectMany(i => i.Resources.Select(r => (i.File, Resource: Tracked(r.Resource, i), r.Entry)))
+        var untracked = Untracked(instances);
+        var entries = instances.SelectMany(i => i.Resources.Select(r => (i.File, Resource: Tracked(r.Resource, untracked), r.Entry)))
             .OrderBy(entry => entry.Resource switch { IpResource => 0, RouteResource => 1, _ => 2 });
         foreach (var same in entries.GroupBy(entry => Key(entry.Resource), StringComparer.Ordinal))
         {
@@ -28,11 +29,17 @@ internal sealed class KeepalivedResources(InterfaceNames interfaces)
         return resources;
     }
 
+    /// <summary>The VIPs whose carrier some node does not track. The nodes that do get a condition instead.</summary>
+    public static HashSet<string> Untracked(List<VrrpInstance> instances) => instances.SelectMany(instance => instance.Vips)
+        .Where(vip => vip.TrackCarrier == false).Select(vip => vip.Address).ToHashSet(StringComparer.Ordinal);
+
     /// <summary>keepalived tracks no interface for a route that names none, so the gateway must not undo a VIP's no_track.</summary>
-    private static Resource Tracked(Resource resource, VrrpInstance instance) =>
-        resource is RouteResource { Type: null, Interface: null } route && instance.Vips.Any(vip => vip.TrackCarrier == false)
-            ? route with { TrackCarrier = false }
-            : resource;
+    private static Resource Tracked(Resource resource, HashSet<string> untracked) => resource switch
+    {
+        IpResource vip when untracked.Contains(vip.Address) => vip with { TrackCarrier = false },
+        RouteResource { Type: null, Interface: null } route when untracked.Count > 0 => route with { TrackCarrier = false },
+        _ => resource,
+    };
 
     private static string Key(Resource resource) => resource switch
     {

@@ -24,6 +24,9 @@ internal sealed class KeepalivedTracking(string type, string name)
     private readonly List<NotifyHook> _generic = [];
     private readonly HashSet<string> _notified = new(StringComparer.Ordinal);
 
+    /// <value>What changes the priority. Known once <see cref="Conditions"/> has been read.</value>
+    public HashSet<(string Name, int Weight, bool Reverse)> Weights { get; } = [];
+
     /// <summary>False: the line is about something else.</summary>
     public bool Take(Statement statement)
     {
@@ -50,9 +53,10 @@ internal sealed class KeepalivedTracking(string type, string name)
     public IEnumerable<NotifyHook> Hooks(KeepalivedFile file) =>
         _specific.Concat(_generic).Select(hook => hook with { User = User(hook.User, file) });
 
-    /// <param name="unweighted">The instance is in a sync group or owns the addresses, so keepalived skips what has a weight.</param>
+    /// <param name="owner">It has priority 255, which no weight changes.</param>
+    /// <param name="synced">The instance is in a sync group that does not allow weights.</param>
     /// <param name="position">How many instances stand before this one; null for a sync group.</param>
-    public IEnumerable<NodeCondition> Conditions(KeepalivedFile file, bool unweighted, int? position)
+    public IEnumerable<NodeCondition> Conditions(KeepalivedFile file, bool owner, bool synced, int? position)
     {
         foreach (var (keyword, entry) in _tracked)
         {
@@ -62,14 +66,20 @@ internal sealed class KeepalivedTracking(string type, string name)
             if (entry.Words.Count > 1 && entry.Value != "weight")
                 entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
             var condition = KeepalivedTrackers.Weighted(defined, entry);
-            if (unweighted && position is not null && condition is FileCondition { Weight: 1 })
+            if ((owner || synced) && position is not null && condition is FileCondition { Weight: 1 })
                 condition = condition with { Weight = 0 }; // keepalived drops only the default weight, not the file
-            if (unweighted && condition.Weight != 0)
+            // keepalived logs that it ignores the weight of an interface in a sync group, but applies it.
+            if (condition.Weight != 0 && (owner || (synced && condition is not InterfaceCondition)))
+            {
                 entry.Lose(
                     $"keepalived ignores weighted tracking in an instance that has priority 255 or is in a sync group. "
                     + $"So does the import.");
-            else
-                yield return condition is ScriptCondition script ? script with { User = User(script.User, file) } : condition;
+                continue;
+            }
+
+            if (condition.Weight != 0)
+                Weights.Add((condition.Name, condition.Weight, condition.Reverse));
+            yield return condition is ScriptCondition script ? script with { User = User(script.User, file) } : condition;
         }
     }
 

@@ -134,6 +134,8 @@ internal sealed class ClusterDraw
             lines.Add("two halves may run");
         lines.AddRange(Groups.Select(group => $"group {group.Name} of {group.Resources}"));
         lines.AddRange(DrawRules());
+        if (seed % 19 == 18 && !HasBadEdits)
+            lines.AddRange(["vip1 tracks no carrier", "vip1 has scores from 0 to 10", $"vip1 never fails back to {Nodes[0]}"]);
         lines.Add($"everything takes its time by seed {seed}");
         return lines;
     }

@@ -122,6 +122,16 @@ internal sealed class Declarations
             d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = Words.Ms(a[1]) } }));
         known.Add("{resource} has a start timeout of {time...}", (d, a) =>
             d.Each(a[0], resource => resource with { StartTimeoutMs = Words.Ms(a[1]) }));
+        known.Add("{group} never fails back to {node}", (d, a) => d.Group(a[0], group => group with
+        {
+            Preferences = [.. group.Preferences.Select(p => p.Node == a[1] ? p with { Failback = new Failback() } : p)],
+        }));
+        known.Add("{group} has scores from {number} to {number}", (d, a) =>
+            d.Group(a[0], group => group with { ScoreRange = new(Words.Number(a[1]), Words.Number(a[2])) }));
+        known.Add("{group} tracks no carrier", (d, a) => d.Group(a[0], group => group with
+        {
+            Resources = [.. group.Resources.Select(r => r is IpResource vip ? vip with { TrackCarrier = false } : r)],
+        }));
         known.Add("{group} has many VIPs", (d, a) => d.Group(a[0], group => group with
         {
             Resources = [.. group.Resources, .. Enumerable.Range(1, ProbeGroup.ManyVips).Select(i => Resource($"198.51.100.{i}"))],

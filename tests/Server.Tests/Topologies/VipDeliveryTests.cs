@@ -52,6 +52,22 @@ public sealed class VipDeliveryTests
     }
 
     [Fact]
+    public void Fields_for_the_elections_of_keepalived_are_kept_from_older_agents()
+    {
+        var group = new Group
+        {
+            Name = "web",
+            Resources = [new IpResource { Name = "vip", Address = Vip, TrackCarrier = false }],
+            Preferences = [new("lb1", 1) { Failback = new() }],
+            ScoreRange = new(1, 254),
+        };
+        var status = Farm.Nodes.Aggregate(Served(),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.2.0", MaxGroups = 255 }));
+        Assert.Contains("trackCarrier, preferences.failback, scoreRange",
+            OlderAgents.Refusal(Farm, Farm with { Groups = [group] }, status)?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void One_director_without_a_route_or_a_server_is_a_warning()
     {
         Assert.Empty(ClusterView.Of(Served()).Problems);

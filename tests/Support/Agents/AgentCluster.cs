@@ -77,17 +77,22 @@ public class AgentCluster : IDisposable
     /// <param name="hostOf">By default the nodes are the hosts, in order.</param>
     public void StartAll(ClusterTopology topology, Func<Node, int>? hostOf = null)
     {
-        Sign(topology);
         foreach (var (index, node) in topology.Nodes.Index())
         {
             var host = hostOf?.Invoke(node) ?? index + 1;
-            var state = StateDirectory.Open(Directory.CreateDirectory(StateOf(host)).FullName);
-            if (state.ReadIdentity() is null)
-                state.WriteIdentity(_samples.Identity(node.Name));
-            state.WriteKeyRing(_keys);
-            state.WriteRevision(Revision!);
+            Enrol(host, node.Name, topology);
             Start(host);
         }
+    }
+
+    /// <summary>Writes all that a host's agent needs to start without a portal.</summary>
+    public void Enrol(int host, string node, ClusterTopology topology)
+    {
+        var state = StateDirectory.Open(Directory.CreateDirectory(StateOf(host)).FullName);
+        if (state.ReadIdentity() is null)
+            state.WriteIdentity(_samples.Identity(node));
+        state.WriteKeyRing(_keys);
+        state.WriteRevision(Sign(topology));
     }
 
     /// <summary>A newer revision on one host's disk, as if the portal had reached only that host.</summary>
