@@ -197,7 +197,7 @@ public static class Planner
     /// <summary>By score, then priority. On a tie the owner wins, so that nothing moves between equals, and then the first name.</summary>
     private static int Best(PlacementInput input, GroupFacts group, List<Obstacle>[] obstacles)
     {
-        // A node that does not fail back leaves a healthy owner to the next one that does.
+        // A node that does not fail back must not shield the owner from one that does. Once stopped, the group goes to the best.
         var owner = group.Owner >= 0 && obstacles[group.Owner].Count == 0 ? group.Owner : -1;
         var (best, taker) = (-1, owner);
         for (var i = 0; i < obstacles.Length; i++)

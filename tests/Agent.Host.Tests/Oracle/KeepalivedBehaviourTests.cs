@@ -16,14 +16,14 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(9);
 
     /// <summary>A difference counts once it has outlasted initdead and a busy machine.</summary>
-    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(45);
 
     [RootFact]
     public async Task Every_difference_has_its_own_warning()
     {
         var seeds = new ConcurrentQueue<int>(Enumerable.Range(Setting("KEEPALIVED_SEED", 1), Setting("KEEPALIVED_PAIRS", 8)));
         var results = new ConcurrentBag<(string Verdict, int Steps)>();
-        await Task.WhenAll(Enumerable.Range(0, Setting("KEEPALIVED_AT_ONCE", AgentProgram.Released is null ? 4 : 40))
+        await Task.WhenAll(Enumerable.Range(0, Setting("KEEPALIVED_AT_ONCE", AgentProgram.Released is null ? 4 : 16))
             .Select(_ => Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
         foreach (var same in results.GroupBy(result => result.Verdict, StringComparer.Ordinal))
             output.WriteLine($"{same.Key}: {same.Count()} pairs, with {same.Sum(result => result.Steps)} steps that agreed");
