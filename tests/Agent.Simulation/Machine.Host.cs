@@ -13,13 +13,14 @@ public sealed partial class Machine
     /// <value>Of the interface that has the VIPs and routes. Heartbeats use other interfaces.</value>
     public LinkState Link { get; private set; }
 
-    /// <summary>A client gets an answer from this machine.</summary>
+    /// <summary>A client gets an answer from this machine, or would but for a carrier that the VIP does not track.</summary>
     public bool Serves(IpResource vip)
     {
         ArgumentNullException.ThrowIfNull(vip);
         if (vip.OnEveryMember)
             return Link == LinkState.Up && Healthy && Agent!.Anycast.Contains(vip.Address, StringComparer.Ordinal);
-        return Link == LinkState.Up && Kernel.Answers(IPAddress.Parse(vip.Address), Now);
+        return (Link == LinkState.Up || (Link == LinkState.NoCarrier && vip.TrackCarrier == false))
+            && Kernel.Answers(IPAddress.Parse(vip.Address), Now);
     }
 
     /// <summary><c>nft flush ruleset</c>.</summary>

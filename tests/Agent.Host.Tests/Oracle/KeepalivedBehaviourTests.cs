@@ -49,13 +49,14 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
         {
             agents.Play(step);
             keepalived.Play(step);
-            var (expected, actual) = Settled(keepalived, agents);
+            var (expected, actual) = Settled(keepalived, agents, booted: step is { Part: Part.Power, Works: true });
             story += $"{step}: {expected}; ";
             if (expected != actual)
             {
                 var verdict = Explanation(pair, report, step, before, expected, actual);
                 Console.WriteLine($"seed {seed} {verdict}: {story}but the agents: {actual}" + (verdict != Failed ? ""
-                    : $"\n{pair.FileOf(1).Replace('\n', ' ')}\n{pair.FileOf(2).Replace('\n', ' ')}\n{keepalived.Tails()}\n{agents.Tails()}"));
+                    : $"\n{pair.FileOf(1).Replace('\n', ' ')}\n{pair.FileOf(2).Replace('\n', ' ')}"
+                        + $"\n{keepalived.Tails()}\n{agents.Tails()}"));
                 return (verdict, i);
             }
 
@@ -66,7 +67,7 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
         return ("same", pair.Steps.Count);
     }
 
-    private static (string Keepalived, string Agents) Settled(PlayedPair keepalived, PlayedPair agents)
+    private static (string Keepalived, string Agents) Settled(PlayedPair keepalived, PlayedPair agents, bool booted)
     {
         var (sinceStep, sinceChange, last) = (Stopwatch.StartNew(), Stopwatch.StartNew(), (Keepalived: "", Agents: ""));
         Wait.Until(() =>
@@ -75,7 +76,9 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
             if (now != last)
                 sinceChange.Restart();
             last = now;
-            return sinceChange.Elapsed > Quiet / 3 && sinceStep.Elapsed > (last.Keepalived == last.Agents ? Quiet : Lasting);
+            // After a boot, a VIP that neither side holds may only mean that both are slow.
+            var agree = last.Keepalived == last.Agents && !(booted && last.Agents.Contains('-', StringComparison.Ordinal));
+            return sinceChange.Elapsed > Quiet / 3 && sinceStep.Elapsed > (agree ? Quiet : Lasting);
         }, () => $"the VIPs keep moving\n{keepalived.Tails()}\n{agents.Tails()}", pauseMs: 500);
         return last;
     }
@@ -98,7 +101,7 @@ public sealed class KeepalivedBehaviourTests(ITestOutputHelper output)
         {
             var group = report.Topology!.Groups.Single(g => g.Resources.Any(resource => resource.Identity == "ip " + vip)).Name;
             var words = key == "healed-split" ? $"both nodes hold {group}." : $"The instances of {group} differ";
-            return report.Lines.Any(line => line.Outcome == ImportOutcome.Warning && line.Message.Contains(words, StringComparison.Ordinal));
+            return report.Lines.Any(l => l.Outcome == ImportOutcome.Warning && l.Message.Contains(words, StringComparison.Ordinal));
         }
     }
 }
