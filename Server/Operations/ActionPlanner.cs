@@ -107,11 +107,15 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     {
         var runners = _view.Group(group)!.Owners;
         var (before, relocation) = (NewestEvent(), new Relocation(_view, [group]));
+        var isPassedOn = _view.Groups.Any(other => other.Declared.Constraints.Any(c => c.Restart == true && c.Group == group));
         return runners.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"{group} runs nowhere.") : Answers.Ok(new ActionPlan(group)
         {
             Nodes = runners,
             Command = new(default, request.Kind, group),
-            WaitsFor = now => now.RecentEvents.Any(e => e.Id > before && e.Kind == EventKind.GroupStarted && e.Data.GetValueOrDefault("group") == group) ? null : (Sentence)$"{group} has not started again yet",
+            WaitsFor = now => now.RecentEvents.Any(e => e.Id > before && e.Kind == EventKind.GroupStarted
+                && e.Data.GetValueOrDefault("group") == group)
+                ? isPassedOn ? relocation.WaitsFor(now) : null
+                : (Sentence)$"{group} has not started again yet",
             Failure = relocation.Failure,
             ThroughWithin = relocation.Within,
         });

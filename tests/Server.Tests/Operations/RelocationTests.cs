@@ -104,6 +104,24 @@ public sealed class RelocationTests
         Assert.NotNull(Plan(new(OperationKind.Move, Group: "vip", Target: "lb2")).WaitsFor(now));
     }
 
+    [Fact]
+    public void A_restart_that_is_passed_on_is_through_only_when_the_dependent_serves_again()
+    {
+        var app = new Group
+        {
+            Name = "app",
+            Resources = [new SystemdResource { Name = "app", Unit = "app" }],
+            Constraints = [new(ConstraintKind.After, "vip") { Restart = true }],
+        };
+        ClusterStatus With(GroupState state) => (Before with { Topology = Topology with { Groups = [.. Topology.Groups, app] } })
+            .With("lb1", r => r with { Groups = [.. r.Groups, new() { Group = "app", State = state }] });
+        var plan = Plan(new(OperationKind.Restart, Group: "vip"), With(GroupState.Started));
+        ClusterEvent started = new(1, "c", "lb1", 1, Pictures.Now, EventKind.GroupStarted, EventSeverity.Info,
+            new Dictionary<string, string> { ["group"] = "vip" });
+        Assert.NotNull(plan.WaitsFor(With(GroupState.Stopped) with { RecentEvents = [started] }));
+        Assert.Null(plan.WaitsFor(With(GroupState.Started) with { RecentEvents = [started] }));
+    }
+
     private static ActionPlan Plan(OperationRequest request, ClusterStatus? status = null) =>
         new ActionPlanner(request, status ?? Before).Plan().Value!;
 
