@@ -84,12 +84,21 @@ internal sealed class OldCopies(List<SourceFile> files, ImportContext context)
     private static IEnumerable<string> Media(SourceFile file) => file.Statements.Select(s => Token.Split(s).ConvertAll(t => t.Text))
         .Where(words => words is ["ucast" or "bcast" or "mcast", ..]).Select(words => string.Join(' ', words));
 
+    /// <summary>The settings in which the nodes of a keepalived pair differ, and which are rarely edited.</summary>
+    private static IEnumerable<string> Identity(SourceFile file) => file.Statements.Select(s => Token.Split(s).ConvertAll(t => t.Text))
+        .Where(words => words is ["router_id" or "state" or "unicast_src_ip", _, ..]).Select(words => words[1])
+        .Distinct(StringComparer.Ordinal);
+
     private void Decide(SourceFile file, SourceFile current)
     {
         var (key, doubtful) = (KeyOf(file), MayBeAnotherNodes(file, current));
+        // Scripts written for 0.2.0 import such a pair without an answer.
+        var suggested = doubtful && file.Kind is FormatKind.Keepalived && !IsNamedAfter(file.Path[^1], current.Path[^1])
+            && !Identity(file).SequenceEqual(Identity(current), StringComparer.Ordinal) && file.Path[^1] != current.Path[^1]
+            ? "read" : null;
         var answer = !doubtful && !context.Request.Answers.ContainsKey(key) ? null : context.Ask(key, ImportQuestionKind.Choice,
             $"Is {file.Name} in use, such as on another node (read), or is it an old copy of {current.Name} (skip)?",
-            required: true, choices: ["read", "skip"]);
+            required: suggested is null, suggested, choices: ["read", "skip"]) ?? suggested;
         if (answer is "read")
             file.IsMain = true;
         else if (answer is "skip")

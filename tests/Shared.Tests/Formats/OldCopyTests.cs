@@ -30,6 +30,18 @@ public class OldCopyTests
         Assert.Single(Answered(["file.keepalived.conf.backup=skip"], files).Created().Nodes);
     }
 
+    [Fact]
+    public void A_file_with_its_own_name_and_router_id_is_a_node_unless_the_answer_is_skip()
+    {
+        (string, string)[] files =
+        [
+            ("keepalived.conf", "global_defs {\nrouter_id one\n}\n" + Vrrp(150)),
+            ("keepalived-two.conf", "global_defs {\nrouter_id two\n}\n" + Vrrp(100)),
+        ];
+        Assert.Equal(2, Read(files).Created().Nodes.Count);
+        Assert.Single(Answered(["file.keepalived-two.conf=skip"], files).Created().Nodes);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("include *.conf\n")]
