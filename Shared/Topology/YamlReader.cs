@@ -37,7 +37,13 @@ internal sealed class YamlReader(string yaml)
     /// <summary>The common causes that the parser does not name, or reports at the wrong line; null for any other.</summary>
     public FormatException? Explain(YamlException error)
     {
-        var first = _parser.Current?.End.Line ?? 0;
+        // A key without its colon and space is read as a plain value that runs on into the next line.
+        var first = _parser.Current switch
+        {
+            null or DocumentStart => 0,
+            Scalar { Style: not ScalarStyle.Plain } text => text.End.Line,
+            var other => other.Start.Line,
+        };
         var last = error.Message.Contains(" tab ", StringComparison.Ordinal) ? long.MaxValue : error.End.Line;
         using var lines = new StringReader(yaml);
         for (var number = 1; number <= last && lines.ReadLine() is { } line; number++)
