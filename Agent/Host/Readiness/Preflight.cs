@@ -58,7 +58,7 @@ public static class Preflight
     private static PreflightFinding OfKernel(MachineFacts machine) => machine switch
     {
         { HasGate: false } => Warn(PreflightCheck.Kernel,
-            $"{machine.Release} cannot run the VIP filter (nftables inet, arp and fib), so a takeover may take four seconds longer."),
+            $"{machine.Release} cannot run the VIP filter (nftables inet, arp and fib), so a failover may take four seconds longer."),
         { GateLimitation: { } reason } => Warn(PreflightCheck.Kernel,
             $"The VIP filter lacks eBPF ({reason}): a firewall reload lifts it while the agent hangs. See docs/agent.md."),
         _ => Good(PreflightCheck.Kernel, $"{machine.Release}"),
