@@ -40,7 +40,11 @@ public sealed class ClusterView
         var states = Reports.SelectMany(r => r.Groups.Select(g => (r.Node, Report: g)))
             .ToLookup(g => g.Report.Group, StringComparer.Ordinal);
         var plans = Deciding.OrderByDescending(r => (r.Membership.ViewTerm, r.Membership.Votes))
-            .SelectMany(r => r.Placement.Select(plan => (Plan: plan, r.Node))).ToLookup(p => p.Plan.Group, StringComparer.Ordinal);
+            .SelectMany(r => r.Placement.Select(plan => (Plan: plan, r.Node)))
+            // Both halves of a split pair plan. The one that runs the group knows more about it.
+            .OrderByDescending(p => states[p.Plan.Group].Any(s => s.Node == p.Plan.Target && s.Report.State == GroupState.Started)
+                && status.Topology.Quorum.Policy is Topology.QuorumPolicy.TwoNode or Topology.QuorumPolicy.Ping)
+            .ToLookup(p => p.Plan.Group, StringComparer.Ordinal);
         Groups = [.. status.Topology.Groups.Select(group => plans[group.Name].FirstOrDefault() is ({ } plan, var node)
             ? new GroupView(group, states[group.Name], plan, node)
             : new GroupView(group, states[group.Name], plan: null, plannedBy: null))];

@@ -42,7 +42,8 @@ internal sealed class Coordinator
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
-                new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies));
+                new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
+                new ReturnedLink(step, cluster, members, groups.Table, _wakeUp));
             var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp);
             return new CoordinatorTerm(
                 views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, _causes, _report);

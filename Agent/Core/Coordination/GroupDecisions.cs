@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
@@ -11,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class GroupDecisions(
     ClusterConfig cluster, MemberReports members, OrderBook orders, StopProof proof, CopyCheck copies, MigrationOrders migrations,
-    AppendOrders appends)
+    AppendOrders appends, ReturnedLink link)
 {
     /// <summary>Gives the next order, if one is due, and returns what the group waits for.</summary>
     public Wait Decide(GroupInView group, GroupDependencies dependencies)
@@ -126,7 +125,7 @@ internal sealed class GroupDecisions(
         if (dependencies.StartsFirst(group) is { } earlier)
             return new Wait(WaitReason.Dependency, earlier);
         var report = members.ReportOf(target, group.Name);
-        if (report.Eligibility.State == EligibilityState.Pending || MayFindOwner(group, target))
+        if (report.Eligibility.State == EligibilityState.Pending || link.DelaysStart(group.Name))
             return For(WaitReason.Conditions, target);
         if (copies.BeforeStart(group, target) is { } unordered)
             return unordered;
@@ -134,15 +133,6 @@ internal sealed class GroupDecisions(
         orders.Start(group, target);
         return For(WaitReason.Start, target);
     }
-
-    /// <summary>
-    /// A lone node of a pair whose link has just returned may have been the one that was cut off. It listens until the link is steady.
-    /// A director also settles while it catches up, for up to a minute, and no takeover may wait for that.
-    /// </summary>
-    private bool MayFindOwner(GroupInView group, int target) =>
-        cluster.Topology.Quorum.Policy == QuorumPolicy.TwoNode && members.All.Count == 1
-        && !group.Declared.Resources.Any(resource => resource is DirectorResource)
-        && group.Plan.Group.At(target) is { Eligibility.State: EligibilityState.Settling } facts && facts.ChangedAt != Instant.Past;
 
     /// <summary>If the group is blocked on all these nodes, no order helps.</summary>
     private Wait? AllBlocked(GroupInView group, NodeSet nodes)

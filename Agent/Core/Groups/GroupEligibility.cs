@@ -24,8 +24,10 @@ internal sealed class GroupEligibility(StepContext step, LocalGroups groups, Gro
                 continue;
             group.Eligibility = now;
             step.Changed = true;
-            if (before.State == EligibilityState.Unready && now.State != before.State
-                && (group.Idle || group.State == GroupState.Stopping) && group.Failures is { FenceMe: false, StopsEverywhere: false })
+            if (before.State != EligibilityState.Unready || now.State == before.State)
+                continue;
+            group.HostReadyAgainAt = step.Now;
+            if ((group.Idle || group.State == GroupState.Stopping) && group.Failures is { FenceMe: false, StopsEverywhere: false })
                 failures.Cleanup(group.Name);
         }
     }

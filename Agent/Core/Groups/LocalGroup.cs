@@ -112,6 +112,9 @@ internal sealed class LocalGroup(string name)
 
     public Eligibility Eligibility { get; set; }
 
+    /// <summary>When the host last regained what the group needs, such as a carrier.</summary>
+    public Instant? HostReadyAgainAt { get; set; }
+
     /// <summary>Of an active-active group that a fitter director runs too: when it stops here, if that lasts.</summary>
     public Instant? WithdrawsAt { get; set; }
 
