@@ -6,16 +6,17 @@ name: drbd-postgresql
 quorum: { policy: witness, witness: witness }
 paths:
   - { name: lan, kind: unicast }
+  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: db1
     roles: [director]
     priority: 110
-    addresses: [{ path: lan, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
   - name: db2
     roles: [director]
-    addresses: [{ path: lan, address: 192.0.2.12 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }]
   - name: witness
-    addresses: [{ path: lan, address: 192.0.2.13 }]
+    addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }]
 fenceDevices:
   - { name: db1-power, agent: fence_ipmilan, nodes: [db1], parameters: { ip: 198.51.100.11, username: fence, password: change-me } }
   - { name: db2-power, agent: fence_ipmilan, nodes: [db2], parameters: { ip: 198.51.100.12, username: fence, password: change-me } }

@@ -3,16 +3,17 @@ name: haproxy-pair
 quorum: { policy: witness, witness: witness }
 paths:
   - { name: lan, kind: unicast }
+  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: lb1
     roles: [director]
     priority: 110
-    addresses: [{ path: lan, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
   - name: lb2
     roles: [director]
-    addresses: [{ path: lan, address: 192.0.2.12 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }]
   - name: witness
-    addresses: [{ path: lan, address: 192.0.2.13 }]
+    addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }]
 groups:
   - name: proxy
     resources:

@@ -2,14 +2,15 @@
 name: kvm-ocfs2
 paths:
   - { name: lan, kind: unicast }
+  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: kvm1
     priority: 110
-    addresses: [{ path: lan, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
   - name: kvm2
-    addresses: [{ path: lan, address: 192.0.2.12 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }]
   - name: kvm3
-    addresses: [{ path: lan, address: 192.0.2.13 }]
+    addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }]
 fenceDevices:
   - name: ipmi1
     agent: fence_ipmilan

@@ -3,16 +3,17 @@
 name: lvs-dr-nfs
 paths:
   - { name: lan, kind: unicast }
+  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: lb1
     roles: [director]
-    addresses: [{ path: lan, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
   - name: web1
     roles: [real-server]
-    addresses: [{ path: lan, address: 192.0.2.21 }]
+    addresses: [{ path: lan, address: 192.0.2.21 }, { path: backup, address: 203.0.113.21 }]
   - name: web2
     roles: [real-server]
-    addresses: [{ path: lan, address: 192.0.2.22 }]
+    addresses: [{ path: lan, address: 192.0.2.22 }, { path: backup, address: 203.0.113.22 }]
 groups:
   - name: web
     resources:

@@ -4,16 +4,17 @@ quorum: { policy: witness, witness: nfs }
 failback: { mode: "on" }
 paths:
   - { name: lan, kind: unicast }
+  - { name: backup, kind: unicast }    # on another switch
 nodes:
   - name: web1
     roles: [director]
     priority: 110
-    addresses: [{ path: lan, address: 192.0.2.11 }]
+    addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }]
   - name: web2
     roles: [director]
-    addresses: [{ path: lan, address: 192.0.2.12 }]
+    addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }]
   - name: nfs
-    addresses: [{ path: lan, address: 192.0.2.30 }]
+    addresses: [{ path: lan, address: 192.0.2.30 }, { path: backup, address: 203.0.113.30 }]
 groups:
   - name: web
     takeover: timeout # a second Apache without the VIP does no harm, so no fence device is needed

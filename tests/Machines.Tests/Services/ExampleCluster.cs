@@ -149,9 +149,11 @@ internal sealed class ExampleCluster : IDisposable
         _portal.Dispose();
     }
 
-    /// <summary>Two changes: guests are slow, above all with shell scripts, and their power switch is not IPMI.</summary>
+    /// <summary>Guests are slow, their power switch is not IPMI, and the tests partition them by cutting one cable.</summary>
     private static ClusterTopology ForLab(ClusterTopology topology) => topology with
     {
+        Paths = [.. topology.Paths.Where(path => path.Name != "backup")],
+        Nodes = [.. topology.Nodes.Select(node => node with { Addresses = [.. node.Addresses.Where(a => a.Path != "backup")] })],
         Timing = new Timing { KeepaliveMs = 1_000, WarntimeMs = 5_000, DeadtimeMs = 10_000, InitdeadMs = 120_000 },
         Groups = [.. topology.Groups.Select(group => group with { Resources = [.. group.Resources.Select(Slow)] })],
         FenceDevices = [.. topology.FenceDevices.Select(device => new FenceDevice

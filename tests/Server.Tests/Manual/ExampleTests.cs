@@ -55,7 +55,7 @@ public sealed class ExampleTests
         return parsed.Topology!;
     }
 
-    // The examples use one network to stay short. The tutorial explains that warning; no other is allowed.
+    // The introductory and the routed examples have one network. The tutorial explains that warning; no other is allowed.
     private static void AssertValid(ClusterTopology topology) =>
         Assert.All(TopologyRules.Check(topology), p => Assert.True(p.Code is "single-path", $"{p.Pointer}: {p.Message}"));
 }
