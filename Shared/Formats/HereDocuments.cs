@@ -10,12 +10,13 @@ internal static partial class HereDocuments
     private const int MostDocuments = 64;
 
     /// <param name="given">The formats that were uploaded as files, which are newer than the script that once wrote them.</param>
-    public static List<SourceFile> Unpack(SourceFile script, IReadOnlySet<FormatKind> given)
+    public static List<SourceFile> Unpack(SourceFile script, IReadOnlySet<FormatKind> given, ImportContext context)
     {
         // The readers of crm and pcs commands follow their scripts themselves.
         if (script.IsRefused || script.Kind is FormatKind.Crm or FormatKind.Pcs or FormatKind.Cib || !AreIn(script))
             return [script];
-        var written = Documents(script).FindAll(file => !given.Contains(file.Kind = FormatSniffer.Of(file))
+        var values = new HereDocumentValues(script, context);
+        var written = Documents(script, values).FindAll(file => !given.Contains(file.Kind = FormatSniffer.Of(file))
             && (FormatKinds.Manager(file.Kind) is not null || file.Kind is FormatKind.Ldirectord
                 || (file.Kind is FormatKind.Ipvsadm && script.Kind is not FormatKind.LvsScript)));
         if (script.Kind is not FormatKind.LvsScript)
@@ -23,6 +24,7 @@ internal static partial class HereDocuments
         if (written.Count == 0)
             return [script];
         var taken = written.SelectMany(file => file.Lines).Select(line => line.Number).ToHashSet();
+        written.ForEach(values.Ask);
         var rest =
             new SourceFile(script.Name, [.. script.Lines.Where(l => !taken.Contains(l.Number))], script.Mode) { Kind = script.Kind };
         if (rest.Kind is FormatKind.Script)
@@ -36,24 +38,20 @@ internal static partial class HereDocuments
     private static Match? Opens(SourceLine line) => line.Clean.Contains("<<", StringComparison.Ordinal)
         && Opening().Match(line.Clean) is { Success: true } opening ? opening : null;
 
-    private static List<SourceFile> Documents(SourceFile script)
+    private static List<SourceFile> Documents(SourceFile script, HereDocumentValues values)
     {
         var documents = new List<(string Name, List<SourceLine> Lines)>();
-        var values = new Dictionary<string, string?>(StringComparer.Ordinal);
         for (var i = 0; i < script.Lines.Count; i++)
         {
             var text = script.Lines[i].Clean;
-            // A variable that is set twice, or in a block, may depend on the node.
-            foreach (var name in Assigned().Matches(Remarks.Before(text)).Select(m => m.Groups["name"].Value))
-                values[name] = !values.ContainsKey(name) && Literal().Match(text) is { Success: true } set
-                    ? set.Groups["value"].Value : null;
+            values.Follow(text);
             if (Opens(script.Lines[i]) is not { } opening)
                 continue;
             if (documents.Count == MostDocuments)
                 return [];
             var body = new List<SourceLine>();
             while (++i < script.Lines.Count && script.Lines[i].Clean.Trim() != opening.Groups["end"].Value)
-                body.Add(opening.Groups["quote"].Success ? script.Lines[i] : Expand(script.Lines[i], values));
+                body.Add(opening.Groups["quote"].Success ? script.Lines[i] : values.Expand(script.Lines[i]));
             var target = Target().Match(text);
             var file = $"{script.Name}/{FormatKinds.LastPart(target.Groups["path"].Value)}";
             if (target.Groups["append"].Success && documents.FindLast(d => d.Name == file).Lines is { } begun)
@@ -65,27 +63,9 @@ internal static partial class HereDocuments
         return documents.ConvertAll(document => new SourceFile(document.Name, document.Lines, mode: null));
     }
 
-    /// <summary>What only the shell knows is marked as in a template, and then refused like one.</summary>
-    private static SourceLine Expand(SourceLine line, Dictionary<string, string?> values)
-    {
-        const int MostVariables = 16;
-        var count = 0;
-        return new(line.File, line.Number, Expansion().Replace(line.Text, found => found.Value[0] == '\\' ? found.Value[1..]
-            : (++count <= MostVariables ? values.GetValueOrDefault(found.Groups["name"].Value) : null) ?? "{{?}}"));
-    }
-
     [GeneratedRegex(@"^[^#!]{0,80}\b(cat|tee)\b[^<]{0,300}<<-?\s*(?<quote>['""\\])?(?<end>[\w!-]+)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Opening();
 
     [GeneratedRegex(@"(>(?<append>>)?|\btee\s(?<append>-a\s)?)\s*[""']?(?<path>[^\s""'<>|;]+)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Target();
-
-    [GeneratedRegex(@"\b(?<name>\w+)\+?=|\b(for|read) (?<name>\w+)", RegexOptions.ExplicitCapture, 10_000)]
-    private static partial Regex Assigned();
-
-    [GeneratedRegex(@"^(export )?\w+=[""']?(?<value>[\w.:/@-]{1,64})[""']?\s*(\s#.*)?$", RegexOptions.ExplicitCapture, 10_000)]
-    private static partial Regex Literal();
-
-    [GeneratedRegex(@"\\[\\$`]|\$(?!id[=-]|role=)(?<name>\w+)|\$\{(?<name>\w+)\}|\$[{(]|`", RegexOptions.ExplicitCapture, 10_000)]
-    private static partial Regex Expansion();
 }

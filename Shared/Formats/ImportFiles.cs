@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
+using ClusterPortal.Shared.Formats.Pacemaker.Pcs;
 
 namespace ClusterPortal.Shared.Formats;
 
@@ -35,6 +36,7 @@ internal sealed class ImportFiles
                 file.Refuse(files.Severity(file), $"This line has more than {LongestLine} characters, so the file was not read.",
                     line.Number);
         }
+        PcsFiles.MarkContinuations(readable);
         return files;
     }
 
@@ -44,7 +46,7 @@ internal sealed class ImportFiles
         KeepalivedFolders.MarkIncluded(_all);
         new OldCopies(_all, context).LeaveOut();
         var given = _all.Where(f => !f.IsRefused && !HereDocuments.AreIn(f)).Select(f => f.Kind).ToHashSet();
-        var unpacked = _all.SelectMany(f => HereDocuments.Unpack(f, given)).ToList();
+        var unpacked = _all.SelectMany(f => HereDocuments.Unpack(f, given, context)).ToList();
         if (unpacked.Count > _all.Count && unpacked.Count <= ImportLimits.MaxFiles)
         {
             _all.Clear();
@@ -123,7 +125,9 @@ internal sealed class ImportFiles
                 key.Item2 = string.Join('\n', file.Statements);
             else if (file.Kind is FormatKind.Pcs)
                 key.Item2 = file.Text;
-            if (!seen.TryAdd(key, file))
+            // Within one session, a repeated command may undo what came between.
+            if (!seen.TryAdd(key, file) && !(file.Kind is FormatKind.Pcs && seen[key].Lines[0].File == file.Lines[0].File
+                && !PcsFiles.Recognises(file)))
                 file.Refuse(ImportOutcome.Applied, $"Same as {seen[key].Name}; it counts once.");
         }
     }

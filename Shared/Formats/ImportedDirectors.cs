@@ -36,8 +36,21 @@ internal static class ImportedDirectors
             House(groups, addresses, homeless.Count > 0 ? homeless[0] : services[0], cluster.Notes);
         if (daemon is not null && groups.FindIndex(HasDirector) is >= 0 and var first)
             groups[first] = groups[first] with { Resources = [.. groups[first].Resources.Select(r => r is DirectorResource d ? d with { SyncDaemon = daemon } : r)] };
+        else if (daemon is not null && cluster.DaemonLines.Count == 0)
+            cluster.Notes.Add(ImportNote.Of("sync-dropped", Dropped(daemon)) with { Differs = true });
+        foreach (var (line, own) in cluster.DaemonLines)
+        {
+            if (groups.Exists(HasDirector))
+                line.Translated($"Connections are synchronised over {own.Interface} with id {own.SyncId}: "
+                    + $"master where the group runs, backup elsewhere.");
+            else
+                line.Warning(1, Dropped(own));
+        }
         return groups;
     }
+
+    private static Sentence Dropped(SyncDaemon daemon) => $"The sync daemon on {daemon.Interface} is not imported, "
+        + $"because the files have no virtual service. If another program fills the IPVS table, start the daemon with ipvsadm.";
 
     private static void House(List<Group> groups, List<IpResource> addresses, ImportedService first, List<ImportNote> notes)
     {

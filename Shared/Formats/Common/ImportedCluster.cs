@@ -17,6 +17,9 @@ internal sealed class ImportedCluster
 
     public SyncDaemon? Daemon { get; set; }
 
+    /// <value>Lines that ask for it. Their outcome depends on whether any file brings a director.</value>
+    public List<(SourceLine Line, SyncDaemon Daemon)> DaemonLines { get; } = [];
+
     public IEnumerable<string> Mail { get; set; } = [];
 
     public List<ImportNote> Notes { get; } = [];

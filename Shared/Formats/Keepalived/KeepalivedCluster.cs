@@ -21,7 +21,7 @@ internal static class KeepalivedCluster
             KeepalivedLostFailover.WarnOfWeights(group, builder.GroupOf.First(instance => instance.Value == group.Name).Key.Line);
         var cluster = new ImportedCluster { Members = members, Mail = files.SelectMany(file => file.Globals.Mail) };
         cluster.Services.AddRange(new KeepalivedServiceMerge(context, files).Join());
-        var (daemon, synced) = Daemon(files, interfaces);
+        var (daemon, synced) = Daemon(files, interfaces, cluster);
         Direct(context, cluster.Services, groups, synced is null ? null : builder.GroupOf[synced]);
         // The first group's setting becomes the cluster's, unless it has a delay, which only a group's own can carry here.
         var common =
@@ -66,11 +66,13 @@ internal static class KeepalivedCluster
         };
     }
 
-    private static (SyncDaemon? Daemon, VrrpInstance? Instance) Daemon(List<KeepalivedFile> files, InterfaceNames interfaces)
+    private static (SyncDaemon? Daemon, VrrpInstance? Instance) Daemon(List<KeepalivedFile> files, InterfaceNames interfaces,
+        ImportedCluster cluster)
     {
         var all = files.Where(file => file.Globals.Daemon is not null)
             .Select(file => (File: file, file.Globals.Daemon!.Value.Statement.Line, Said: file.Globals.SyncDaemon(file.Instances)!.Value))
             .ToList();
+        cluster.DaemonLines.AddRange(all.Select(one => (one.Line, one.Said.Daemon)));
         if (all is not [var first, ..])
             return default;
         var daemon =

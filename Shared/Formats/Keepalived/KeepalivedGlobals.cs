@@ -79,9 +79,6 @@ internal sealed class KeepalivedGlobals
             Ttl = Number(options["ttl"], 255) ?? 0,
             Group = KeepalivedValues.Address(options["group"])?.ToString(),
         };
-        statement.Line.Translated(
-            $"Connections are synchronised over {daemon.Interface} with id {daemon.SyncId}: "
-                + $"master where the group runs, backup elsewhere.");
         return (daemon, instance);
 
         static int? Number(string? text, int most) => KeepalivedValues.Integer(text) is >= 0 and var n && n <= most ? (int)n : null;

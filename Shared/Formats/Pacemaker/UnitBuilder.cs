@@ -65,7 +65,7 @@ internal sealed class UnitBuilder(ClusterOptions options, ClusterNodes nodes, Lo
             Describe(top, all, clone);
     }
 
-    private static bool SharesAddress(Primitive primitive) => primitive.Agent.IsOcf("IPaddr2")
+    private static bool SharesAddress(Primitive primitive) => primitive.Clone is not null && primitive.Agent.IsOcf("IPaddr2")
         && (primitive.Meta.Flag("globally-unique") is true || primitive.Parameters.Peek("clusterip_hash") is not null);
 
     /// <param name="upToLast">The primitives of the Pacemaker group up to the unit's last.</param>

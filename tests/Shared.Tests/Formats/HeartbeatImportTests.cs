@@ -50,7 +50,7 @@ public class HeartbeatImportTests
     [Fact]
     public void With_one_nodes_file_the_missing_address_is_asked_for()
     {
-        (string, string)[] files = [("haresources", "lb1 192.0.2.9\n"), ("lb1/ha.cf", Nodes + "ucast eth1 198.51.100.2\n")];
+        (string, string)[] files = [("haresources", "lb1 192.0.2.9/24\n"), ("lb1/ha.cf", Nodes + "ucast eth1 198.51.100.2\n")];
         var open = Read(files);
         Assert.Equal(PathKind.Broadcast, Assert.Single(open.Created().Paths).Kind);
         open.Differs("will be broadcast");
@@ -77,7 +77,7 @@ public class HeartbeatImportTests
     [InlineData("node lb1 //主节点")]
     public void A_loss_is_a_warning_and_a_difference(string line)
     {
-        var report = Read(("haresources", "lb1 192.0.2.9\n"), ("ha.cf", HaCf + line));
+        var report = Read(("haresources", "lb1 192.0.2.9/24\n"), ("ha.cf", HaCf + line));
         Assert.Equal(2, report.Created().Nodes.Count);
         Assert.Equal(ImportOutcome.Warning, report.Lines[^1].Outcome);
         Assert.Equal(["ha.cf:6"], report.Differences[0].Places);

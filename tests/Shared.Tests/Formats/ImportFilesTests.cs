@@ -53,7 +53,7 @@ public class ImportFilesTests
     [InlineData("/etc/ha.d/ha.cf:\n```\n", "```\n/etc/ha.d/haresources:\n```\n", "```\n")]
     public void Pasted_text_is_split_into_its_files(string first, string second, string end)
     {
-        var report = Imports.Read(("pasted", $"{first}{Imports.HaCf}{second}lb2 192.0.2.9\n{end}"));
+        var report = Imports.Read(("pasted", $"{first}{Imports.HaCf}{second}lb2 192.0.2.9/24\n{end}"));
         Assert.Equal("lb2", report.Created().Groups[0].Preferences[0].Node);
         Assert.Equal(2, report.Created().Nodes.Count);
         Assert.Empty(report.Differences);

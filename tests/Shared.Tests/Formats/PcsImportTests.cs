@@ -13,6 +13,22 @@ public class PcsImportTests
     public void Commands_and_their_listing_give_the_same_cluster(string fixture) => IsTheShop(Text(fixture));
 
     [Fact]
+    public void A_listing_needs_no_corosync_nodes()
+    {
+        var report = Imports.Read(("config.txt", "Cluster Name: c\nCorosync Nodes:\nPacemaker Nodes:\n n1 n2\nResources:\n"
+            + " Resource: a (class=ocf provider=heartbeat type=Dummy)\n"));
+        Assert.Equal(["n1", "n2"], report.Created().Nodes.Select(n => n.Name));
+    }
+
+    [Fact]
+    public void Every_block_of_a_session_is_read()
+    {
+        string[] blocks = [Start, "sudo pcs resource delete b", "pcs resource create b Dummy", "sudo pcs resource delete b"];
+        var report = Imports.Read(("notes.md", string.Concat(blocks.Select(block => $"```\n{block}\n```\n"))));
+        Assert.Equal("a", Assert.Single(report.Created().Groups).Name);
+    }
+
+    [Fact]
     public void Constraints_with_quoted_names_are_read() => IsTheShop(Text("pcs-config/config.txt").Split("Location Constraints:")[0] + """
         Location Constraints:
           resource 'front' prefers node 'n1' with score 50 (id: l1)

@@ -50,6 +50,43 @@ public class UnfinishedFileTests
         Assert.Null(Read(("setup.sh", $"#!/bin/sh\nVIP=192.0.2.9\n[ -f x ] && VIP=192.0.2.8\n{script}\nEOF\n")).Topology);
     }
 
+    [Theory]
+    [InlineData("$(awk '{print $2}' /etc/uplink)", "variable.s.sh:4:7")]
+    [InlineData("`cat /etc/uplink`", "variable.s.sh:4:7")]
+    [InlineData("${NIC}", "variable.s.sh:NIC")]
+    public void A_here_document_asks_once_for_what_only_the_shell_knows(string value, string key)
+    {
+        var script = ("s.sh", $"#!/bin/sh\ncat >ha.cf <<E\nnode a b # by $USER\nbcast {value}\nE\n"
+            + $"cat >haresources <<E\na IPaddr::192.0.2.9/24/{value}\nE\ncat >motd <<E\n$GREETING\nE\n");
+        var report = Read(script);
+        Assert.Null(report.Topology);
+        Assert.Equal(key, Assert.Single(report.Questions, q => q.Required).Key);
+        var topology = Answered([key + "=ens7"], script).Created();
+        Assert.Equal("ens7", topology.Paths[0].Interface);
+        Assert.Equal("ens7", topology.Groups[0].Resources.OfType<IpResource>().Single().Interface);
+    }
+
+    [Theory]
+    [InlineData("N=$1\n?", false)]
+    [InlineData("for N in b c; do\n?done\n", true)]
+    [InlineData("add() {\nN=$1\n?}\nadd b\nadd c\n", true)]
+    [InlineData("N=$1\n?N=$2\n?", true)]
+    public void One_answer_does_not_stand_for_several_values(string commands, bool refused)
+    {
+        var report = Answered(["variable.s.sh:N=b"], ("s.sh", $"#!/bin/sh\ncat >ha.cf <<E\n{HaCf}E\n"
+            + commands.Replace("?", "cat >>ha.cf <<E\nnode $N\nE\n", StringComparison.Ordinal)));
+        Assert.Equal(refused, report.Lines.Any(l => l.Message.Contains("template", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_secret_answer_is_not_shown_in_its_line()
+    {
+        var report = Answered(["variable.s.sh:PASSWORD=tiger7"],
+            ("s.sh", $"#!/bin/sh\ncat >keepalived.conf <<E\n{Vrrp(100, "notify_master \"/bin/tell $PASSWORD\"")}E\n"));
+        Assert.Single(report.Created().Groups);
+        Assert.DoesNotContain(report.Lines, l => (l.Text + l.Message).Contains("tiger7", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_script_that_wrote_an_imported_file_is_no_further_node()
     {

@@ -9,6 +9,9 @@ internal sealed class PcsCluster(PcsCib cib, ImportContext context, CorosyncFile
 {
     private readonly bool _hasFile = context.One(FormatKind.Corosync) is not null;
 
+    /// <value>A listing has named Pacemaker's nodes. Under cman, or without a nodelist, it names none for corosync.</value>
+    public bool HasAllNodes { get; set; }
+
     public void Run(PcsCommand command)
     {
         switch (command.Words)
@@ -51,7 +54,7 @@ internal sealed class PcsCluster(PcsCib cib, ImportContext context, CorosyncFile
     /// <summary>The nodes that commands happen to name may not be all of them.</summary>
     public void Close()
     {
-        if (_hasFile || corosync.Nodes.Count > 0 || !cib.Root.All("node").Any())
+        if (_hasFile || HasAllNodes || corosync.Nodes.Count > 0 || !cib.Root.All("node").Any())
             return;
         var names = context.Ask("nodes", ImportQuestionKind.Text, $"What are the host names of the nodes?", required: true);
         AddNodes(names?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? []);

@@ -19,6 +19,16 @@ internal static partial class PcsFiles
                 || s.StartsWith("primitive ", StringComparison.Ordinal));
     }
 
+    /// <summary>A part of a pasted session may have only commands that do not tell the format, such as one that deletes.</summary>
+    public static void MarkContinuations(List<SourceFile> parts)
+    {
+        var sessions = parts.Where(p => p.Kind is FormatKind.Pcs && !IsListing(p)).Select(p => p.Lines[0].File)
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var part in parts.Where(p => p.Kind is FormatKind.Unknown && sessions.Contains(p.Lines[0].File)
+            && !IsListing(p) && p.Lines.Any(PcsScript.IsCommand)))
+            part.Kind = FormatKind.Pcs;
+    }
+
     public static bool Configures(string line) => Change().IsMatch(line);
 
     public static void Read(ImportContext context, CibElement root, CorosyncFile corosync)

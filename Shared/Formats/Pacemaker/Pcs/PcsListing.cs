@@ -54,6 +54,7 @@ internal sealed partial class PcsListing(PcsCib cib, PcsCluster cluster)
                 break;
             case ("Pacemaker Nodes", _):
                 Array.ForEach(words, node => cluster.Assign(node, []));
+                cluster.HasAllNodes = true;
                 break;
             case ("Node Attributes", [[.. var node, ':'], .. var pairs]):
                 cluster.Assign(node, pairs);

@@ -13,6 +13,8 @@ internal sealed partial class PcsScript(ImportContext context, PcsCommands comma
 
     private readonly HashSet<string> _secrets = new(StringComparer.Ordinal);
 
+    public static bool IsCommand(SourceLine line) => Starts().IsMatch(line.Clean.AsSpan(Prompt().Match(line.Clean).Length));
+
     public void Read(List<SourceLine> lines)
     {
         var text = ShellText(lines);
