@@ -66,6 +66,13 @@ internal sealed class KeepalivedTracking(string type, string name)
             if (entry.Words.Count > 1 && entry.Value != "weight")
                 entry.Line.Warning(entry.Column, $"Like keepalived, the import reads only the first entry of this line.");
             var condition = KeepalivedTrackers.Weighted(defined, entry);
+            if (owner && position is null && condition.Weight != 0)
+            {
+                condition = condition with { Weight = 0 };
+                entry.Line.Warning(entry.Column, $"A member of this sync group has priority 255, so keepalived clears this weight. "
+                    + $"A failure takes the group off this node.");
+            }
+
             if ((owner || synced) && position is not null && condition is FileCondition { Weight: 1 })
                 condition = condition with { Weight = 0 }; // keepalived drops only the default weight, not the file
             // keepalived logs that it ignores the weight of an interface in a sync group, but applies it.

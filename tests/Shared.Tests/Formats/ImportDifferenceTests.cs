@@ -18,6 +18,16 @@ public class ImportDifferenceTests
     }
 
     [Fact]
+    public void Priority_255_turns_the_weight_of_a_sync_group_into_a_fault()
+    {
+        static string Instance(int id) =>
+            $"vrrp_instance I{id} {{\ninterface eth0\nvirtual_router_id {id}\npriority 255\nvirtual_ipaddress {{\n192.0.2.{id}\n}}\n}}\n";
+        var report = Imports.Read(("keepalived.conf",
+            Instance(1) + Instance(2) + "vrrp_sync_group G {\ngroup {\nI1\nI2\n}\ntrack_interface {\neth2 weight -10\n}\n}\n"));
+        Assert.Equal(0, Assert.Single(report.Created().Groups[0].Conditions!).Weight);
+    }
+
+    [Fact]
     public void A_sync_daemon_without_a_director_is_named()
     {
         var file = ("keepalived.conf", Vrrp(100, "lvs_sync_daemon_interface eth3"));
