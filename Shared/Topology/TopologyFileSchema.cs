@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace ClusterPortal.Shared.Topology;
 
-/// <summary>The JSON Schema for editors: <see cref="TopologySchema"/> and what only a user's file has, such as secret references.</summary>
+/// <summary>The schema for editors: <see cref="TopologySchema"/> and what only a user's file has, such as secret references.</summary>
 public static class TopologyFileSchema
 {
     private static readonly Lazy<string> Made = new(Make);

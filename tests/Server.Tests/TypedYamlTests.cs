@@ -37,7 +37,8 @@ public sealed class TypedYamlTests
     [InlineData(Service, "check: { password: { fromEnv: HOME } }", "only the CLI reads")]
     [InlineData(Resource, "kind: ip, prefixlength: 24", "Did you mean prefixLength?")]
     [InlineData(Top, "---\nname: d", "Line 3, column 1: a second document")]
-    [InlineData(Top, "timing:\n  keepaliveMs: 1\n\n\tdeadtimeMs: 2", "Line 5, column 1: this is not YAML. The line is indented with a tab")]
+    [InlineData(Top, "timing:\n  keepaliveMs: 1\n\n\tdeadtimeMs: 2",
+        "Line 5, column 1: this is not YAML. The line is indented with a tab")]
     [InlineData(Top, "nodes:\n\t- name: a", "Line 3, column 1: this is not YAML. The line is indented with a tab")]
     [InlineData(Top, "nodes:\n  - name: 'a'\n  \tvotes: 1", "Line 4, column 3: this is not YAML. The line is indented with a tab")]
     [InlineData("@", "# c\nname:\u00a0c\nnodes: []", "Line 2, column 6: this is not YAML. Replace the no-break")]

@@ -63,7 +63,8 @@ internal sealed record ResolvedTopology(string Json, bool HasSecrets, IReadOnlyL
                 if (!values.TryGetValue((reference.Source, reference.Name), out var value))
                     values[(reference.Source, reference.Name)] = value = read(reference);
                 if ((length += value.Length) > CanonicalJson.MaxLength)
-                    return Refused(reference.Place, $"The secrets have more than {CanonicalJson.MaxLength} characters. Check their files.");
+                    return Refused(reference.Place,
+                        $"The secrets have more than {CanonicalJson.MaxLength} characters. Check their files.");
                 Replace(At(document, reference.Place)!, value);
             }
             catch (CliException e)

@@ -13,7 +13,8 @@ internal static class KeepalivedElection
         var common = FailbackOf(nodes.MaxBy(own => own.Max(instance => instance.Priority))!);
         var lowest = group.Preferences.Min(preference => preference.Score);
         if (nodes.Count > 2 && common.Mode != FailbackMode.On && nodes.Find(own => FailbackOf(own) != common) is { } other)
-            other.First().Line.Warning(1, $"When a node preempts, {group.Name} goes to the best node, even if that one would not preempt.");
+            other.First().Line.Warning(1,
+                $"When a node preempts, {group.Name} goes to the best node, even if that one would not preempt.");
         return group with
         {
             Failback = common,

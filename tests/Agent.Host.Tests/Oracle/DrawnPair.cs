@@ -95,7 +95,8 @@ internal sealed class DrawnPair
         Write(host => $"vrrp_instance I{number} {{;interface eth0;virtual_router_id {number};priority {priorities[host - 1]};"
             + $"state {Pick("MASTER", "BACKUP", "BACKUP")};{Pick("nopreempt", "", "")};{(noPrimary ? "dont_track_primary" : "")};"
             + $"virtual_ipaddress {{;{vip}/24;}};{tracking}"
-            + (second is null ? "" : $"virtual_ipaddress_excluded {{;{second}/24 dev eth1{(noTrack.Contains(host) ? " no_track" : "")};}};")
+            + (second is null ? ""
+                : $"virtual_ipaddress_excluded {{;{second}/24 dev eth1{(noTrack.Contains(host) ? " no_track" : "")};}};")
             + "}");
     }
 

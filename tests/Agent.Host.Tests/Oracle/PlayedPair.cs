@@ -18,7 +18,8 @@ internal sealed class PlayedPair(DrawnPair pair) : AgentCluster(hosts: 2)
         {
             Name = "lab",
             AcceptSplitRisk = true,
-            Files = [.. Network.Hosts.Select(host => new ImportFile($"keepalived-{NameOf(host)}.conf", Encoding.UTF8.GetBytes(FileOf(host))))],
+            Files = [.. Network.Hosts.Select(host =>
+                new ImportFile($"keepalived-{NameOf(host)}.conf", Encoding.UTF8.GetBytes(FileOf(host))))],
         });
         Assert.NotNull(report.Topology);
         foreach (var host in Network.Hosts)
@@ -54,7 +55,8 @@ internal sealed class PlayedPair(DrawnPair pair) : AgentCluster(hosts: 2)
     }
 
     public string Tails() =>
-        string.Join('\n', Network.Hosts.Select(LogOf).Where(File.Exists).SelectMany(log => File.ReadLines(log).TakeLast(25).Prepend("==")));
+        string.Join('\n', Network.Hosts.Select(LogOf).Where(File.Exists)
+            .SelectMany(log => File.ReadLines(log).TakeLast(25).Prepend("==")));
 
     private string CheckFile(int host) => PathOf($"sick{host}");
 

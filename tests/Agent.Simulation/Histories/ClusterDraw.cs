@@ -201,7 +201,7 @@ internal sealed class ClusterDraw
             rules.Add($"{_random.Pick(Groups).Name} is taken over by timeout");
         if (_random.OneIn(4))
             rules.Add($"{_random.Pick(Groups).Name} has {DrawFailback()}");
-        NeedsAll = rules.Exists(rule => rule.Split(' ')[1] is "runs" or "optionally")
+        NeedsAll = rules.Exists(rule => rule.Split(' ')[1] is "runs" or "restarts" or "optionally")
             || HasServices || NoQuorum != NoQuorumPolicy.Stop || !Exclusive;
         return rules;
     }

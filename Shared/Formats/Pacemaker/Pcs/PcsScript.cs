@@ -18,7 +18,8 @@ internal sealed partial class PcsScript(ImportContext context, PcsCommands comma
     public void Read(List<SourceLine> lines)
     {
         var text = ShellText(lines);
-        var variables = new ShellVariables(n => context.Request.Answers.ContainsKey("variable." + n) ? ScriptVariables.Ask(context, n) : null)
+        var variables = new ShellVariables(n =>
+            context.Request.Answers.ContainsKey("variable." + n) ? ScriptVariables.Ask(context, n) : null)
         {
             // The environment and the arguments are not known.
             Incomplete = true,
