@@ -17,6 +17,17 @@ public class ImportDifferenceTests
         Assert.DoesNotContain(Read(("keepalived.conf", vrrp)).Notes, n => n.Word is "host-prefix");
     }
 
+    [Theory]
+    [InlineData("pcs config")]
+    [InlineData("[first node]$ sudo pcs config show")]
+    public void The_command_above_a_pcs_listing_is_skipped(string command)
+    {
+        var report = Imports.Read(("cluster.txt",
+            command + "\nCorosync Nodes:\n a b\nResources:\n Resource: d (class=ocf provider=heartbeat type=Dummy)\n"));
+        Assert.DoesNotContain(report.Lines, line => line.Outcome == Contracts.ImportOutcome.Error);
+        Assert.Equal("d", Assert.Single(report.Topology!.Groups).Name);
+    }
+
     [Fact]
     public void Priority_255_turns_the_weight_of_a_sync_group_into_a_fault()
     {

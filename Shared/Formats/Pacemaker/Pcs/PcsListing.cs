@@ -25,7 +25,8 @@ internal sealed partial class PcsListing(PcsCib cib, PcsCluster cluster)
                 (_section, _part) = (heading.Groups["name"].Value, "");
                 _open.Clear();
             }
-            else if (text.Split(' ') is not (["No", .., "set" or "defined"] or ["Cluster", "Name:" or "UUID:", ..]))
+            else if (text.Split(' ') is not (["No", .., "set" or "defined"] or ["Cluster", "Name:" or "UUID:", ..])
+                && !(PcsScript.IsCommand(line) && text.Split(' ')[^1] is "config" or "show" or "--full" or "--all"))
                 Line(Split(line.Clean), line.Clean.Length - line.Clean.TrimStart().Length);
             if (!line.Said)
                 line.Applied($"Part of the configuration's structure.");
