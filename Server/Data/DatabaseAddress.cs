@@ -17,16 +17,16 @@ public sealed record DatabaseAddress(string Pooled, string Direct)
 
     private static string WithDefaults(string connectionString, int connectSeconds, bool pooling)
     {
-        // Short waits: a request that meets a database that is away says so soon. Keepalive finds a peer that died without a word.
         var builder = new NpgsqlConnectionStringBuilder(connectionString)
         {
-            Timeout = connectSeconds,
-            CommandTimeout = 15,
-            KeepAlive = 10,
-            MaxPoolSize = 40,
             ApplicationName = "ClusterPortal",
             NoResetOnClose = true, // pooled connections have no session state, and behind a pooler DISCARD ALL would hit another session
         };
+        // Short waits: a request that meets a database that is away says so soon. Keepalive finds a peer that died without a word.
+        (string Key, int Value)[] limits =
+            [("Timeout", connectSeconds), ("Command Timeout", 15), ("Keepalive", 10), ("Maximum Pool Size", 40)];
+        foreach (var (key, value) in limits.Where(limit => !builder.ShouldSerialize(limit.Key)))
+            builder[key] = value;
         builder.Pooling &= pooling;
         if (builder.Host?.Contains(',', StringComparison.Ordinal) == true)
             builder.TargetSessionAttributes ??= "primary"; // Npgsql would take the first host, standby or not
