@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Tests.Formats.Keepalived.KeepalivedImport;
 
@@ -44,6 +45,22 @@ public sealed class ElectionTests
     {
         var group = Read(Weighted("priority 255", weight), Weighted("priority 90", weight)).Created().Groups[0];
         Assert.Equal((255L, score), (group.ScoreOf("lb1", 0), group.ScoreOf("lb2", weight)));
+    }
+
+    [Theory]
+    [InlineData("dont_track_primary", "")]
+    [InlineData("", " no_track")]
+    public void An_export_keeps_untracked_carriers_and_each_nodes_preemption(string setting, string option)
+    {
+        var lines = $"{setting};{Uplink}{option};}}";
+        var before = Read(Weighted("priority 150;nopreempt;" + lines, -60), Weighted(lines, -60)).Created();
+        var files = Exporter.Keepalived(before).Select(file => file.Text).ToArray();
+        var after = Read(files).Created();
+
+        Assert.Equal([true, false], files.Select(file => file.Contains("nopreempt", StringComparison.Ordinal)));
+        Assert.Equal(Tracked(before), Tracked(after));
+
+        static IEnumerable<bool?> Tracked(ClusterTopology t) => t.Groups[0].Resources.OfType<IpResource>().Select(vip => vip.TrackCarrier);
     }
 
     private static string Weighted(string lines, int weight) =>
