@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Topology;
@@ -11,15 +12,13 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class ReturnedLink(StepContext step, ClusterConfig cluster, MemberReports members, LocalGroups groups, WakeUp wakeUp)
 {
-    /// <summary>A switch port may forward only seconds after its carrier is up.</summary>
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(5);
-
     public bool DelaysStart(string group)
     {
         if (cluster.Topology is not { Quorum.Policy: QuorumPolicy.TwoNode or QuorumPolicy.Ping, Nodes.Count: > 1 } || members.All.Count > 1
             || groups.Get(group).HostReadyAgainAt is not { } since)
             return false;
-        var until = Instant.Max(since + Shortest, since + cluster.Deadtime);
+        // A switch port may forward only seconds after its carrier is up.
+        var until = Instant.Max(since + HostNeeds.Steady, since + cluster.Deadtime);
         if (until > step.Now)
             wakeUp.By(until);
         return until > step.Now;
