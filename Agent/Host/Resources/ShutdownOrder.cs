@@ -27,7 +27,7 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
     /// <summary>Repeating it does no harm.</summary>
     public void Hold(Resource resource)
     {
-        if (OrderOf(resource) is not { } order || Run("systemctl", "is-active", "--quiet", NameOf(resource)).Ok)
+        if (OrderOf(resource) is not { } order)
             return;
         // That would be a cycle, which systemd may break by never stopping the agent.
         if (ResourceKinds.Support(resource).Unit is { } unit && Run("systemctl", "show", "--property=After", "--value", "--", unit)
@@ -41,7 +41,8 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
         var end = Run("systemd-run", "--quiet", "--no-block", "--remain-after-exit", $"--unit={NameOf(resource)}",
             $"--description=ClusterPortal stops {resource.Name} at shutdown",
             $"--property={order}", $"--property=Before={agentUnit}", "true");
-        if (!end.Ok)
+        // The unit exists after a restart of the agent. Asking first would delay the group's next start in every failover.
+        if (!end.Ok && !Run("systemctl", "is-active", "--quiet", NameOf(resource)).Ok)
             LogUnordered(resource.Name, end.Reason.ToString());
     }
 
