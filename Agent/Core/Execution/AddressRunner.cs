@@ -34,10 +34,14 @@ internal sealed class AddressRunner(
     public void Stage(IReadOnlyList<IpResource> vips, Action done) => keeper.Resolve(vips, places => onLoop(() =>
     {
         var addresses = places.Where(place => place.State == LinkState.Up).Select(place => place.Address!).ToList();
-        if (_starts.IsIdle && vipFilter.Prepare(addresses) is null && MayStaySet)
-            keeper.Stage(addresses, () => onLoop(done));
-        else
+        if (!_starts.IsIdle || vipFilter.Prepare(addresses) is not null || !MayStaySet)
+        {
             done();
+            return;
+        }
+
+        vipFilter.Stage(addresses.ConvertAll(address => address.Address));
+        keeper.Stage(addresses, () => onLoop(done));
     }));
 
     /// <summary>Removes the addresses; <see cref="Close"/> came before.</summary>

@@ -112,6 +112,9 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
         return Cover(addresses.Select(address => address.Address), moved);
     }
 
+    /// <inheritdoc cref="IVipFilter.Stage"/>
+    public void Stage(IReadOnlyList<IPAddress> addresses) => filter.Stage(addresses);
+
     /// <summary>It is open, by another process of this agent. Called before <see cref="Install"/>.</summary>
     public void Adopt(IPAddress address, string network)
     {

@@ -27,6 +27,8 @@ public sealed partial class KernelFilter(IGate gate, ILogger<KernelFilter> log) 
 
     public Sentence? Remove() => Try(gate.Remove);
 
+    public void Stage(IReadOnlyList<IPAddress> addresses) => Try(() => gate.Stage(addresses));
+
     public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
         var opened = false;

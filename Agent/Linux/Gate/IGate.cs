@@ -25,6 +25,9 @@ public interface IGate
     /// <summary>These TCP ports are reachable, on any address, only until the lease ends. Only nftables enforces that.</summary>
     void GuardPorts(IReadOnlyList<int> ports);
 
+    /// <summary>Does the slow part of an <see cref="Open"/> of exactly these VIPs in advance. They stay closed.</summary>
+    void Stage(IReadOnlyList<IPAddress> addresses) { }
+
     /// <summary>Opens VIPs and moves the end of the lease. False, and none is opened, when the lease has ended or is about to.</summary>
     bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd);
 

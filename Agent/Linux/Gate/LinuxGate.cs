@@ -122,6 +122,15 @@ internal sealed class LinuxGate : IGate, IDisposable
         }
     }
 
+    public void Stage(IReadOnlyList<IPAddress> addresses)
+    {
+        lock (_stateLock)
+        {
+            if (_plan is not null && !_anyOpen)
+                Nft.Stage([.. addresses.Where(_layout.Vips.ContainsKey)]);
+        }
+    }
+
     public bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd)
     {
         ArgumentNullException.ThrowIfNull(addresses);

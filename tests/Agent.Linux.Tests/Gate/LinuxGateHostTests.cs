@@ -91,6 +91,45 @@ public sealed class LinuxGateHostTests : IDisposable
     }
 
     [NeedsBench]
+    public void Staged_vips_stay_closed_until_they_are_opened_themselves()
+    {
+        var other = IPAddress.Parse("10.97.0.1");
+        var gate = _bench.NewGate(bpf: false);
+        gate.Install(Plan([other, .. Vips]));
+        Assert.True(gate.Open([other], Long));
+        Action[] steps =
+        [
+            () => gate.Stage(Vips),
+            () => gate.Close([other]), // its lease keeps running
+            () => gate.Stage(Vips),
+            () => Assert.Contains(Vip.ToString(), _bench.InNode("nft list set inet clusterportal open4"), StringComparison.Ordinal),
+            () => Assert.True(gate.Renew(Long)),
+            () => Assert.True(gate.Open([other], Long)),
+        ];
+        foreach (var step in steps)
+        {
+            step();
+            Assert.All(Vips, vip => Assert.False(_bench.Claimed(vip)));
+        }
+    }
+
+    [NeedsBench]
+    public void Staged_vips_open_also_after_a_firewall_reload()
+    {
+        var gate = Installed(bpf: false);
+        foreach (var (command, repairs) in ((string, bool)[])[("true", false), ("nft flush ruleset", true), ("nft flush ruleset", false)])
+        {
+            gate.Stage(Vips);
+            _bench.InNode(command);
+            Assert.True(!repairs || gate.Repair() is not null);
+            Assert.True(gate.Open(Vips, Long));
+            Assert.All(Vips, _bench.WaitUntilClaimed);
+            gate.Close(Vips);
+            Assert.All(Vips, vip => Assert.False(_bench.Claimed(vip)));
+        }
+    }
+
+    [NeedsBench]
     public void Every_change_by_another_program_is_undone()
     {
         var gate = Installed(bpf: false);

@@ -21,11 +21,15 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     private NftBatch _batch = new(socket, GateTable.Name, BytesForRules);
     private GateLayout _layout = GateLayout.Empty;
 
+    /// <summary>What the open sets list while there is no lease. Only the next transaction may rely on it.</summary>
+    private HashSet<IPAddress>? _staged;
+
     private enum Change
     {
         /// <summary>Fails if the timeout has run out, so a process that wakes late opens nothing with it.</summary>
         Renew,
         Start,
+        StartStaged,
         Rewrite,
     }
 
@@ -51,14 +55,27 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
         SetTimeout(Change.Rewrite, end);
     }
 
+    /// <summary>While no VIP is open: lists these as open and removes the lease, so that opening them only has to write a lease.</summary>
+    public void Stage(List<IPAddress> addresses)
+    {
+        if (Commit(Change.Start, milliseconds: 0, addresses).Errno == 0)
+            _staged = [.. addresses];
+    }
+
     /// <param name="first">No other VIP was open, so no timeout may be running.</param>
-    public void Open(List<IPAddress> added, bool first, long end) => SetTimeout(first ? Change.Start : Change.Renew, end, added);
+    public void Open(List<IPAddress> added, bool first, long end)
+    {
+        if (first && _staged?.SetEquals(added) == true)
+            SetTimeout(Change.StartStaged, end);
+        else
+            SetTimeout(first ? Change.Start : Change.Renew, end, added);
+    }
 
     public void Renew(long end) => SetTimeout(Change.Renew, end);
 
     public void Close(List<IPAddress> closed, long end)
     {
-        _batch.Start();
+        StartTransaction();
         foreach (var set in GateTable.OpenSets)
             _batch.Elements(NftConstants.DeleteElement, set, closed);
         if (_batch.Commit().Errno != 0)
@@ -77,7 +94,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     public void Remove()
     {
         _layout = GateLayout.Empty;
-        _batch.Start();
+        StartTransaction();
         _batch.DestroyTable(NftFamily.Inet);
         _batch.DestroyTable(NftFamily.Arp);
         _batch.Commit().OrThrow("remove the VIP filter");
@@ -88,14 +105,20 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     {
         if (!_batch.HasTable(NftFamily.Netdev))
             return; // a transaction that fails would cost an RCU grace period
-        _batch.Start();
+        StartTransaction();
         _batch.DeleteTable(NftFamily.Netdev);
         _ = _batch.Commit();
     }
 
+    private void StartTransaction()
+    {
+        _staged = null;
+        _batch.Start();
+    }
+
     private void Flush(ReadOnlySpan<NftSet> sets)
     {
-        _batch.Start();
+        StartTransaction();
         foreach (var set in sets)
             _batch.Flush(set);
         if (_batch.Commit().Errno != 0)
@@ -136,16 +159,16 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     /// <param name="milliseconds">Zero: no lease.</param>
     private NetlinkAnswer Commit(Change change, ulong milliseconds, List<IPAddress>? added)
     {
-        _batch.Start();
+        StartTransaction();
         if (change == Change.Rewrite)
         {
             WriteTables(_batch);
         }
-        else if (change == Change.Start)
+        else if (change is Change.Start or Change.StartStaged)
         {
             _batch.Flush(GateTable.Lease);
             _batch.Flush(GateTable.ArpLease);
-            foreach (var set in GateTable.OpenSets)
+            foreach (var set in change == Change.Start ? GateTable.OpenSets : [])
                 _batch.Flush(set);
         }
         else
