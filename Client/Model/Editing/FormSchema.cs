@@ -67,9 +67,10 @@ public static class FormSchema
             : types.Contains("array") ? (items?["properties"] ?? items?["anyOf"]) is null ? FieldKind.Words : FieldKind.Parts
             : types.Contains("object") ? schema["properties"] is null ? FieldKind.Pairs : FieldKind.Part
             : FieldKind.Text;
-        var choices = (schema["enum"] ?? items?["enum"]) as JsonArray ?? [];
+        JsonArray choices = kind == FieldKind.Switch ? ["true", "false"] : (schema["enum"] ?? items?["enum"]) as JsonArray ?? [];
         var valueTypes = (schema["additionalProperties"] as JsonObject)?["type"]?.ToJsonString();
-        return new FormField(name, kind, help, required, types.Contains("null"), [.. choices.Select(c => (string)c!)],
+        var optional = types.Contains("null") || choices.Contains(null);
+        return new FormField(name, kind, help, required, optional, [.. choices.Select(c => (string?)c).OfType<string>()],
             kind == FieldKind.Parts ? items : kind == FieldKind.Part ? schema : null)
         {
             HoldsNumbers = valueTypes?.Contains("integer", StringComparison.Ordinal) == true,

@@ -38,12 +38,8 @@ public static partial class YamlCompletion
             .Select(field => new Completion(field.Name, field.Name + (field.Inner is null ? ": " : ":"), field.Help))];
     }
 
-    private static IEnumerable<string> Values(string key, IReadOnlyList<FormField> fields, List<string> kinds) =>
-        key == "kind" && kinds.Count > 0 ? kinds : fields.FirstOrDefault(field => field.Name == key) switch
-        {
-            { Kind: FieldKind.Switch } => ["true", "false"],
-            var field => field?.Choices.Where(choice => choice is not null) ?? [],
-        };
+    private static IReadOnlyList<string> Values(string key, IReadOnlyList<FormField> fields, List<string> kinds) =>
+        key == "kind" && kinds.Count > 0 ? kinds : fields.FirstOrDefault(field => field.Name == key)?.Choices ?? [];
 
     /// <param name="above">Nearest first.</param>
     private static JsonObject? SchemaOf(int column, List<Line> above)

@@ -74,7 +74,7 @@ internal sealed class TopologyReference
     private string Row(FormField field, JsonNode? value)
     {
         // An optional choice also lists null.
-        var choices = string.Join(", ", field.Choices.OfType<string>().Select(choice => $"`{choice}`"));
+        var choices = string.Join(", ", field.Choices.Select(choice => $"`{choice}`"));
         var type = field.Kind switch
         {
             FieldKind.Choice => choices,
