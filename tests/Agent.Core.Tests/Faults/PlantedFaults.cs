@@ -273,6 +273,8 @@ internal static class PlantedFaults
             "if (run.Addresses.FirstOrDefault(", "if (!FAULT && run.Addresses.FirstOrDefault("),
         new("A node without eBPF requests a lease without the timer's margin", "ClusterNode.cs",
             "_unneededMargin = filter.IsComplete ?", "_unneededMargin = FAULT || filter.IsComplete ?"),
+        new("A standby's grant waits for its next keepalive", "Quorum/PromptGrants.cs",
+            "if (!_owners.Contains(sender))", "if (FAULT || !_owners.Contains(sender))"),
         new("A stopped VIP stays set behind an incomplete filter", "Execution/AddressRunner.cs",
             "MayStaySet => vipFilter.IsComplete", "MayStaySet => FAULT || vipFilter.IsComplete"),
     ];

@@ -73,7 +73,6 @@ internal sealed class TopologyReference
 
     private string Row(FormField field, JsonNode? value)
     {
-        // An optional choice also lists null.
         var choices = string.Join(", ", field.Choices.Select(choice => $"`{choice}`"));
         var type = field.Kind switch
         {
