@@ -8,6 +8,7 @@ using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
 
@@ -17,13 +18,15 @@ public sealed class AddressGateTests : IDisposable
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
     private readonly TemporaryFolder _folder = new();
-    private readonly MemoryKernel _kernel = new(TimeProvider.System, new Link(2, "eth0", new PhysicalAddress([2, 0, 0, 0, 0, 1]), Up: true, Carrier: true, Loopback: false));
+    private readonly FakeTimeProvider _time = new();
+    private readonly MemoryKernel _kernel;
     private readonly LeaseClock _lease = new();
     private readonly EventLog _events;
     private readonly VipFilterControl _gate;
 
     public AddressGateTests()
     {
+        _kernel = new(_time, new Link(2, "eth0", new PhysicalAddress([2, 0, 0, 0, 0, 1]), Up: true, Carrier: true, Loopback: false));
         _events = new EventLog(() => EventSpool.Open(_folder.Path), new HybridClock(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
         _gate = new VipFilterControl(new KernelFilter(_kernel.Gate, NullLogger<KernelFilter>.Instance), _lease, _events);
         _gate.Install(
@@ -66,8 +69,8 @@ public sealed class AddressGateTests : IDisposable
         Set(Here);
         _lease.End = LeaseClock.Now + Long;
         Assert.Null(_gate.OpenFor([Here]));
-        _gate.Renew(LeaseClock.Now + TimeSpan.FromMilliseconds(20));
-        Wait.Until(() => !_kernel.Answers(Here));
+        _time.Advance(Long);
+        Assert.False(_kernel.Answers(Here));
         Assert.False(_gate.Renew(LeaseClock.Now + Long));
         Assert.False(_gate.IsOpen(Here) || _kernel.Answers(Here));
     }
