@@ -66,13 +66,16 @@ public static class RoutedBenchmark
             cluster.Start(topology => topology with { Timing = new Timing() });
         else
             RoutedKeepalived.Start(cluster);
-        Wait.Until(() => cluster.NextHops() is [1]
-            && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal),
-            cluster.Logs, pauseMs: 500); // the first claim has ended
+        // The long AS path shows that the first claim has ended, but it also appears for a moment before the claim.
+        var polls = 0;
+        Wait.Until(() => (polls = HasLongPath(cluster) ? polls + 1 : 0) > 2, cluster.Logs, pauseMs: 500);
         using var observer = cluster.Network.Observe(cluster.Observed);
         var loss = FlowProbe.Loss(cluster, () => fault.Cause(cluster, ours), TimeSpan.FromSeconds(fault.Seconds));
         return (loss, observer.Doubles.Count > 0);
     }
+
+    private static bool HasLongPath(RoutedCluster cluster) =>
+        cluster.NextHops() is [1] && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal);
 
     /// <summary>From the command that lets the group start until the router has every route, in ms.</summary>
     private static double Announcing(BgpDaemon daemon)
