@@ -332,7 +332,8 @@ public sealed partial class AgentProcess
 
     private void Narrate(Effect effect)
     {
-        _cluster.Trace.Add(10 + _machine.Index, effect.GetType().Name.Length, effect is StartGroup or StopGroup or RestartGroup ? 1 : 0);
+        var subject = effect is EmitEvent said ? said.Kind.Length : effect is StopGroup ? 1 : 0;
+        _cluster.Trace.Add(10 + _machine.Index, subject);
         Log(effect);
     }
 

@@ -99,11 +99,16 @@ static int Many(Plan plan, long first, long last)
 {
     var sum = new SoakEntry("", (ulong)first, (ulong)last);
     var failures = new ConcurrentBag<Outcome>();
+    var trace = 0UL;
     Parallel.For(first, last + 1, seed =>
     {
         var outcome = SeedRun.Run(plan with { Seed = (ulong)seed });
         lock (sum)
+        {
             sum.Add(outcome);
+            trace ^= outcome.Hash;
+        }
+
         if (outcome.Failure is null)
             return;
         failures.Add(outcome);
@@ -111,6 +116,7 @@ static int Many(Plan plan, long first, long last)
     });
     var coreHours = Environment.CpuUsage.TotalTime.TotalHours; // whatever else the machine does
     Console.WriteLine($"{sum.Histories} histories, {failures.Count} failed; {sum.SimulatedHours:0.0} simulated hours, {sum.SimulatedHours / coreHours:N0} for each core hour; {sum.Faults.Values.Sum()} faults, {sum.Starts} starts, {sum.Failovers} failovers, {sum.Events} events");
+    Console.WriteLine($"trace {trace:x16}");
     return failures.IsEmpty ? 0 : 1;
 }
 
