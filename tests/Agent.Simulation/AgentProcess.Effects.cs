@@ -15,22 +15,16 @@ public sealed partial class AgentProcess : IEffectHandler
 
     void IEffectHandler.Handle(SendHeartbeat effect) => Send(effect.Packet);
 
-    void IEffectHandler.Handle(StartGroup effect)
+    void IEffectHandler.Handle(ChangeGroup effect)
     {
         Ordered(effect.Group, effect.Attempt, GroupState.Starting);
-        _groups.Start(effect);
+        _groups.Change(effect);
     }
 
     void IEffectHandler.Handle(StopGroup effect)
     {
         Ordered(effect.Group, effect.Attempt, GroupState.Stopping);
         _groups.Stop(effect);
-    }
-
-    void IEffectHandler.Handle(RestartGroup effect)
-    {
-        Ordered(effect.Group, effect.Attempt, GroupState.Starting);
-        _groups.Restart(effect);
     }
 
     void IEffectHandler.Handle(FenceNode effect) => FenceDevices.Fence(this, effect.Node);

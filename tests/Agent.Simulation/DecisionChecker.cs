@@ -25,9 +25,9 @@ internal sealed class DecisionChecker(AgentProcess process)
     {
         foreach (var effect in effects)
         {
-            if (effect is StartGroup start)
-                Starts(start, effects.Exists(e => e is MigrateGroup { Step: MigrationStep.Resume } resume && resume.Group == start.Group));
-            if (effect is RestartGroup)
+            if (effect is ChangeGroup { Change: GroupChange.Acquire start, Group: var group })
+                Starts(group, start, effects.Exists(e => e is MigrateGroup { Step: MigrationStep.Resume } resume && resume.Group == group));
+            else if (effect is ChangeGroup)
                 _startedIn.Clear(); // a copy that was started beside another may restart in place until one of them is stopped
             if (effect is not SendHeartbeat { Packet: var packet })
                 continue;
@@ -89,12 +89,12 @@ internal sealed class DecisionChecker(AgentProcess process)
         !_startedIn.TryGetValue(resource.Identity, out var members) || !process.Core.Roster.Names(members).Contains(node);
 
     /// <param name="migrated">It is taken from the node that ran it, so the leases of others do not matter.</param>
-    private void Starts(StartGroup start, bool migrated)
+    private void Starts(string group, GroupChange.Acquire start, bool migrated)
     {
-        foreach (var resource in start.Resources.Skip(start.Keeps))
+        foreach (var resource in start.Resources.Skip((start as GroupChange.Append)?.Keeps ?? 0))
             _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
         if (start.LeaseEnd <= process.Machine.Now && !ActiveActive.Covers(start.Resources))
-            throw Broken($"starts {start.Group} without the right to run", 2);
+            throw Broken($"starts {group} without the right to run", 2);
         if (migrated || !RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
             return;
         var members = process.Core.Roster.Names(process.Core.AcceptedView.Members);
@@ -103,7 +103,7 @@ internal sealed class DecisionChecker(AgentProcess process)
             if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent)
                 && agent.Core.LeaseEnd > agent.Decisions._releasedAt
                 && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + Outlasts(other) > other.Now)
-                throw Broken($"starts {start.Group} while {other.Name}, outside its view, has the right to run", 2);
+                throw Broken($"starts {group} while {other.Name}, outside its view, has the right to run", 2);
         }
     }
 

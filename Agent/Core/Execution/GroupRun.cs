@@ -19,6 +19,9 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
 
     public RunPhase Phase { get; set; }
 
+    /// <summary>What is under way, is blocked or, for services that were left running, waits for its order.</summary>
+    public GroupChange? Change { get; set; }
+
     public bool HasStarted { get; set; }
 
     /// <summary>Resources below it are started.</summary>
@@ -33,20 +36,11 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>A failed start of one of so many resources stops the whole group. Those beyond were appended.</summary>
     public int Required { get; set; } = int.MaxValue;
 
-    /// <summary>The resources from here on leave the group once they have stopped.</summary>
-    public int? TrimsTo { get; set; }
-
-    /// <summary>A restart in place is under way.</summary>
-    public bool Restarts { get; set; }
-
     /// <summary>Resources that were leaving are wanted again, so those that still run need not stop.</summary>
     public bool TakesBack { get; set; }
 
     /// <summary>All that is left to stop is wanted again.</summary>
     public bool MaySkipStop => TakesBack && Started > RestartFrom && Started <= Goal;
-
-    /// <summary>An earlier incarnation left its services running: they are not started, nor is anything else yet.</summary>
-    public bool LeftRunning { get; set; }
 
     /// <summary>A worker has one of its resources in hand.</summary>
     public bool Busy { get; set; }
@@ -78,8 +72,8 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     }
 
     /// <summary>Begins a change of a started group. What runs now keeps running if an appended resource fails.</summary>
-    public void BeginChange(uint attempt, RunPhase phase) =>
-        (Attempt, Phase, Required, Untouched, Goal) = (attempt, phase, Started, Started, Resources.Count);
+    public void BeginChange(uint attempt, GroupChange change) =>
+        (Attempt, Change, Phase, Required, Untouched, Goal) = (attempt, change, RunPhase.Starting, Started, Started, Resources.Count);
 
     /// <summary>The VIPs among so many of its first resources.</summary>
     public ServedVips Served(int count) => new(Group, [.. Resources.Take(count).OfType<IpResource>()], HasStarted);

@@ -8,47 +8,43 @@ namespace ClusterPortal.Agent.Core.Execution;
 public sealed partial class GroupRunner
 {
     // The running resources stay the instances that were started, because their monitors are found by reference.
-    private void Append(GroupRun run, StartGroup order)
+    private void Append(GroupRun run, uint attempt, GroupChange.Append append)
     {
-        if (order.Keeps == run.Resources.Count)
+        if (append.Keeps == run.Resources.Count)
         {
-            run.Resources = [.. run.Resources, .. order.Resources.Skip(order.Keeps)];
-            run.BeginChange(order.Attempt, RunPhase.Starting);
+            run.Resources = [.. run.Resources, .. append.Resources.Skip(append.Keeps)];
+            run.BeginChange(attempt, append);
         }
         else
         {
-            run.Attempt = order.Attempt;
+            run.Attempt = attempt;
             StopAll(run, (run.Resources[^1].Name, $"the group runs here with other resources than the start expects"));
         }
 
         Advance(run);
     }
 
-    /// <summary>The core may not have seen the result of the previous attempt yet, so the run can be in any phase, or over.</summary>
-    private void Resize(RestartGroup order, int count)
+    /// <summary>The core may not have seen the result of the previous attempt yet, so only the run knows what this overtakes.</summary>
+    private void Resize(GroupRun run, uint attempt, int count)
     {
-        if (!_runs.TryGetValue(order.Group, out var run))
-        {
-            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Stopped));
-            return;
-        }
-
-        if (run.Phase == RunPhase.Started)
-            run.BeginChange(order.Attempt, RunPhase.Starting);
-        run.Attempt = order.Attempt;
-        if (run is { LeftRunning: true } or { Phase: not RunPhase.Starting, RestartFrom: null })
+        count = Math.Min(count, run.Resources.Count);
+        if (run is { Phase: RunPhase.Started, Change: null })
+            run.BeginChange(attempt, new GroupChange.Resize(count));
+        run.Attempt = attempt;
+        if (run is { Change: GroupChange.Resume } or { Phase: not RunPhase.Starting, RestartFrom: null })
             StopAll(run, failure: null); // no VIP of it is in service, or a failed start is already stopping all of it
         else
-            SetGoal(run, Math.Min(count, run.Resources.Count));
+            SetGoal(run, count);
         Advance(run);
     }
 
     /// <summary>A start that is under way cannot be cut short. If its resource is no longer wanted, it is stopped afterwards.</summary>
     private void SetGoal(GroupRun run, int count)
     {
-        var stops = run.Phase != RunPhase.Starting;
-        run.TakesBack = stops && !run.Restarts && (run.TakesBack || count > run.TrimsTo);
-        (run.Goal, run.TrimsTo, run.Required, run.Failure) = (count, count, Math.Min(run.Required, count), null);
+        var (stops, restart) = (run.Phase != RunPhase.Starting, run.Change?.OpenRestart);
+        run.TakesBack = stops && restart is null && (run.TakesBack || count > (run.Change as GroupChange.Resize)?.To);
+        (run.Change, run.Goal) = (new GroupChange.Resize(count, restart), count);
+        (run.Required, run.Failure) = (Math.Min(run.Required, count), null);
         if (stops || run.Started > count)
             StopFrom(run, count);
     }

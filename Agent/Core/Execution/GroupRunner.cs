@@ -15,7 +15,7 @@ public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer
 }
 
 /// <summary>
-/// Carries out StartGroup, RestartGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
+/// Carries out ChangeGroup and StopGroup: resources left to right, right to left, consecutive VIPs as one step; the filter on
 /// the loop's own thread, addresses on the keeper's, programs on a thread for each group. Used by the loop's thread alone.
 /// </summary>
 public sealed partial class GroupRunner(
@@ -49,35 +49,60 @@ public sealed partial class GroupRunner(
         _withoutCarrier.RemoveWhere(f => f.Interface == name);
     }
 
-    public void Start(StartGroup order)
+    public void Change(ChangeGroup order)
     {
         ArgumentNullException.ThrowIfNull(order);
-        lease.End = Instant.Max(lease.End, order.LeaseEnd);
-        if (_runs.TryGetValue(order.Group, out var found) && order.Keeps > 0 && found is { Phase: RunPhase.Started, LeftRunning: false })
+        if (order.Change is GroupChange.Acquire { LeaseEnd: var leaseEnd })
+            lease.End = Instant.Max(lease.End, leaseEnd);
+        switch (order.Change, _runs.GetValueOrDefault(order.Group))
         {
-            Append(found, order);
-            return;
+            case (GroupChange.Start, null) or (GroupChange.Resume, { Change: GroupChange.Resume }):
+                Advance(_runs[order.Group] = new GroupRun(order.Group, ((GroupChange.Acquire)order.Change).Resources)
+                {
+                    Attempt = order.Attempt,
+                    Change = order.Change,
+                });
+                break;
+            case (GroupChange.Append append, { Phase: RunPhase.Started, Change: null } run):
+                Append(run, order.Attempt, append);
+                break;
+            case (GroupChange.Restart restart, { Phase: RunPhase.Started } run):
+                run.BeginChange(order.Attempt, restart);
+                StopFrom(run, Math.Min(run.Started, restart.From));
+                Advance(run);
+                break;
+            case (GroupChange.Resize resize, { } run):
+                Resize(run, order.Attempt, resize.To);
+                break;
+            case (GroupChange.Resize, null): // the change that it overtakes has failed
+                ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Stopped));
+                break;
+            case (GroupChange.Acquire, not null):
+                ports.Answer(
+                    new GroupResult(order.Group, order.Attempt, GroupState.Failed, Error: $"the group is still being stopped here"));
+                break;
+            default:
+                ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, Error: $"the group does not run here"));
+                break;
         }
-
-        if (found is { LeftRunning: false })
-        {
-            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, Error: $"the group is still being stopped here"));
-            return;
-        }
-
-        var run = new GroupRun(order.Group, order.Resources) { Attempt = order.Attempt, LeftRunning = found is not null };
-        _runs[order.Group] = run;
-        Advance(run);
     }
 
     /// <summary>An earlier incarnation left its services running. Its other resources wait for an order.</summary>
     public void Find(Group group)
     {
         ArgumentNullException.ThrowIfNull(group);
-        if (group.Resources.Any(r => r.EndsWithLease))
-            _runs.Add(group.Name, new GroupRun(group.Name, group.Resources) { Phase = RunPhase.Started, Started = group.Resources.Count, LeftRunning = true });
-        else
+        if (!group.Resources.Any(r => r.EndsWithLease))
+        {
             Adopt([(group, 0)]);
+            return;
+        }
+
+        _runs.Add(group.Name, new GroupRun(group.Name, group.Resources)
+        {
+            Phase = RunPhase.Started,
+            Started = group.Resources.Count,
+            Change = new GroupChange.Resume(group.Resources, Instant.Past),
+        });
     }
 
     /// <summary>Any of its resources may run. The core orders the stop.</summary>
@@ -144,29 +169,6 @@ public sealed partial class GroupRunner(
         Advance(run);
     }
 
-    /// <summary>What stands left of the failed resource goes on.</summary>
-    public void Restart(RestartGroup order)
-    {
-        ArgumentNullException.ThrowIfNull(order);
-        if (order.TrimsTo is { } count)
-        {
-            Resize(order, count);
-            return;
-        }
-
-        if (!_runs.TryGetValue(order.Group, out var run) || run.Phase != RunPhase.Started)
-        {
-            ports.Answer(new GroupResult(order.Group, order.Attempt, GroupState.Failed, order.Resource, $"the group does not run here"));
-            return;
-        }
-
-        var from = Math.Min(run.Started, run.Resources.Index().FirstOrDefault(r => r.Item.Name == order.Resource).Index);
-        run.BeginChange(order.Attempt, RunPhase.Stopping);
-        run.Restarts = true;
-        StopFrom(run, from);
-        Advance(run);
-    }
-
     public void Migrate(MigrateGroup order) =>
         programs.Migrate(order, error => ports.OnLoop(() => ports.Answer(new MigrationResult(order, error))));
 
@@ -200,9 +202,9 @@ public sealed partial class GroupRunner(
                 case RunPhase.Starting:
                     AllStarted(run);
                     return;
-                case RunPhase.Stopping when run.LeftRunning:
+                case RunPhase.Stopping when run.Change is GroupChange.Resume:
                     // Services that were left running may stand beyond the point at which this start ended.
-                    (run.Started, run.LeftRunning) = (run.Resources.Count, false);
+                    (run.Started, run.Change) = (run.Resources.Count, null);
                     break;
                 case RunPhase.Stopping when run.MaySkipStop:
                     TakeBack(run, run.Resources[run.Started - 1]);
@@ -228,9 +230,8 @@ public sealed partial class GroupRunner(
     private void AllStarted(GroupRun run)
     {
         var result = new GroupResult(run.Group, run.Attempt, GroupState.Started, run.Failure?.Resource, run.Failure?.Error);
-        run.Resources = run.TrimsTo is { } count ? [.. run.Resources.Take(count)] : run.Resources;
-        (run.Phase, run.LeftRunning, run.Restarts, run.TrimsTo, run.Failure) = (RunPhase.Started, false, false, null, null);
-        run.HasStarted = true;
+        run.Resources = run.Change is GroupChange.Resize resize ? [.. run.Resources.Take(resize.To)] : run.Resources;
+        (run.Phase, run.Change, run.Failure, run.HasStarted) = (RunPhase.Started, null, null, true);
         ports.Serving(run.Served(run.Started));
         Monitor(run);
         ports.Answer(result with { Running = run.Started });
@@ -254,7 +255,7 @@ public sealed partial class GroupRunner(
                 ports.Directing(run.Group, true);
                 StartEnded(run, resource, null);
                 break;
-            case { OnEveryMember: false } when run.LeftRunning:
+            case { OnEveryMember: false } when run.Change is GroupChange.Resume:
                 StartEnded(run, resource, null);
                 break;
             case OcfResource when !run.HasStarted && run.Started + 1 < run.Goal:

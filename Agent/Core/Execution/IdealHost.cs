@@ -34,9 +34,7 @@ public abstract class IdealHost : IEffectHandler
 
     public abstract void Handle(HandoverDone effect);
 
-    public void Handle(StartGroup effect) => _groups.Start(effect);
-
-    public void Handle(RestartGroup effect) => _groups.Restart(effect);
+    public void Handle(ChangeGroup effect) => _groups.Change(effect);
 
     public virtual void Handle(StopGroup effect) => _groups.Stop(effect);
 

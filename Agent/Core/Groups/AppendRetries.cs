@@ -1,6 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
@@ -17,7 +16,7 @@ internal sealed class AppendRetries(StepContext step, LocalNode self, PeerTable 
         NextDeadline = Instant.Never;
         foreach (var group in groups.All)
         {
-            if (group is not { State: GroupState.Started, FailedAppend: { } failure })
+            if (group.Phase is not GroupPhase.Running { Established.FailedAppend: { } failure })
                 continue;
             if (failure.RetryAt > step.Now)
                 NextDeadline = Instant.Min(NextDeadline, failure.RetryAt);
@@ -29,7 +28,7 @@ internal sealed class AppendRetries(StepContext step, LocalNode self, PeerTable 
     /// <summary>A start that hangs would hold up the stop of a group that is about to leave.</summary>
     private bool MayRetry(LocalGroup group)
     {
-        var missing = group.Probe.Resources.Bits(group.Resources.Skip(group.Established));
+        var missing = group.Probe.Resources.Bits(group.Resources.Skip(group.Established.Count));
         return !groups.IsUnmanaged(group) && !self.Standby && group is { DeferredRestart: null, Eligibility.RulesOut: false }
             && !peers.AnyReports(group.Name, report => (report.Probe.Copies & missing) != 0);
     }

@@ -53,7 +53,7 @@ internal sealed class Clones(
             !cluster.Order.Requires(declared, constraint) || IsMet(constraint, running: !local.Idle));
 
     private bool AnotherStartsFirst(Group declared) => declared.Constraints.Where(GroupOrder.IsOptional).Any(constraint =>
-        groups.Get(constraint.Group) is { State: GroupState.Starting, LeftRunning: false }
+        groups.Get(constraint.Group).Phase is GroupPhase.Changing or GroupPhase.AwaitingMigration
         || (cluster.Group(constraint.Group) is { OnEveryMember: false }
             && RunsElsewhere(constraint.Group, orStarts: true) && !RunsElsewhere(constraint.Group, orStarts: false)));
 

@@ -15,38 +15,25 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
     {
         if (groups.Conflicts(declared) || (group.Idle && groups.Running >= HeartbeatCodec.MaxGroups))
             return false;
-        var keeps = group.State == GroupState.Started ? group.Resources.Count : 0;
         probes.AdoptCopies(group);
-        group.BeginStart(declared.Resources, step.Now);
+        var start = group.BeginStart(declared.Resources, leaseEnd, step.Now);
         groups.Acquired(group);
-        step.Changed = true;
         step.Emit(EventKind.GroupStarting, EventSeverity.Info, ("group", group.Name));
-        step.Effects.Add(new StartGroup(group.Name, group.Attempt, leaseEnd, declared.Resources) { Keeps = keeps });
+        Issue(start);
         return true;
     }
 
     /// <summary>Stops the resources from this one on, and starts them again.</summary>
-    public void Restart(LocalGroup group, string resource)
-    {
-        group.BeginRestart(resource, step.Now);
-        step.Changed = true;
-        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, resource));
-    }
+    public void Restart(LocalGroup group, string resource, bool passesOn) => Issue(group.BeginRestart(resource, passesOn, step.Now));
 
     /// <summary>Stops the resources beyond so many, and starts those of the others that do not run.</summary>
-    public void Resize(LocalGroup group, int count)
-    {
-        var first = group.Resources[Math.Min(Math.Min(count, group.Established), group.Resources.Count - 1)];
-        group.BeginResize(count, step.Now);
-        step.Changed = true;
-        step.Effects.Add(new RestartGroup(group.Name, group.Attempt, first.Name) { TrimsTo = count });
-    }
+    public void Resize(LocalGroup group, int count) => Issue(group.BeginResize(count, step.Now));
 
     /// <summary>Tries the stop that blocks the group again, and no more than that stop.</summary>
     public void Unblock(LocalGroup group, StopReason reason)
     {
-        if (group.BlockedAtEnd)
-            Resize(group, (group.Kept ?? group.Resources).Count);
+        if (group.Phase is GroupPhase.Blocked { Part: BlockedPart.End })
+            Resize(group, group.KeptCount);
         else
             Stop(group, reason);
     }
@@ -56,7 +43,7 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
     {
         if (group.State == GroupState.Stopping)
             return;
-        if (group.Migration.State == MigrationState.Awaiting)
+        if (group.Phase is GroupPhase.AwaitingMigration)
         {
             CancelMigration(group);
             return;
@@ -81,7 +68,7 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
         var any = false;
         foreach (var group in groups.All)
         {
-            if ((group.State is not (GroupState.Starting or GroupState.Started) && !group.StillRuns) || groups.IsLeftAlone(group))
+            if ((group.State != GroupState.Starting && !group.IsLive) || groups.IsLeftAlone(group))
                 continue;
             if (!group.NeedsLease && reason is StopReason.LeaseLost or StopReason.FilterExpired or StopReason.Excluded)
                 continue;
@@ -118,11 +105,17 @@ internal sealed class GroupControl(StepContext step, LocalGroups groups, GroupPr
     {
         foreach (var group in groups.All)
         {
-            if (group.DeferredStop is not { } reason
+            if (group.Phase is not GroupPhase.Stopping { Deferred: { } reason }
                 || groups.All.Any(other => !other.Idle && other.State != GroupState.Blocked && groups.Needs(other, group)))
                 continue;
             group.IssueStop();
             step.Effects.Add(new StopGroup(group.Name, group.Attempt, reason.Code()));
         }
+    }
+
+    private void Issue(ChangeGroup change)
+    {
+        step.Changed = true;
+        step.Effects.Add(change);
     }
 }

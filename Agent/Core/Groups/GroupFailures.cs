@@ -25,20 +25,11 @@ internal sealed class GroupFailures(
     {
         if (groups.Find(failure.Group) is not { } group || cluster.Group(group.Name) is not { } declared)
             return;
-        var serves = group.Serves && group.Resources.Take(group.Established).Any(resource => resource.Name == failure.Resource);
-        if (group.State == GroupState.Started || (serves && group.BlockedAtEnd))
+        var serves = group.Serves && group.Resources.Take(group.Established.Count).Any(resource => resource.Name == failure.Resource);
+        if (group.Phase is GroupPhase.Running || (serves && group.Phase is GroupPhase.Blocked))
             Apply(group, declared, failure);
         else if (serves)
-            group.FailedMeanwhile ??= failure;
-    }
-
-    /// <summary>After the result of a start: the failure that had to wait for it.</summary>
-    public void TakeDeferred(LocalGroup group)
-    {
-        if (group.FailedMeanwhile is not { } failure)
-            return;
-        group.FailedMeanwhile = null;
-        Take(failure);
+            group.DeferFailure(failure);
     }
 
     private void Apply(LocalGroup group, Group declared, GroupFailure failure)
@@ -52,7 +43,7 @@ internal sealed class GroupFailures(
         switch (action)
         {
             case FailureAction.Restart
-                when record.Count < declared.MigrationThreshold && !group.BlockedAtEnd && restarts.CanRestartInPlace(group):
+                when record.Count < declared.MigrationThreshold && group.Phase is GroupPhase.Running && restarts.CanRestartInPlace(group):
                 step.Emit(EventKind.GroupRestarting, EventSeverity.Warning, ("group", group.Name), ("resource", failure.Resource),
                     ("failures", EventField.Number(record.Count)), ("threshold", EventField.Number(declared.MigrationThreshold)));
                 restarts.Restart(group, failure.Resource);
@@ -103,8 +94,7 @@ internal sealed class GroupFailures(
             return;
         group.Failures.Clear();
         group.Probe.Adopted = null;
-        if (group.FailedAppend is { } append)
-            group.FailedAppend = append with { RetryAt = step.Now };
+        group.RetryAppendAt(step.Now);
         if (group.State == GroupState.Failed)
             group.Reset();
         else if (group.State == GroupState.Blocked)

@@ -49,47 +49,48 @@ internal sealed class GroupRestarts(
     public void Restart(LocalGroup group, string resource)
     {
         var from = group.Resources.FirstOrDefault(r => r.Name == resource || r.Name == group.DeferredRestart?.Resource)?.Name ?? resource;
-        group.PassesOnRestart = group.Declared is { OnEveryMember: false } && Dependents(group).Any();
-        if (!group.PassesOnRestart)
+        if (group.Declared is not { OnEveryMember: false } || !Dependents(group).Any())
         {
-            RestartAfterProbes(group, from);
+            RestartAfterProbes(group, from, passesOn: false);
             return;
         }
 
         var stopsMs = cluster.Topology.Groups.Where(other => GroupOrder.Follows(other.Name, group.Name, cluster.Group))
             .Sum(other => other.Resources.Where(r => !r.EndsWithLease).Sum(r => (long)r.StopTimeoutMs));
-        group.DeferredRestart = (from, null, step.Now + cluster.Deadtime + TimeSpan.FromMilliseconds(stopsMs));
+        group.DeferredRestart = new(from, Round: null, step.Now + cluster.Deadtime + TimeSpan.FromMilliseconds(stopsMs), PassesOn: true);
         step.Changed = true;
     }
 
-    private void RestartAfterProbes(LocalGroup group, string from)
+    private void RestartAfterProbes(LocalGroup group, string from, bool passesOn)
     {
+        var until = step.Now + group.Probe.Resources.Timeout(afterFailure: true);
         if (ProbedBits(group, from) == 0 || !peers.AnyReports(group.Name, report => report.Probe.State != ProbeState.None))
-            control.Restart(group, from);
+            control.Restart(group, from, passesOn);
         else
-            group.DeferredRestart = (from, probes.RequestRound(group), step.Now + group.Probe.Resources.Timeout(afterFailure: true));
+            group.DeferredRestart = new(from, probes.RequestRound(group), until, passesOn);
     }
 
     /// <summary>Carries a deferred restart out once its waits have ended or timed out.</summary>
     public void Advance(LocalGroup group)
     {
         if (group.DeferredRestart is { } deferred)
-            Advance(group, deferred.Resource, deferred.Round, deferred.Until);
+            Advance(group, deferred);
     }
 
-    private void Advance(LocalGroup group, string resource, uint? round, Instant until)
+    private void Advance(LocalGroup group, DeferredRestart deferred)
     {
+        var (resource, round, until, passesOn) = deferred;
         if (group.State == GroupState.Starting || (group.State == GroupState.Started && step.Now < until && MustWait(group, round)))
             return;
         group.DeferredRestart = null;
         if (group.State != GroupState.Started || group.Resources.All(r => r.Name != resource))
             return;
         if (round is null)
-            RestartAfterProbes(group, resource);
+            RestartAfterProbes(group, resource, passesOn);
         else if (peers.AnyReports(group.Name, report => (report.Probe.Copies & ProbedBits(group, resource)) != 0))
             control.Stop(group, StopReason.CopyElsewhere);
         else
-            control.Restart(group, resource);
+            control.Restart(group, resource, passesOn);
     }
 
     private bool MustWait(LocalGroup group, uint? round) => round is { } asked

@@ -10,11 +10,12 @@ internal sealed class GroupResults(
 {
     public void Take(GroupResult result)
     {
-        if (groups.Find(result.Group) is not { State: GroupState.Starting or GroupState.Stopping } group
+        if (groups.Find(result.Group) is not { Phase: GroupPhase.Changing or GroupPhase.Stopping } group
             || group.Attempt != result.Attempt)
             return;
         groups.InvalidateConflicts();
         var took = EventField.Ms(step.Now - group.Since);
+        var failedMeanwhile = (group.Phase as GroupPhase.Changing)?.FailedMeanwhile;
         step.Changed = true;
         switch (result.State)
         {
@@ -33,13 +34,14 @@ internal sealed class GroupResults(
             default:
                 group.FailStop(result.Error, result.Running);
                 group.Failures.FenceMe = cluster.CanBeFenced(cluster.Self) && !groups.IsUnmanaged(group)
-                    && group is { Foreign: false, BlockedAtEnd: false };
+                    && group.Phase is GroupPhase.Blocked { Foreign: false, Part: not BlockedPart.End };
                 step.Emit(EventKind.GroupBlocked, EventSeverity.Error,
                     ("group", group.Name), ("resource", result.Resource ?? ""), ("reason", Sentence.TextOrNull(result.Error) ?? ""));
                 break;
         }
 
-        failures.TakeDeferred(group);
+        if (failedMeanwhile is not null)
+            failures.Take(failedMeanwhile);
         control.IssueStops();
     }
 
@@ -63,7 +65,7 @@ internal sealed class GroupResults(
             return;
         }
 
-        var retries = group.FailedAppend?.Resource == resource ? group.FailedAppend.Count : 0;
+        var retries = group.Established.FailedAppend is { } last && last.Resource == resource ? last.Count : 0;
         group.CompleteStart(result.Running, new AppendFailure(resource, error, retries + 1, step.Now));
         failures.Log(group, resource, error, retries);
         revisions.Follow(group); // a revision may have changed the resource's timeouts during this start

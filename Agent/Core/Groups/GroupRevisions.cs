@@ -45,8 +45,8 @@ internal sealed class GroupRevisions(
             return;
         }
 
-        var (common, held) = (CommonStart(group, declared), (group.Kept ?? group.Resources).Count);
-        var runs = group is { State: GroupState.Started or GroupState.Starting, LeftRunning: false } or { StillRuns: true };
+        var (common, held) = (CommonStart(group, declared), group.KeptCount);
+        var runs = group.IsLive || group.Phase is GroupPhase.AwaitingMigration;
         if (common == held && (common == declared.Resources.Count || (runs && common > 0)))
             return;
         if (common > held)
@@ -81,7 +81,7 @@ internal sealed class GroupRevisions(
     /// </summary>
     private static int CommonStart(LocalGroup group, Group declared) => ReferenceEquals(group.Resources, declared.Resources)
         ? group.Resources.Count
-        : group.Resources.Zip(declared.Resources).TakeWhile((pair, i) => group.FailedAppend is not null && i >= group.Established
+        : group.Resources.Zip(declared.Resources).TakeWhile((pair, i) => group.Established is (var count, not null) && i >= count
             ? RevisionHistory.SameDeclarations([pair.First], [pair.Second])
             : RevisionHistory.SameRun([pair.First], [pair.Second])).Count();
 
@@ -101,19 +101,20 @@ internal sealed class GroupRevisions(
     /// <summary>The declaration has only lost resources at its end, or differs only in those that have not run.</summary>
     private bool MayTrim(LocalGroup group, Group declared, int common)
     {
-        if (common == 0 || (common < declared.Resources.Count && (group.Established == 0 || common < group.Established)))
+        var established = group.Established.Count;
+        if (common == 0 || (common < declared.Resources.Count && (established == 0 || common < established)))
             return false;
-        if (group is { State: GroupState.Blocked, BlockedAtEnd: false }
+        if (group.Phase is GroupPhase.Blocked { Part: not BlockedPart.End }
             && (group.Failures.FenceMe || group.Resources.Skip(common).All(resource => resource.Name != group.Failures.Resource)))
             return false; // the cause of the block stays
-        var leaving = group.Resources.Take(group.Established > 0 ? group.Established : group.Resources.Count).Skip(common);
+        var leaving = group.Resources.Take(established > 0 ? established : group.Resources.Count).Skip(common);
         return !groups.IsNeeded(group) || leaving.All(resource => resource.EndsWithLease); // the groups above may use what goes
     }
 
     /// <summary>The resources that leave count as held until they have stopped.</summary>
     private void Trim(LocalGroup group, int count)
     {
-        if (group is { State: GroupState.Blocked, BlockedAtEnd: false })
+        if (group.Phase is GroupPhase.Blocked { Part: not BlockedPart.End })
             group.Failures.Clear();
         control.Resize(group, count);
     }

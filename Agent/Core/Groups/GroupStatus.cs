@@ -18,10 +18,10 @@ internal static class GroupStatus
             FailedResource = failures.Count > 0 ? failures.Resource : null,
             CopyAdopted = group.Probe.Adopted?.Until > now ? true : null,
             Error = Sentence.TextOrNull(failures.Error),
-            RunsUpTo = RunsInPart(group) ? group.Resources[group.Established - 1].Name : null,
+            RunsUpTo = RunsInPart(group) ? group.Resources[group.Established.Count - 1].Name : null,
             DeferredEdit = group.DeferredEdit,
         };
-        if (failures.Error is null && group.FailedAppend is { } append)
+        if (failures.Error is null && group.Established.FailedAppend is { } append)
             return With(append.Resource, append.Error, append.Count, append.At);
         if (failures.Error is null && group.State == GroupState.Starting && failures.Retried is var (error, count))
             return With(failures.Resource, error, count, failures.At);
@@ -42,5 +42,5 @@ internal static class GroupStatus
         NodeWarning.Of(NodeWarning.EditDeferred, $"{group.Name} keeps its previous resources until the cluster manages it again."));
 
     private static bool RunsInPart(LocalGroup group) => group is { Serves: true, DeferredEdit: null }
-        && (group.State != GroupState.Started || group.Established < group.Declared?.Resources.Count);
+        && (group.State != GroupState.Started || group.Established.Count < group.Declared?.Resources.Count);
 }

@@ -16,7 +16,7 @@ internal sealed class InheritedGroups(StepContext step, ClusterConfig cluster, L
         foreach (var group in groups.All)
         {
             if ((!group.Idle && group.State != GroupState.Started) || groups.IsIncomplete(group) || group.Migration.Report != default
-                || group is { DeferredRestart: not null } or { FailedAppend: not null } or { DeferredEdit: not null })
+                || group is { DeferredRestart: not null } or { Established.FailedAppend: not null } or { DeferredEdit: not null })
                 return null;
             handovers.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,
                 group.Obeyed.Number, group.Failures.Count, group.Failures.At, Sentence.TextOrNull(group.Failures.Error))

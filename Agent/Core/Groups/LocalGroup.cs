@@ -3,25 +3,30 @@ using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using static ClusterPortal.Agent.Core.Groups.GroupPhase;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
 /// <summary>
-/// The state machine of one group on this node. Only the transitions below change <see cref="State"/>. Each throws on a wrong source
-/// state, which is a bug: callers check the state before they act on an input.
+/// The state machine of one group on this node. Only the transitions below change <see cref="Phase"/>. Each throws on a wrong source
+/// phase, which is a bug: callers check the phase before they act on an input.
 /// <code>
-/// Stopped, Failed              BeginStart, AwaitMigration    Starting
-/// Starting                     BeginStart                    Starting   (left running, or its migrated copy has arrived)
-/// Started                      BeginStart, BeginRestart      Starting   (appended resources; a restart in place)
-/// Starting, Started, Blocked   BeginResize                   Starting   (its last resources stop, or are tried again)
-/// Starting                     CompleteStart                 Started
-/// Starting                     FailStart                     Failed
-/// Starting                     CancelMigration               Stopped
-/// Starting, Started, Blocked   BeginStop                     Stopping
-/// Starting, Stopping           CompleteStop                  Stopped, or Failed after a failure
-/// Starting, Stopping           FailStop                      Blocked
-/// Started                      Block                         Blocked
-/// Failed                       Reset                         Stopped
+/// Stopped, Failed              AwaitMigration    AwaitingMigration
+/// AwaitingMigration            CancelMigration   Stopped
+/// Stopped, Failed              BeginStart        Changing(Start)
+/// AwaitingMigration            BeginStart        Changing(Start)
+/// LeftRunning                  BeginStart        Changing(Resume)
+/// Running                      BeginStart        Changing(Append)
+/// Running                      BeginRestart      Changing(Restart)
+/// Changing, Running, Blocked   BeginResize       Changing(Resize)
+/// Changing                     CompleteStart     Running
+/// Changing                     FailStart         Failed
+/// Changing, Running, Blocked   BeginStop         Stopping
+/// LeftRunning                  BeginStop         Stopping
+/// Changing, Stopping           CompleteStop      Stopped, or Failed after a failure
+/// Changing, Stopping           FailStop          Blocked
+/// Running, Blocked at its end  Block             Blocked
+/// Failed                       Reset             Stopped
 /// </code>
 /// </summary>
 internal sealed class LocalGroup(string name)
@@ -30,7 +35,9 @@ internal sealed class LocalGroup(string name)
 
     public string Name { get; } = name;
 
-    public GroupState State { get; private set; } = GroupState.Stopped;
+    public GroupPhase Phase { get; private set; } = new Stopped();
+
+    public GroupState State => Phase.State;
 
     /// <summary>Proven stopped.</summary>
     public bool Idle => State is GroupState.Stopped or GroupState.Failed;
@@ -54,55 +61,25 @@ internal sealed class LocalGroup(string name)
     /// <summary>When the latest start or stop began.</summary>
     public Instant Since { get; private set; }
 
-    /// <summary>Stopping, but the stop is not carried out until the groups that need this one have stopped.</summary>
-    public StopReason? DeferredStop { get; private set; }
+    public EstablishedResources Established => (Phase as Active)?.Established ?? default;
 
-    /// <summary>Blocked with resources that still run, so the end of the lease must stop it.</summary>
-    public bool StillRuns { get; private set; }
-
-    /// <summary>Starting, with services that an earlier incarnation left running. Its addresses wait for an order.</summary>
-    public bool LeftRunning { get; private set; }
-
-    /// <summary>Found in an unknown state, and not started by an agent since the boot. After fencing, the same would be found.</summary>
-    public bool Foreign { get; private set; }
-
-    /// <summary>While a revision takes resources off its end: those that stay.</summary>
-    public IReadOnlyList<Resource>? Kept { get; private set; }
-
-    /// <summary>
-    /// How many of its first resources have completed a start and are to stay. The others are being appended or removed, or have failed
-    /// to start; they count as held all the same.
-    /// </summary>
-    public int Established { get; private set; }
-
-    /// <summary>While a restart in place is under way, or blocked: the position of its first resource.</summary>
-    public int? RestartsFrom { get; private set; }
-
-    /// <summary>Blocked by the stop of a resource beyond the established ones, which keep running.</summary>
-    public bool BlockedAtEnd { get; private set; }
+    /// <summary>How many of its resources are to stay: all, unless a revision is taking some off its end.</summary>
+    public int KeptCount =>
+        Phase is Changing or Blocked { Part: BlockedPart.End } && Change is GroupChange.Resize resize ? resize.To : Resources.Count;
 
     /// <summary>The established resources are in service, whatever happens to those after them.</summary>
-    public bool Serves => Established > 0 && RestartsFrom is null && (State != GroupState.Blocked || BlockedAtEnd);
+    public bool Serves => Established.Count > 0 && Change?.OpenRestart is null && Phase is not Blocked { Part: not BlockedPart.End };
 
-    /// <summary>The appended resource that does not start. It is no failure of the group, which would stop what serves.</summary>
-    public AppendFailure? FailedAppend { get; set; }
-
-    /// <summary>An established resource has failed during a start. That is reported only once, so it waits for the result.</summary>
-    public GroupFailure? FailedMeanwhile { get; set; }
+    /// <summary>Something runs or starts that a stop has not been tried on, so the end of the lease must stop it.</summary>
+    public bool IsLive => Phase is Changing or Running or Blocked { Part: not BlockedPart.Whole };
 
     /// <summary>Its declaration has changed, and that waits until the group is managed again.</summary>
     public DeferredEdit? DeferredEdit { get; set; }
 
-    /// <summary>Its latest restart in place also restarts other groups.</summary>
-    public bool PassesOnRestart { get; set; }
+    public DeferredRestart? DeferredRestart { get; set; }
 
     /// <summary>A restart in place that is passed on is due or under way.</summary>
-    public bool Restarting => PassesOnRestart && State != GroupState.Blocked && (DeferredRestart is not null || RestartsFrom is not null);
-
-    /// <summary>
-    /// A restart from this resource on waits for the other candidates to answer this probe round or, without one, for dependents to stop.
-    /// </summary>
-    public (string Resource, uint? Round, Instant Until)? DeferredRestart { get; set; }
+    public bool Restarting => Phase is not Blocked && (DeferredRestart is { PassesOn: true } || Change?.OpenRestart is { PassesOn: true });
 
     /// <summary>The term and number of the last order obeyed.</summary>
     public (ulong Term, uint Number) Obeyed { get; set; }
@@ -136,6 +113,9 @@ internal sealed class LocalGroup(string name)
         Restarting = Restarting,
     };
 
+    /// <summary>The change that is under way or blocked.</summary>
+    private GroupChange? Change => (Phase as Changing)?.Change ?? (Phase as Blocked)?.Interrupted;
+
     /// <summary>A coordinator of 0.1.0 does not read conditions, but it avoids a node that has failed.</summary>
     private int ReportedFailures => Eligibility.State == EligibilityState.Faulted || (Eligibility.RulesOut && Idle)
         ? Math.Max(Failures.Count, Failures.Threshold)
@@ -146,35 +126,52 @@ internal sealed class LocalGroup(string name)
     /// owner's conditions are pending.
     /// </summary>
     private Eligibility ReportedEligibility =>
-        FailedAppend is null || Eligibility.RulesOut ? Eligibility : Eligibility with { State = EligibilityState.Pending };
+        Established.FailedAppend is null || Eligibility.RulesOut ? Eligibility : Eligibility with { State = EligibilityState.Pending };
 
-    public void BeginStart(IReadOnlyList<Resource> resources, Instant now)
+    public ChangeGroup BeginStart(IReadOnlyList<Resource> resources, Instant leaseEnd, Instant now)
     {
-        Require(State is not (GroupState.Stopping or GroupState.Blocked));
+        Require(Phase is Stopped or Failed or AwaitingMigration or LeftRunning or Running);
+        GroupChange change = Phase switch
+        {
+            Running => new GroupChange.Append(Resources.Count, resources, leaseEnd),
+            LeftRunning => new GroupChange.Resume(resources, leaseEnd),
+            _ => new GroupChange.Start(resources, leaseEnd),
+        };
         Failures.BeginStart(Idle);
-        (Resources, LeftRunning, Foreign) = (resources, false, false);
-        BeginAttempt(GroupState.Starting, now);
+        Resources = resources;
+        return BeginChange(change, Established, now);
     }
 
-    public void BeginRestart(string resource, Instant now)
+    public ChangeGroup BeginRestart(string resource, bool passesOn, Instant now)
     {
-        Require(State == GroupState.Started);
-        RestartsFrom = Resources.Index().FirstOrDefault(other => other.Item.Name == resource).Index;
-        BeginAttempt(GroupState.Starting, now);
+        Require(Phase is Running);
+        var from = Resources.Index().FirstOrDefault(other => other.Item.Name == resource).Index;
+        return BeginChange(new GroupChange.Restart(from, passesOn), Established, now);
     }
 
     /// <param name="count">How many of its resources are to run.</param>
-    public void BeginResize(int count, Instant now)
+    public ChangeGroup BeginResize(int count, Instant now)
     {
-        Require(State is GroupState.Starting or GroupState.Started or GroupState.Blocked);
-        if (State == GroupState.Blocked)
+        Require(Phase is Active);
+        if (Phase is Blocked)
             Failures.Error = null;
-        if (count <= Established)
-            (Established, FailedAppend) = (count, null);
-        if (count <= RestartsFrom)
-            RestartsFrom = null;
-        (Kept, StillRuns, BlockedAtEnd) = ([.. Resources.Take(count)], false, false);
-        BeginAttempt(GroupState.Starting, now);
+        var resize = new GroupChange.Resize(count, Change?.OpenRestart is { } restart && restart.From < count ? restart : null);
+        return BeginChange(resize, count <= Established.Count ? new EstablishedResources(count) : Established, now);
+    }
+
+    /// <summary>Only the first one of a change is kept.</summary>
+    public void DeferFailure(GroupFailure failure)
+    {
+        Require(Phase is Changing);
+        if (Phase is Changing { FailedMeanwhile: null } changing)
+            Phase = changing with { FailedMeanwhile = failure };
+    }
+
+    /// <summary>Ends the back-off of an appended resource that has failed, if there is one.</summary>
+    public void RetryAppendAt(Instant time)
+    {
+        if (Phase is Active { Established.FailedAppend: { } append } active)
+            Phase = active with { Established = Established with { FailedAppend = append with { RetryAt = time } } };
     }
 
     /// <summary>The target of a migration reports the group as starting before anything runs here.</summary>
@@ -183,115 +180,124 @@ internal sealed class LocalGroup(string name)
         Require(Idle);
         Failures.BeginStart(idle: true);
         Resources = resources;
-        BeginAttempt(GroupState.Starting, now);
+        BeginAttempt(new AwaitingMigration(), now);
     }
 
     /// <summary>The copy never ran here, so no stop has to be proven.</summary>
     public void CancelMigration()
     {
-        Require(State == GroupState.Starting);
-        State = GroupState.Stopped;
+        Require(Phase is AwaitingMigration);
+        Phase = new Stopped();
     }
 
     /// <param name="running">How many resources run; null: all.</param>
     /// <param name="failure">The appended resource that has not started. It stays held, so that a retry needs no order.</param>
     public void CompleteStart(int? running = null, AppendFailure? failure = null)
     {
-        Require(State == GroupState.Starting);
-        var held = Kept ?? Resources;
-        Established = running ?? held.Count;
-        Resources = failure is null && Established < held.Count ? [.. held.Take(Established)] : held;
-        (State, Kept, RestartsFrom, FailedAppend) = (GroupState.Started, null, null, failure);
+        Require(Phase is Changing);
+        var established = running ?? KeptCount;
+        var held = failure is null ? Math.Min(established, KeptCount) : KeptCount;
+        if (held < Resources.Count)
+            Resources = [.. Resources.Take(held)];
+        Phase = new Running(new EstablishedResources(established, failure));
         Failures.CompleteStart();
     }
 
     /// <summary>The driver has stopped again what it had started.</summary>
     public void FailStart()
     {
-        Require(State == GroupState.Starting);
-        State = GroupState.Failed;
-        EndRun();
+        Require(Phase is Changing);
+        (Phase, DeferredEdit) = (new Failed(), null);
     }
 
     public void BeginStop(StopReason reason, Instant now)
     {
-        Require(State is GroupState.Starting or GroupState.Started or GroupState.Blocked);
-        (DeferredStop, StillRuns, LeftRunning, DeferredRestart) = (reason, false, false, null);
-        EndRun();
-        BeginAttempt(GroupState.Stopping, now);
+        Require(Phase is Active or LeftRunning);
+        (DeferredEdit, DeferredRestart) = (null, null);
+        BeginAttempt(new Stopping(reason, Foreign: Phase is Blocked { Foreign: true }), now);
     }
 
     /// <summary>The driver gets the stop now.</summary>
-    public void IssueStop() => DeferredStop = null;
+    public void IssueStop()
+    {
+        Require(Phase is Stopping);
+        Phase = (Stopping)Phase with { Deferred = null };
+    }
 
     public void CompleteStop()
     {
-        Require(State is GroupState.Starting or GroupState.Stopping);
-        State = Failures.Error is null ? GroupState.Stopped : GroupState.Failed;
-        EndRun();
+        Require(Phase is Changing or Stopping);
+        (Phase, DeferredEdit) = (Failures.Error is null ? new Stopped() : new Failed(), null);
     }
 
     /// <param name="running">How many resources the stop has left in service; null: it was a stop of the whole group.</param>
     public void FailStop(Sentence? error, int? running = null)
     {
-        Require(State is GroupState.Starting or GroupState.Stopping);
-        BlockedAtEnd = Serves && running >= Established;
+        Require(Phase is Changing or Stopping);
         // A restart in place leaves the VIPs before the failed resource open.
-        StillRuns = BlockedAtEnd || (State == GroupState.Starting && Resources.Any(resource => resource.EndsWithLease));
-        (State, Kept, Failures.Error) = (GroupState.Blocked, BlockedAtEnd ? Kept : null, error);
+        var part = Serves && running >= Established.Count ? BlockedPart.End
+            : Phase is Changing && Resources.Any(resource => resource.EndsWithLease) ? BlockedPart.Within
+            : BlockedPart.Whole;
+        Phase = new Blocked(part, Change, Established, Foreign: Phase is Stopping { Foreign: true });
+        Failures.Error = error;
     }
 
     /// <summary>For <c>onFail: block</c>: the other resources keep running.</summary>
     public void Block()
     {
-        Require(State == GroupState.Started || BlockedAtEnd);
-        (State, StillRuns, BlockedAtEnd, Kept) = (GroupState.Blocked, true, false, null);
+        Require(Phase is Running or Blocked { Part: BlockedPart.End });
+        Phase = new Blocked(BlockedPart.Within, Interrupted: null, Established);
     }
 
     public void Reset()
     {
-        Require(State == GroupState.Failed);
-        State = GroupState.Stopped;
+        Require(Phase is Failed);
+        Phase = new Stopped();
     }
 
-    /// <summary>An initial state: an earlier incarnation left the group's services running.</summary>
+    /// <summary>An initial phase: an earlier incarnation left the group's services running.</summary>
     public void InitRunning(IReadOnlyList<Resource> resources, Instant now)
     {
         Require(Attempt == 0);
-        (Resources, Since, LeftRunning) = (resources, now, resources.Any(resource => resource.EndsWithLease));
-        (State, Established) = LeftRunning ? (GroupState.Starting, 0) : (GroupState.Started, resources.Count);
+        (Resources, Since) = (resources, now);
+        Phase = resources.Any(resource => resource.EndsWithLease) ? new LeftRunning() : new Running(new(resources.Count));
     }
 
-    /// <summary>An initial state: the agent could not prove the group stopped.</summary>
+    /// <summary>An initial phase: the agent could not prove the group stopped.</summary>
     public void InitUnknown(IReadOnlyList<Resource> resources, bool foreign, Instant now)
     {
         Require(Attempt == 0);
-        (State, Resources, Since, Foreign, DeferredStop) = (GroupState.Stopping, resources, now, foreign, StopReason.LeftOver);
+        (Phase, Resources, Since) = (new Stopping(StopReason.LeftOver, foreign), resources, now);
     }
 
-    /// <summary>An initial state: that of the previous process, in a planned restart.</summary>
+    /// <summary>An initial phase: that of the previous process, which hands over only groups that are idle or running.</summary>
     public void InitFrom(GroupHandover handover, IReadOnlyList<Resource> resources)
     {
-        Require(Attempt == 0);
-        (State, Attempt, Resources, Eligibility) = (handover.State, handover.Attempt, resources, handover.Eligibility);
+        Require(Attempt == 0 && handover.State is GroupState.Stopped or GroupState.Failed or GroupState.Started);
+        Phase = handover.State switch
+        {
+            GroupState.Started => new Running(new(resources.Count)),
+            GroupState.Failed => new Failed(),
+            _ => new Stopped(),
+        };
+        (Attempt, Resources, Eligibility) = (handover.Attempt, resources, handover.Eligibility);
         Obeyed = (handover.ObeyedTerm, handover.ObeyedNumber);
-        Established = State == GroupState.Started ? resources.Count : 0;
-        Notified = State == GroupState.Started ? NotifyEvent.Start : null;
+        Notified = Phase is Running ? NotifyEvent.Start : null;
         Failures.Restore(handover.FailCount, Failures.Resource, handover.FailedAt);
         Failures.Error = handover.Error is null ? null : Sentence.Verbatim(handover.Error);
     }
 
-    private void EndRun()
+    private ChangeGroup BeginChange(GroupChange change, EstablishedResources established, Instant now)
     {
-        (Kept, Established, RestartsFrom, BlockedAtEnd) = (null, 0, null, false);
-        (FailedAppend, FailedMeanwhile, DeferredEdit) = (null, null, null);
+        BeginAttempt(new Changing(change, established) { FailedMeanwhile = (Phase as Changing)?.FailedMeanwhile }, now);
+        return new ChangeGroup(Name, Attempt, change);
     }
 
-    private void BeginAttempt(GroupState state, Instant now) => (State, Attempt, Since) = (state, Attempt + 1, now);
+    private void BeginAttempt(GroupPhase phase, Instant now) => (Phase, Attempt, Since) = (phase, Attempt + 1, now);
 
     private void Require(bool allowed, [CallerMemberName] string transition = "")
     {
         if (!allowed)
-            throw new InvalidOperationException($"Group {Name} is {State} (attempt {Attempt}), which does not allow {transition}.");
+            throw new InvalidOperationException($"Group {Name} is {Phase.GetType().Name} (attempt {Attempt}), which does not allow {transition}.");
     }
 }

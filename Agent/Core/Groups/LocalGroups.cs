@@ -42,14 +42,15 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
 
     /// <summary>A start, stop or migration is being carried out.</summary>
     public bool AnyInTransition =>
-        Array.Exists(_all, group => group is { State: GroupState.Stopping } or { State: GroupState.Starting, LeftRunning: false }
-            or { Migration.State: MigrationState.Sending });
+        Array.Exists(_all, group => group.Phase is GroupPhase.Changing or GroupPhase.Stopping or GroupPhase.AwaitingMigration
+            || group.Migration.State == MigrationState.Sending);
 
     /// <summary>Something runs, or may run, that the kernel does not end with the lease.</summary>
     public bool AnyOutlivesLease => Array.Exists(_all, group => !group.Idle && group.OutlivesLease);
 
     /// <summary>Something may run that outlives the lease, and no agent has started any of it.</summary>
-    public bool OnlyForeignRuns => AnyOutlivesLease && Array.TrueForAll(_all, group => group.Idle || group.Foreign);
+    public bool OnlyForeignRuns => AnyOutlivesLease && Array.TrueForAll(_all, group =>
+        group.Idle || group.Phase is GroupPhase.Stopping { Foreign: true } or GroupPhase.Blocked { Foreign: true });
 
     /// <summary>A group is stuck here, and only fencing this node ends it.</summary>
     public bool FenceMe => Array.Exists(_all, group => group.Failures.FenceMe);

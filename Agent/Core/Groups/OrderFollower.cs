@@ -62,7 +62,7 @@ internal sealed class OrderFollower(
             case GroupState.Started:
                 step.Effects.Add(new AnnounceGroup(group.Name));
                 return true;
-            case GroupState.Starting when !group.LeftRunning:
+            case GroupState.Starting when group.Phase is not GroupPhase.LeftRunning:
                 return true;
             case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
                 // In the coordinator's revision, the same name may stand for other resources.

@@ -16,15 +16,12 @@ public sealed record SendHeartbeat(Heartbeat Packet) : Effect
 }
 
 /// <summary>
-/// Start the group's resources left to right. For an address: add it to the VIP filter, set it, open the filter until
-/// <paramref name="LeaseEnd"/>, close it again if that has passed meanwhile, and announce it. Answer with <see cref="GroupResult"/>.
+/// Carry the change out. Resources stop right to left, and start left to right. To start an address: add it to the VIP filter, set it, open
+/// the filter until the end of the lease, close it again if that has passed meanwhile, and announce it. Answer with
+/// <see cref="GroupResult"/>.
 /// </summary>
-/// <param name="Resources">As of the decision: a newer revision may have arrived since.</param>
-public sealed record StartGroup(string Group, uint Attempt, Instant LeaseEnd, IReadOnlyList<Resource> Resources) : Effect
+public sealed record ChangeGroup(string Group, uint Attempt, GroupChange Change) : Effect
 {
-    /// <value>Above 0: the group runs here with that many resources, and only those appended to them are started.</value>
-    public int Keeps { get; init; }
-
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 
@@ -32,21 +29,6 @@ public sealed record StartGroup(string Group, uint Attempt, Instant LeaseEnd, IR
 /// <param name="Reason">As in <see cref="EventKind.GroupStopping"/>.</param>
 public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effect
 {
-    public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
-}
-
-/// <summary>
-/// Stop the group's resources right to left down to this one, and start them again. Those before it keep running. Answer with
-/// <see cref="GroupResult"/>, as for <see cref="StartGroup"/>.
-/// </summary>
-public sealed record RestartGroup(string Group, uint Attempt, string Resource) : Effect
-{
-    /// <value>
-    /// Not null: nothing restarts, and the group is to run that many of its resources. Those beyond are stopped and leave it, and missing
-    /// ones are started. This may overtake a start or another resize, and retries one that is blocked.
-    /// </value>
-    public int? TrimsTo { get; init; }
-
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 

@@ -5,11 +5,9 @@ public interface IEffectHandler
 {
     void Handle(SendHeartbeat effect);
 
-    void Handle(StartGroup effect);
+    void Handle(ChangeGroup effect);
 
     void Handle(StopGroup effect);
-
-    void Handle(RestartGroup effect);
 
     void Handle(FenceNode effect);
 

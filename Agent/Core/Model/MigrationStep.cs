@@ -8,7 +8,7 @@ public enum MigrationStep
     /// <summary>End a <see cref="Send"/> early. So does a stop of the machine.</summary>
     Abort,
 
-    /// <summary>Let the copy that has arrived run. A <see cref="StartGroup"/> follows, which boots the machine if this failed.</summary>
+    /// <summary>Let the copy that has arrived run. A <see cref="ChangeGroup"/> follows, which boots the machine if this failed.</summary>
     Resume,
 
     /// <summary>Destroy the paused copy, if there is one.</summary>

@@ -20,7 +20,7 @@ public sealed record PacketReceived(Heartbeat Packet, int Path) : NodeInput;
 public sealed record RevisionStored(ClusterTopology Topology, long Number, ulong Hash) : NodeInput;
 
 /// <summary>
-/// The result of <see cref="StartGroup"/> or <see cref="StopGroup"/>: Started, Stopped, Failed (the start failed, and everything is
+/// The result of <see cref="ChangeGroup"/> or <see cref="StopGroup"/>: Started, Stopped, Failed (the start failed, and everything is
 /// stopped again) or Blocked (a stop failed).
 /// </summary>
 /// <param name="Attempt">As in the effect; older ones are ignored.</param>

@@ -62,7 +62,7 @@ public sealed class GroupRunnerTests : IDisposable
     public void A_restart_leaves_what_stands_left_of_the_failed_resource()
     {
         Start();
-        Assert.Equal(GroupState.Started, Ask(n => _groups.Restart(new RestartGroup("g", n, "b"))).State);
+        Assert.Equal(GroupState.Started, Change(new GroupChange.Restart(From: 1)).State);
         Assert.Equal("start a, start b, start c, stop c, stop b, start b, start c", Log());
         Assert.Equal(GroupState.Stopped, Ask(n => _groups.Stop(new StopGroup("g", n, "ordered"))).State);
     }
@@ -96,8 +96,8 @@ public sealed class GroupRunnerTests : IDisposable
     {
         var resources = (Resource[])[.. _resources, new DirectorResource { Name = "table" }];
         _groups.Find(new Group { Name = "g", Resources = resources });
-        Assert.Equal(GroupState.Started, Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, resources))).State);
-        Assert.Equal(GroupState.Started, Ask(n => _groups.Restart(new RestartGroup("g", n, "c"))).State);
+        Assert.Equal(GroupState.Started, Change(new GroupChange.Resume(resources, Instant.Never)).State);
+        Assert.Equal(GroupState.Started, Change(new GroupChange.Restart(From: 2)).State);
         Assert.Equal(GroupState.Stopped, Ask(n => _groups.Stop(new StopGroup("g", n, "ordered"))).State);
         Assert.Equal("stop c, start c, stop c, stop b, stop a", Log());
     }
@@ -107,7 +107,7 @@ public sealed class GroupRunnerTests : IDisposable
     {
         var resources = (Resource[])[new IpResource { Name = "vip", Address = "192.0.2.1", Interface = "absent0" }, .. _resources];
         _groups.Find(new Group { Name = "g", Resources = resources });
-        Assert.Equal(GroupState.Failed, Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, resources))).State);
+        Assert.Equal(GroupState.Failed, Change(new GroupChange.Resume(resources, Instant.Never)).State);
         Assert.Equal("stop c, stop b, stop a", Log());
     }
 
@@ -122,7 +122,7 @@ public sealed class GroupRunnerTests : IDisposable
     [Fact]
     public void Only_appended_resources_are_started()
     {
-        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources[..2])));
+        Change(new GroupChange.Start(_resources[..2], Instant.Never));
         Assert.Equal(GroupState.Started, Append(keeps: 2).State);
         Assert.Equal("start a, start b, start c", Log());
         Assert.Equal(GroupState.Stopped, Ask(n => _groups.Stop(new StopGroup("g", n, "ordered"))).State);
@@ -132,7 +132,7 @@ public sealed class GroupRunnerTests : IDisposable
     [Fact]
     public void An_appended_resource_that_fails_is_stopped_and_retried_alone()
     {
-        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources[..1])));
+        Change(new GroupChange.Start(_resources[..1], Instant.Never));
         File.WriteAllText(_folder["service.start-c"], "");
         var result = Append(keeps: 1);
         Assert.Equal((GroupState.Started, "c", 2), (result.State, result.Resource, result.Running));
@@ -157,7 +157,7 @@ public sealed class GroupRunnerTests : IDisposable
     [Fact]
     public void An_append_to_other_resources_than_those_running_leaves_nothing_running()
     {
-        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources[..1])));
+        Change(new GroupChange.Start(_resources[..1], Instant.Never));
         Assert.Equal(GroupState.Failed, Append(keeps: 2).State);
         Assert.Equal("start a, stop a", Log());
     }
@@ -172,12 +172,13 @@ public sealed class GroupRunnerTests : IDisposable
         _folder.Dispose();
     }
 
-    private GroupResult Start() => Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, _resources)));
+    private GroupResult Start() => Change(new GroupChange.Start(_resources, Instant.Never));
 
-    private GroupResult Append(int keeps) =>
-        Ask(n => _groups.Start(new StartGroup("g", n, Instant.Never, [.. _resources.Select(r => r with { })]) { Keeps = keeps }));
+    private GroupResult Append(int keeps) => Change(new GroupChange.Append(keeps, [.. _resources.Select(r => r with { })], Instant.Never));
 
-    private GroupResult Resize(int count) => Ask(n => _groups.Restart(new RestartGroup("g", n, "") { TrimsTo = count }));
+    private GroupResult Resize(int count) => Change(new GroupChange.Resize(count));
+
+    private GroupResult Change(GroupChange change) => Ask(n => _groups.Change(new ChangeGroup("g", n, change)));
 
     private GroupResult Ask(Action<uint> order)
     {
