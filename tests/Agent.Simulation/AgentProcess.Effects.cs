@@ -74,6 +74,8 @@ public sealed partial class AgentProcess : IEffectHandler
 
     private void Answer(NodeInput input)
     {
+        if (input is GroupResult { State: GroupState.Started, Group: var group } && _programs.NeverRan(group) is { } missing)
+            throw new InvariantException($"{_machine.Name} reports {group} as started, but {missing.Name} has never run (invariant 7)");
         if (input is GroupResult result && _orders[result.Group].Attempt == result.Attempt && result.State != GroupState.Blocked)
             _orders[result.Group] = (result.Attempt, result.State);
         Enqueue(input);

@@ -6,6 +6,9 @@ public sealed record ProgramBehaviour(TimeSpan Start, TimeSpan Stop)
 {
     public string? StartError { get; init; }
 
+    /// <value>Its start succeeds, but it does not run.</value>
+    public bool NeverRuns { get; init; }
+
     /// <value>It ends by itself so long after each start, and its next monitor finds that.</value>
     public TimeSpan? DiesAfter { get; init; }
 }

@@ -12,6 +12,9 @@ public sealed class Troubles
     /// <value>Machines that no fence device can cut off.</value>
     public HashSet<string> Unfenceable { get; } = new(StringComparer.Ordinal);
 
+    /// <value>Starts that succeed although the resource does not run afterwards.</value>
+    public HashSet<(string Machine, string Resource)> EmptyStarts { get; } = [];
+
     /// <value>What a start or stop takes longer than usual.</value>
     public TimeSpan Takes { get; set; }
 
@@ -59,6 +62,7 @@ public sealed class Troubles
         _stops.Clear();
         _ended.Clear();
         SlowStarts.Clear();
+        EmptyStarts.Clear();
         Unfenceable.Clear();
         MigrationsFail = false;
     }

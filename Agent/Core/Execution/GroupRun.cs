@@ -27,6 +27,9 @@ internal sealed class GroupRun(string group, IReadOnlyList<Resource> resources)
     /// <summary>Resources below it are started.</summary>
     public int Started { get; set; }
 
+    /// <summary>Started resources whose status has not yet shown that they run. The start ends only when none is left.</summary>
+    public List<Resource> Unconfirmed { get; } = [];
+
     /// <summary>While stopping: the resource from which on all are started again; null: everything stops.</summary>
     public int? RestartFrom { get; set; }
 

@@ -199,6 +199,9 @@ public sealed partial class GroupRunner(
                 case RunPhase.Starting when run.Started > run.Goal:
                     StopFrom(run, run.Goal);
                     break;
+                case RunPhase.Starting when run.Unconfirmed is [var launched, ..]:
+                    Confirm(run, launched);
+                    break;
                 case RunPhase.Starting:
                     AllStarted(run);
                     return;
@@ -258,13 +261,30 @@ public sealed partial class GroupRunner(
             case { OnEveryMember: false } when run.Change is GroupChange.Resume:
                 StartEnded(run, resource, null);
                 break;
-            case OcfResource when !run.HasStarted && run.Started + 1 < run.Goal:
-                programs.StartAhead(run.Group, resource, error => ports.OnLoop(() => StartEnded(run, resource, error)));
+            // An OCF agent's status call is slow, so the next resource need not wait for it. But nothing may start on an unconfirmed disk.
+            case OcfResource { Promotable: not true } when !run.HasStarted && run.Started + 1 < run.Goal
+                && !resource.Has(ResourceTraits.HoldsData):
+                run.Unconfirmed.Add(resource);
+                programs.Launch(run.Group, resource, error => ports.OnLoop(() => StartEnded(run, resource, error)));
                 break;
             default:
                 programs.Start(run.Group, resource, error => ports.OnLoop(() => StartEnded(run, resource, error)));
                 break;
         }
+    }
+
+    private void Confirm(GroupRun run, Resource launched)
+    {
+        run.Busy = true;
+        run.Unconfirmed.RemoveAt(0);
+        programs.Confirm(run.Group, launched, error => ports.OnLoop(() =>
+        {
+            run.Busy = false;
+            // A resize may have begun to stop later resources meanwhile, and the start would then go on without this one.
+            if (error is not null && (run.Phase == RunPhase.Starting || run.IndexOf(launched) < run.RestartFrom))
+                FailStart(run, launched, error, from: run.IndexOf(launched));
+            Advance(run);
+        }));
     }
 
     private static List<IpResource> Consecutive(IEnumerable<Resource> resources) =>
@@ -323,6 +343,7 @@ public sealed partial class GroupRunner(
     private void StopOne(GroupRun run, Resource resource)
     {
         run.Busy = true;
+        run.Unconfirmed.Remove(resource);
         switch (resource)
         {
             case IpResource { OnEveryMember: true }:

@@ -7,13 +7,15 @@ namespace ClusterPortal.Agent.Core.Execution;
 /// <summary>Starts, stops and monitors every resource that is neither VIP nor director. Callbacks may come on any thread.</summary>
 public interface IProgramRunner
 {
-    /// <param name="done">Gets null, or why it did not start.</param>
+    /// <param name="done">Gets null once its status says that it runs, or why it did not start.</param>
     void Start(string group, Resource resource, Action<Sentence?> done);
 
-    /// <summary>
-    /// The same while other resources wait to start. The status call that confirms it may be left to <see cref="Monitor"/>.
-    /// </summary>
-    void StartAhead(string group, Resource resource, Action<Sentence?> done) => Start(group, resource, done);
+    /// <summary>The first half of <see cref="Start"/>. <see cref="Confirm"/> or <see cref="Stop"/> has to follow.</summary>
+    /// <param name="done">Gets null once its start program has succeeded, or why that failed.</param>
+    void Launch(string group, Resource resource, Action<Sentence?> done);
+
+    /// <param name="done">Gets null once its status says that it runs, or why not, when its start timeout is over at the latest.</param>
+    void Confirm(string group, Resource resource, Action<Sentence?> done);
 
     /// <param name="done">Gets null once it has stopped for certain, or why that is not certain.</param>
     void Stop(string group, Resource resource, Action<Sentence?> done);

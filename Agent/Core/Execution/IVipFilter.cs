@@ -29,7 +29,7 @@ public interface IVipFilter
     Sentence? Remove();
 
     /// <summary>A hint that <see cref="Open"/> may follow for these VIPs. They stay closed.</summary>
-    void Stage(IReadOnlyList<IPAddress> addresses) { }
+    void Stage(IReadOnlyList<IPAddress> addresses);
 
     /// <summary>Also moves the end of the lease. False: the lease has ended, or the kernel refused.</summary>
     bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal);

@@ -18,7 +18,7 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public bool Supported => true;
 
-    public bool IsComplete => false;
+    public bool IsComplete => true;
 
     public TimeSpan ShortestLease => TimeSpan.Zero;
 
@@ -56,6 +56,10 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
 
     public void Start(string group, Resource resource, Action<Sentence?> done) => host.Start(resource, done);
 
+    public void Launch(string group, Resource resource, Action<Sentence?> done) => host.Start(resource, done);
+
+    public void Confirm(string group, Resource resource, Action<Sentence?> done) => done(null);
+
     public void Stop(string group, Resource resource, Action<Sentence?> done) => host.Stop(resource, done);
 
     public void Migrate(MigrateGroup order, Action<Sentence?> done) => done(null);
@@ -71,6 +75,8 @@ internal sealed class IdealSystem(IdealHost host, Func<Instant> clock) : ILease,
     public void Adopt(IPAddress address, Instant leaseEnd) { }
 
     public void Adopt(IReadOnlyList<AddressService> services) { }
+
+    public void Stage(IReadOnlyList<IPAddress> addresses) { }
 
     public void Close(IReadOnlyList<IPAddress> addresses) { }
 

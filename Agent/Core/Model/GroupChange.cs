@@ -10,7 +10,7 @@ public abstract record GroupChange
     }
 
     /// <summary>The restart in place that this change is, or has to finish.</summary>
-    public Restart? OpenRestart => this as Restart ?? (this as Resize)?.Interrupts;
+    internal Restart? OpenRestart => this as Restart ?? (this as Resize)?.Interrupts;
 
     /// <summary>A change by which the node acquires resources, so it needs a lease and, except for a clone, an order.</summary>
     public abstract record Acquire : GroupChange

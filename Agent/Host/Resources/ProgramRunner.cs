@@ -68,9 +68,14 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
     /// <param name="done">On another thread: null, or why it did not start.</param>
     public void Start(string group, Resource resource, Action<Sentence?> done) => Start(group, resource, confirms: true, done);
 
-    /// <summary>Nothing may start on a disk that is not confirmed.</summary>
-    public void StartAhead(string group, Resource resource, Action<Sentence?> done) =>
-        Start(group, resource, confirms: resource is OcfResource { Promotable: true } || resource.Has(ResourceTraits.HoldsData), done);
+    public void Launch(string group, Resource resource, Action<Sentence?> done) => Start(group, resource, confirms: false, done);
+
+    public void Confirm(string group, Resource resource, Action<Sentence?> done) => Of(group).Post(() =>
+    {
+        var refusal = Confirm(resource);
+        Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
+        done(refusal);
+    });
 
     private void Start(string group, Resource resource, bool confirms, Action<Sentence?> done)
     {
@@ -88,7 +93,8 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
                 _unconfirmed[resource] = began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs);
             if (refusal is null && !adopts)
                 Times.Started(group, resource.Name, LeaseClock.Now - began);
-            Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
+            if (refusal is not null || confirms)
+                Say(group, resource, refusal is null ? GroupState.Started : GroupState.Failed, refusal);
             done(refusal);
             if (refusal is null)
                 Keep(group, resource);
@@ -154,13 +160,6 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         ArgumentNullException.ThrowIfNull(resource);
         if (!GroupConditions.IsStoredScript(resource))
             Of(group).Post(() => Keep(group, resource)); // it may have been adopted
-        Of(group).Post(() =>
-        {
-            if (Confirm(resource) is not { } refusal)
-                return;
-            Say(group, resource, GroupState.Failed, refusal);
-            failed(new GroupFailure(group, resource.Name, refusal) { NeedsAnotherNode = true });
-        });
         var monitoring = new CancellationTokenSource();
         if (resource.MonitorIntervalMs > 0 && !GroupConditions.IsStoredScript(resource) && _monitored.TryAdd(resource, monitoring))
             MonitorLater(new Monitoring(group, resource, failed, monitoring.Token));

@@ -26,7 +26,7 @@ public interface IGate
     void GuardPorts(IReadOnlyList<int> ports);
 
     /// <summary>Does the slow part of an <see cref="Open"/> of exactly these VIPs in advance. They stay closed.</summary>
-    void Stage(IReadOnlyList<IPAddress> addresses) { }
+    void Stage(IReadOnlyList<IPAddress> addresses);
 
     /// <summary>Opens VIPs and moves the end of the lease. False, and none is opened, when the lease has ended or is about to.</summary>
     bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd);

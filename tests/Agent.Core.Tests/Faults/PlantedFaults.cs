@@ -277,5 +277,7 @@ internal static class PlantedFaults
             "if (!_owners.Contains(sender))", "if (FAULT || !_owners.Contains(sender))"),
         new("A stopped VIP stays set behind an incomplete filter", "Execution/AddressRunner.cs",
             "MayStaySet => vipFilter.IsComplete", "MayStaySet => FAULT || vipFilter.IsComplete"),
+        new("A group counts as started before all its resources are confirmed", "Execution/GroupRunner.cs",
+            "when run.Unconfirmed is", "when !FAULT && run.Unconfirmed is"),
     ];
 }

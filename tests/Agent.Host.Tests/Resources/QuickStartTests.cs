@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;
@@ -30,7 +29,7 @@ public sealed class QuickStartTests : IDisposable
     }
 
     [Fact]
-    public async Task A_start_that_is_never_confirmed_fails_the_group_even_without_a_monitor_interval()
+    public async Task A_launched_resource_is_starting_until_its_confirmation_fails_even_without_a_monitor_interval()
     {
         var script = _folder.Script("service", "echo $1 >>$0.calls; test $1 != monitor || exit 3");
         var service = new CommandResource
@@ -43,12 +42,13 @@ public sealed class QuickStartTests : IDisposable
             StartTimeoutMs = 5_000,
         };
         using var runner = new ProgramRunner(_kernel, "a", () => 2, () => { }, TimeProvider.System);
-        var (started, failed) = (new TaskCompletionSource<Sentence?>(), new TaskCompletionSource<GroupFailure>());
-        runner.StartAhead("g", service, started.SetResult);
-        Assert.Null(await started.Task.WaitAsync(TimeSpan.FromMinutes(2)));
-        Assert.Equal("start", File.ReadLines(script + ".calls").Last());
-        runner.Monitor("g", service, failed.SetResult);
-        Assert.True((await failed.Task.WaitAsync(TimeSpan.FromMinutes(2))).NeedsAnotherNode);
+        var (launched, confirmed) = (new TaskCompletionSource<Sentence?>(), new TaskCompletionSource<Sentence?>());
+        runner.Launch("g", service, launched.SetResult);
+        Assert.Null(await launched.Task.WaitAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal(("start", GroupState.Starting), (File.ReadLines(script + ".calls").Last(), Assert.Single(runner.Reports).State));
+        runner.Confirm("g", service, confirmed.SetResult);
+        Assert.NotNull(await confirmed.Task.WaitAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal(GroupState.Failed, Assert.Single(runner.Reports).State);
     }
 
     public void Dispose()

@@ -163,6 +163,7 @@ internal sealed class ClusterDraw
                 0 => $"192.0.2.{i}",
                 1 => $"192.0.2.{i}, table table{i}",
                 2 => service,
+                _ when _random.OneIn(2) => _random.Pick([$"ocf app{i}, 192.0.2.{i}", $"ocf app{i}, 192.0.2.{i}, {service}"]),
                 _ => $"192.0.2.{i}, {service}",
             }));
         }

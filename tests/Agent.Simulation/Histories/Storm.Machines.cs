@@ -94,6 +94,18 @@ internal sealed partial class Storm
         _tale.Later(UpTo(80), $"{resource} can stop on {node}");
     }
 
+    /// <summary>The start of an OCF agent exits with 0 for a while, and nothing runs.</summary>
+    private void EmptyStart()
+    {
+        var (node, (group, resources)) = (Anyone, AnyGroup);
+        if (resources.Split(", ").FirstOrDefault(resource => resource.StartsWith("ocf ", StringComparison.Ordinal)) is not { } app)
+            return;
+        _tale.Say($"{Last(app)} starts without running on {node}");
+        _tale.Later(UpTo(200), $"{Last(app)} runs when it starts on {node}");
+        if (!_random.OneIn(3))
+            _tale.Say($"move {group} to {node}");
+    }
+
     private void FenceTrouble()
     {
         var node = Anyone;

@@ -25,7 +25,7 @@ internal sealed partial class Storm
         if (!cluster.NeedsAll)
             AddSome([Rename]);
         if (cluster.HasServices)
-            AddSome([StopTrouble]);
+            AddSome([StopTrouble, EmptyStart]);
         if (cluster.Copies > 0)
             AddSome([CutReplication, CutReplication, CutReplication, PowerLoss, DiskFails]);
         else if (cluster.HasPrimary)

@@ -35,6 +35,9 @@ public sealed class Kernel
     /// <value>Open in the filter; without one, served by the agent.</value>
     public HashSet<IPAddress> Open { get; } = [];
 
+    /// <value>Listed as open ahead of a start. They are closed only because the filter has no lease.</value>
+    public HashSet<IPAddress> Staged { get; } = [];
+
     /// <value>The end of the lease as the kernel knows it.</value>
     public Instant Until { get; set; } = Instant.Past;
 
@@ -48,7 +51,8 @@ public sealed class Kernel
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
 
     public bool Answers(IPAddress address, Instant now) => Addresses.Contains(address) && now < _addressesExpire
-        && (!Filtered.Contains(address) || (Flushed && !HasEbpf) || (Open.Contains(address) && now < Until + Lateness));
+        && (!Filtered.Contains(address) || (Flushed && !HasEbpf)
+            || ((Open.Contains(address) || Staged.Contains(address)) && now < Until + Lateness));
 
     /// <summary>Renews the lifetimes of all addresses. False: they had expired, and are gone.</summary>
     public bool RenewLifetimes(Instant leaseEnd, Instant now)
@@ -65,6 +69,7 @@ public sealed class Kernel
     public void Clear()
     {
         Open.Clear();
+        Staged.Clear();
         Addresses.Clear();
         Services.Clear();
     }

@@ -33,17 +33,28 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         _kernel.Filtered.Clear();
         _kernel.Filtered.UnionWith(vips.Keys);
         _kernel.Open.IntersectWith(_kernel.Filtered);
+        _kernel.Staged.Clear();
         _kernel.Flushed = false;
         return null;
     }
 
     public Sentence? Remove() => Install(new Dictionary<IPAddress, string?>(), []);
 
+    public void Stage(IReadOnlyList<IPAddress> addresses)
+    {
+        if (_kernel.Open.Count > 0)
+            return;
+        _kernel.Staged.Clear();
+        _kernel.Staged.UnionWith(addresses.Where(_kernel.Filtered.Contains));
+        _kernel.Until = Instant.Past;
+    }
+
     public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
     {
         refusal = null;
         if (leaseEnd < machine.Now + ShortestLease || (_kernel.Open.Count > 0 && machine.Now >= _kernel.Until))
             return false;
+        _kernel.Staged.Clear();
         _kernel.Open.UnionWith(addresses.Where(_kernel.Filtered.Contains));
         (_kernel.Until, _kernel.Flushed) = (leaseEnd, false);
         return true;

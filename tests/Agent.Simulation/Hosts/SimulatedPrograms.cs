@@ -15,6 +15,9 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     private readonly Dictionary<string, Action<Sentence>> _routes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Action> _blocked = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _doomed = new(StringComparer.Ordinal);
+
+    /// <summary>Resources whose start has succeeded although they do not run, and when their start timeout ends.</summary>
+    private readonly Dictionary<Resource, (string Group, Instant Until)> _empty = new(ReferenceEqualityComparer.Instance);
     private SimulatedHypervisor? _hypervisor;
 
     public ResourceTimeLog Times { get; } = new();
@@ -23,7 +26,21 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     public void Migrate(MigrateGroup order, Action<Sentence?> done) => Hypervisor.Migrate(order, done);
 
-    public void Start(string group, Resource resource, Action<Sentence?> done) => After(_cluster.Speed.StartMax, began =>
+    /// <summary>A resource of the group whose start has succeeded, and that has never run.</summary>
+    public Resource? NeverRan(string group) => _empty.FirstOrDefault(empty => empty.Value.Group == group).Key;
+
+    public void Start(string group, Resource resource, Action<Sentence?> done) => Launch(group, resource, refusal =>
+    {
+        if (_empty.ContainsKey(resource))
+            Confirm(group, resource, done);
+        else
+            done(refusal);
+    });
+
+    public void Confirm(string group, Resource resource, Action<Sentence?> done) => After(_cluster.Speed.StartMax,
+        _ => done(Refusal(_empty.ContainsKey(resource) ? "its start succeeded, but it does not run" : null)), Unconfirmed(resource));
+
+    public void Launch(string group, Resource resource, Action<Sentence?> done) => After(_cluster.Speed.StartMax, began =>
     {
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
             : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
@@ -38,7 +55,9 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         {
             if (refusal is null && !_machine.Kernel.Services.Contains(resource.Identity))
                 Times.Started(group, resource.Name, _machine.Now - began);
-            if (refusal is null)
+            if (refusal is null && StartsEmpty(resource))
+                _empty[resource] = (group, began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
+            else if (refusal is null)
                 Run(resource);
             Scored(resource);
             done(refusal);
@@ -53,6 +72,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         Hypervisor.Interrupt(group);
         After(_cluster.Speed.StopMax, began =>
         {
+            _empty.Remove(resource);
             var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
             var error = resource is OcfResource && _machine.Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
                 : stays ? _cluster.Troubles.Stop(_machine.Name, resource.Name) : null;
@@ -62,7 +82,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 Times.Stopped(group, resource.Name, _machine.Now - began);
             Scored(resource);
             done(Refusal(error));
-        }, BehaviourOf(resource)?.Stop ?? default);
+        }, Unconfirmed(resource) + (BehaviourOf(resource)?.Stop ?? default));
     }
 
     public void Probe(ProbeGroup order, Action<IReadOnlyList<Resource>> done) =>
@@ -118,6 +138,13 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     internal static Sentence? Refusal(string? error) => error is null ? null : Sentence.Verbatim(error);
 
     private ProgramBehaviour? BehaviourOf(Resource resource) => _cluster.Troubles.Behaviour?.Invoke(resource);
+
+    private bool StartsEmpty(Resource resource) => !_machine.Kernel.Services.Contains(resource.Identity)
+        && (_cluster.Troubles.EmptyStarts.Contains((_machine.Name, resource.Name)) || BehaviourOf(resource) is { NeverRuns: true });
+
+    /// <summary>How long the agent still waits for it to run. A stop waits for that too.</summary>
+    private TimeSpan Unconfirmed(Resource resource) =>
+        _empty.TryGetValue(resource, out var empty) && empty.Until > _machine.Now ? empty.Until - _machine.Now : TimeSpan.Zero;
 
     private void Doom(Resource program, TimeSpan life, Action found)
     {

@@ -148,6 +148,7 @@ internal sealed class Declarations
     private static Resource Resource(string text) => text.Split(' ') switch
     {
         ["service", var name] => new SystemdResource { Name = name, Unit = name },
+        ["ocf", var name] => new OcfResource { Name = name, Type = name, StartTimeoutMs = 2_000 },
         ["command", var name, "running", var program] =>
             new CommandResource { Name = name, Start = [program, "start"], Stop = [program, "stop"], Monitor = [program, "status"] },
         ["mount", var name] => new FilesystemResource { Name = name, Device = "/dev/" + name, Directory = "/" + name, FsType = "ext4" },

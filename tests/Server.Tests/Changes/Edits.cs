@@ -72,7 +72,7 @@ internal sealed class Edits(Prng random)
 
     public Edit Typo(ClusterTopology now) => Draw(now, (g, _) =>
     {
-        var fault = random.Pick(["fails", "hangs", "dies", "missing"]);
+        var fault = random.Pick(["fails", "hangs", "dies", "never runs", "missing"]);
         var (kind, program) = (fault == "missing" ? Mistake.Visible : Mistake.Hidden, g.Resources.OfType<OcfResource>().FirstOrDefault());
         var broken = program is null ? null : Replace(g, program, program.With("fault", fault));
         return g is { Disabled: true } or { Unmanaged: true } || g.Resources.Any(r => r.Disabled == true) ? null : random.Below(7) switch

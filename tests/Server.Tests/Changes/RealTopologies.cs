@@ -11,7 +11,7 @@ internal sealed class RealTopologies(ClusterTopology real, string folder)
         #!/bin/sh
         here=$0.$2.$(ip netns identify $$)
         case $1 in
-          start) case $4 in fails) exit 1 ;; hangs) sleep 30 ;; esac
+          start) case $4 in fails) exit 1 ;; never*) exit 0 ;; hangs) sleep 30 ;; esac
                  sleep "$(($3 / 4))e-3"; touch "$here" ;;
           stop) if [ -e "$here" ]; then echo >>"$0.stops.$2"; rm "$here"; fi ;;
           monitor) test -e "$here" && test "$4" != dies || exit 7 ;;

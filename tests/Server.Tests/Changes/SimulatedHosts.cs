@@ -30,6 +30,7 @@ internal static class SimulatedHosts
         {
             null => new(start, start / 4),
             "dies" => new(start, start / 4) { DiesAfter = TimeSpan.FromSeconds(8) },
+            "never runs" => new(start, start / 4) { NeverRuns = true },
             "hangs" => new(TimeSpan.FromMilliseconds(program.StartTimeoutMs), start / 4) { StartError = "timed out" },
             _ => new(TimeSpan.Zero, TimeSpan.Zero) { StartError = "it would not start" },
         };

@@ -38,6 +38,11 @@ internal sealed class MemoryGate(MemoryClock clock) : IGate
         }
     }
 
+    public void Stage(IReadOnlyList<IPAddress> addresses)
+    {
+        // Opening is not slow here, so nothing is done in advance.
+    }
+
     public bool Open(IReadOnlyList<IPAddress> addresses, long leaseEnd)
     {
         lock (_open)
