@@ -272,6 +272,7 @@ public sealed partial class AgentProcess
             Lease.Reckon(); // other votes may count from now on
         Core.Step(input, _machine.Now, _produced);
         Decisions.Stepped(_produced);
+        _cluster.Staging.Stepped(this, _produced);
         foreach (var effect in _produced)
         {
             if (_effects.Count == 0 && (effect is SendHeartbeat or EmitEvent || (effect is RenewLease && BeforeNextCall is null)))
@@ -384,7 +385,10 @@ public sealed partial class AgentProcess
         Boot = 0,
         LeaseReleased = false,
         AcceptsRelease = false,
-        Groups = [.. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default })],
+        Groups =
+        [
+            .. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default, StagesOn = null }),
+        ],
     };
 
     /// <summary>One write after the other.</summary>

@@ -38,6 +38,8 @@ public sealed class Cluster
 
     public GateChecker Gates { get; }
 
+    internal StagingChecker Staging { get; } = new();
+
     public ViewChecker Views { get; }
 
     public IReadOnlyList<Machine> Machines { get; }

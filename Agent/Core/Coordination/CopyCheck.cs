@@ -31,7 +31,7 @@ internal sealed class CopyCheck(
     public Wait? BeforeStop(GroupInView group) =>
         group.Target >= 0 && group.Target != group.Owner && group.Running.Count == 1 && group.StartedOn.Contains(group.Owner)
             && local.Get(group.Name).Probe.Resources.Staged.Count > 0
-            ? AwaitRound(group, NodeSet.Of(group.Target), failed: false)
+            ? AwaitRound(group, NodeSet.Of(group.Target), failed: false, stagesOn: group.Target)
             : null;
 
     /// <summary>Each start order uses up its probe round.</summary>
@@ -98,11 +98,15 @@ internal sealed class CopyCheck(
         return local.Get(group.Name).Probe.Resources.All.Count == 0 ? null : AwaitRound(group, probers, failed);
     }
 
-    private Wait? AwaitRound(GroupInView group, NodeSet probers, bool failed)
+    private Wait? AwaitRound(GroupInView group, NodeSet probers, bool failed, int? stagesOn = null)
     {
         var own = local.Get(group.Name);
         if (!_requests.TryGetValue(group.Name, out var request) || request.Until + cluster.Deadtime < step.Now)
-            _requests[group.Name] = request = (probes.RequestRound(own), step.Now + own.Probe.Resources.Timeout(failed));
+        {
+            var until = step.Now + own.Probe.Resources.Timeout(failed);
+            _requests[group.Name] = request = (probes.RequestRound(own, stagesOn is { } target ? (target, until) : null), until);
+        }
+
         foreach (var member in probers)
         {
             if (step.Now >= request.Until || !members.ReportOf(member, group.Name).Probe.Owes(request.Round))

@@ -37,8 +37,11 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
     }
 
     /// <summary>Makes every candidate probe the group. Returns the round that their reports will carry.</summary>
-    public uint RequestRound(LocalGroup group)
+    /// <param name="staging">The target of a move, which is to stage the VIPs, and how long the move waits for that.</param>
+    public uint RequestRound(LocalGroup group, (int Target, Instant Until)? staging = null)
     {
+        group.Probe.Staging = staging;
+        step.Changed |= staging is not null;
         Advance(group, HighestRound(group) + 1);
         return group.Probe.Round;
     }
@@ -46,6 +49,9 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
     /// <summary>Probes the group if that is due, or if a peer has raised the round.</summary>
     public void Advance(LocalGroup group)
     {
+        // A node that learns of the round later, as after a reboot, must not take it for a move.
+        if (group.Probe.Staging?.Until <= step.Now)
+            (group.Probe.Staging, step.Changed) = (null, true);
         if (group.Probe.Resources.HasRounds)
             Advance(group, HighestRound(group));
     }
@@ -127,11 +133,16 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
         var effect = new ProbeGroup(group.Name, group.Probe.Resources.All)
         {
             Stops = requested ? null : LateCopy(group),
-            Stages = requested && group.Eligibility.State == EligibilityState.Eligible ? group.Probe.Resources.Staged : [],
+            Stages = requested && IsMoveTarget(group) ? group.Probe.Resources.Staged : [],
         };
         group.Probe.Begin(effect, requested);
         step.Effects.Add(effect);
     }
+
+    /// <summary>Only the target stages: the filter leaves the loopback open, so a node's own clients get a staged VIP from itself.</summary>
+    private bool IsMoveTarget(LocalGroup group) => group.Eligibility.State == EligibilityState.Eligible
+        && (group.Probe.Staging?.Target == cluster.Self
+            || peers.AnyReports(group.Name, report => report.StagesOn == cluster.Self && report.Probe.Round == group.Probe.Round));
 
     /// <summary>
     /// The copy that this node's own failed start has left, once the group runs elsewhere. Never a disk or a virtual machine: an operator

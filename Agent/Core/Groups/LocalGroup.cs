@@ -110,6 +110,7 @@ internal sealed class LocalGroup(string name)
         Eligibility = ReportedEligibility,
         Migration = Migration.Report,
         Probe = Probe.Report,
+        StagesOn = Probe.Staging?.Target,
         Restarting = Restarting,
     };
 

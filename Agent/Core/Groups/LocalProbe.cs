@@ -17,6 +17,9 @@ internal sealed class LocalProbe
 
     public uint Round { get; set; }
 
+    /// <summary>This node has raised the round for a move to that target, and waits for it until then.</summary>
+    public (int Target, Instant Until)? Staging { get; set; }
+
     public ProbeGroup? UnderWay { get; private set; }
 
     public Instant DueAt { get; set; } = Instant.Never;

@@ -27,7 +27,7 @@ internal sealed class ProbedResources
 
     public IReadOnlyList<Resource> All { get; }
 
-    /// <summary>For a large group of VIPs alone: a round makes the candidates add them, so that a move need not.</summary>
+    /// <summary>For a large group of VIPs alone: a round makes the target of a move add them before the owner stops.</summary>
     public IReadOnlyList<IpResource> Staged { get; } = [];
 
     public bool HasRounds => All.Count + Staged.Count > 0;

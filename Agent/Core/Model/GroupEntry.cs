@@ -21,6 +21,9 @@ public readonly record struct GroupEntry(string Group, GroupState State, ulong O
 
     public ProbeEntry Probe { get; init; }
 
+    /// <summary>The sender coordinates, and has raised the probe round so that this node stages the VIPs for a move.</summary>
+    public int? StagesOn { get; init; }
+
     /// <summary>A restart in place is due or under way, and the groups that restart with this one have to be stopped.</summary>
     public bool Restarting { get; init; }
 

@@ -40,6 +40,7 @@ internal static class AdditionsCodec
             writer.Byte((byte)((packet.LeaseReleased ? Released : 0) | (packet.AcceptsRelease ? AcceptsRelease : 0)));
         writer.Wrap(HeartbeatAdditions.Release, start);
         GroupDetailsCodec.WriteRestarts(ref writer, packet.Groups);
+        GroupDetailsCodec.WriteStaging(ref writer, nodes, packet.Groups);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
@@ -54,7 +55,8 @@ internal static class AdditionsCodec
                 reader.Refuse(HeartbeatCodec.Malformed);
             last = tag;
             var length = (int)reader.Number(HeartbeatCodec.MaxLength);
-            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts)
+            if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts
+                or HeartbeatAdditions.Staging)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
             switch (tag)
@@ -73,6 +75,7 @@ internal static class AdditionsCodec
                     (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
                     break;
                 case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
+                case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
                 default: reader.Take(length); break;
             }
 
@@ -103,4 +106,5 @@ internal static class HeartbeatAdditions
     public const byte Probes = 9;
     public const byte Release = 10;
     public const byte Restarts = 11;
+    public const byte Staging = 16;
 }

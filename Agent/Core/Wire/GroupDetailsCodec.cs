@@ -108,6 +108,32 @@ internal static class GroupDetailsCodec
             groups[group] = groups[group] with { Restarting = true };
     }
 
+    public static void WriteStaging(ref WireWriter writer, in NodeTableWriter nodes, ImmutableArray<GroupEntry> groups)
+    {
+        var start = writer.Written;
+        for (var i = 0; i < groups.Length; i++)
+        {
+            if (groups[i].StagesOn is not { } target || !nodes.Named.Contains(target))
+                continue;
+            writer.Byte((byte)i);
+            writer.Byte(nodes.PlaceOf(target));
+        }
+
+        writer.Wrap(HeartbeatAdditions.Staging, start);
+    }
+
+    public static void ReadStaging(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups, int end)
+    {
+        for (var group = -1; TryNext(ref reader, groups.Count, end, ref group);)
+        {
+            if (!nodes.Target(ref reader, out var target))
+                continue;
+            if (target < 0)
+                reader.Refuse(HeartbeatCodec.Malformed);
+            groups[group] = groups[group] with { StagesOn = target };
+        }
+    }
+
     /// <summary>Reads the next position, which must be above the last. False at the end, and once the packet is refused.</summary>
     private static bool TryNext(ref WireReader reader, int groups, int end, ref int position)
     {

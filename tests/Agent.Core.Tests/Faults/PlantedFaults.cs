@@ -279,5 +279,7 @@ internal static class PlantedFaults
             "MayStaySet => vipFilter.IsComplete", "MayStaySet => FAULT || vipFilter.IsComplete"),
         new("A group counts as started before all its resources are confirmed", "Execution/GroupRunner.cs",
             "when run.Unconfirmed is", "when !FAULT && run.Unconfirmed is"),
+        new("Every candidate stages the VIPs of a move", "Groups/GroupProbes.cs",
+            "(group.Probe.Staging?.Target == cluster.Self", "(FAULT || group.Probe.Staging?.Target == cluster.Self"),
     ];
 }

@@ -130,6 +130,7 @@ internal static class Packets
                 Eligibility = eligibility,
                 Migration = migration,
                 Restarting = fails % 3 == 1,
+                StagesOn = fails % 7 == 1 ? parts.sender : null,
                 Probe = fails % 4 == 3 ? default : new ProbeEntry((ProbeState)(fails % 4), number, fails & ProbeEntry.AllCopies),
             })
         from orders in Some(7, i => from number in ArbMap.Default.GeneratorFor<uint>() from target in Gen.Choose(-1, nodes - 1) select new Order($"group{i}", number, target) { Hash = number })

@@ -15,6 +15,7 @@ internal sealed class ClusterDraw
     {
         _random = random;
         HasBadEdits = plan.Seed % 3 == 0;
+        HasPool = plan.Seed % 10 == 1;
         if (plan.Drbd)
         {
             var policy = random.Pick([QuorumPolicy.Majority, QuorumPolicy.Witness]);
@@ -61,6 +62,9 @@ internal sealed class ClusterDraw
 
     /// <value>Its operator makes mistakes and rolls them back.</value>
     public bool HasBadEdits { get; }
+
+    /// <value>The group pool has so many VIPs that a move stages them.</value>
+    public bool HasPool { get; }
 
     public bool HasServices { get; }
 
@@ -134,6 +138,8 @@ internal sealed class ClusterDraw
             lines.Add("two halves may run");
         lines.AddRange(Groups.Select(group => $"group {group.Name} of {group.Resources}"));
         lines.AddRange(DrawRules());
+        if (HasPool)
+            lines.AddRange(["group pool of 192.0.2.200", "pool has many VIPs"]);
         if (seed % 19 == 18 && !HasBadEdits)
             lines.AddRange(["vip1 tracks no carrier", "vip1 has scores from 0 to 10", $"vip1 never fails back to {Nodes[0]}"]);
         lines.Add($"everything takes its time by seed {seed}");
@@ -162,8 +168,8 @@ internal sealed class ClusterDraw
                 0 when !Fast && _random.OneIn(3) => $"192.0.2.{i}, route 10.{i}.0.0/16",
                 0 => $"192.0.2.{i}",
                 1 => $"192.0.2.{i}, table table{i}",
-                2 => service,
                 _ when _random.OneIn(2) => _random.Pick([$"ocf app{i}, 192.0.2.{i}", $"ocf app{i}, 192.0.2.{i}, {service}"]),
+                2 => service,
                 _ => $"192.0.2.{i}, {service}",
             }));
         }

@@ -28,6 +28,8 @@ internal sealed partial class Storm
         _tale.Say(_random.OneIn(4) ? $"forget the move of {group}" : $"move {group} to {Anyone}");
     }
 
+    private void MovePool() => _tale.Say(_random.OneIn(4) ? "forget the move of pool" : $"move pool to {Anyone}");
+
     private void Restart() => _tale.Say($"restart {AnyGroup.Name}");
 
     private void FenceByHand() => _tale.Say($"fence {Anyone}");

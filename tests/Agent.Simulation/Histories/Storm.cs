@@ -22,6 +22,8 @@ internal sealed partial class Storm
         AddSome([.. always, Append, Condition, Unmanage, DisableResource]);
         if (random.OneIn(2))
             AddSome([.. HostFaults, RefuseRenewal]);
+        if (cluster.HasPool)
+            AddSome([MovePool, MovePool]);
         if (!cluster.NeedsAll)
             AddSome([Rename]);
         if (cluster.HasServices)
