@@ -40,7 +40,7 @@ public static class InstallRoutes
             return "refused The token is for a probe. Use it with \"clusterportal-agent enroll --kind probe\".";
         return holder is null || replace == "yes" ? $"ready {found.ClusterId:D}"
             : $"refused Node \"{node}\" is enrolled on another machine. If this machine replaces it, shut that one down first, "
-            + "then run the command again with --replace after \"node.sh\".";
+            + "then run the command again with --replace: after the name of its file, or after \"node.sh\" if you paste it.";
     }
 
     /// <summary>Lets an agent follow a new TLS key: the fingerprint and, on a second line, the cluster's signature of it.</summary>

@@ -20,18 +20,18 @@ public sealed class NodeCommand(PublicAddress address, AgentDownloads downloads)
             Fingerprint = url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? address.Fingerprint : null,
             Installs = created.Token.Kind == AgentKinds.Agent && downloads.Available,
         };
-        return Answers.Ok(created with { Command = Write(created, url) });
+        return Answers.Ok(created with { Command = Write(created, url, more: ""), Script = Write(created, url, more: " \"$@\"") });
     }
 
     // echo is built into the shell, so the token is in no process list.
-    private static string Write(CreatedEnrollmentToken created, string url)
+    private static string Write(CreatedEnrollmentToken created, string url, string more)
     {
         var token = $"echo {Quote(created.Secret)}";
         var portal = $"--portal {Quote(url)}{Option("--fingerprint", created.Fingerprint)}";
         if (created.Token.Kind == AgentKinds.Adopt)
-            return $"{token} | clusterportal-agent adopt {portal} --token-file -";
+            return $"{token} | clusterportal-agent adopt {portal} --token-file -{more}";
         var options = $"{portal}{Option("--node", created.Token.Node)}"
-            + $"{Option("--kind", created.Token.Kind == AgentKinds.Agent ? null : created.Token.Kind)} --token-file -";
+            + $"{Option("--kind", created.Token.Kind == AgentKinds.Agent ? null : created.Token.Kind)} --token-file -{more}";
         if (!created.Installs)
             return $"{token} | clusterportal-agent enroll {options}";
 

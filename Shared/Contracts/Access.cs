@@ -36,6 +36,9 @@ public sealed record CreatedEnrollmentToken(EnrollmentTokenInfo Token, string Se
     /// <value>The shell command that uses this token; run it on the node as root. It contains the secret.</value>
     public string? Command { get; init; }
 
+    /// <value><see cref="Command"/> for a file: it passes the file's arguments on, such as --replace.</value>
+    public string? Script { get; init; }
+
     /// <value>True: the command installs, enrols and starts the agent. False: it only enrols an installed agent.</value>
     public bool Installs { get; init; }
 

@@ -107,7 +107,8 @@ internal static class AccessCommands
             try
             {
                 created = await session.Portal.PostAsync(path, body);
-                await file.WriteLineAsync((string?)created[member] ?? throw new JsonException($"It has no {member}."));
+                var content = member == "command" ? created["script"] ?? created[member] : created[member]; // older portals have no script
+                await file.WriteLineAsync((string?)content ?? throw new JsonException($"It has no {member}."));
             }
             finally
             {

@@ -179,7 +179,7 @@ public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
         await _user.FailsAsync(4, "lb9", "create", "node-command", "lb9", "--secret-file", file);
         await _user.OkAsync("create", "node-command", "lb1", "--secret-file", file);
         await _user.FailsAsync(1, "Choose a new file", "create", "enrollment-token", "lb1", "--secret-file", file);
-        Assert.Contains("lb1", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
+        Assert.Contains("--node lb1 --token-file - \"$@\"", await File.ReadAllTextAsync(file), StringComparison.Ordinal);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
     }
 

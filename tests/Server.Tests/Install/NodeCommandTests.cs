@@ -60,11 +60,10 @@ public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<Secure
         Assert.Equal(before, await OnAsync(machine, 0, Files));
 
         using var other = await MachineAsync();
-        var again = (await portal.TokenAsync(cluster, "lb1")).Command!;
+        var again = $"cat >/run/lb1.sh <<'END'\n{(await portal.TokenAsync(cluster, "lb1")).Script}\nEND\nsh /run/lb1.sh";
         Assert.Contains("is enrolled on another machine", await OnAsync(other, 1, again));
         Assert.Equal("", await OnAsync(other, 0, Traces));
-        Assert.Contains("Enrolled as lb1",
-            await OnAsync(other, 0, again.Replace(" node.sh ", " node.sh --replace ", StringComparison.Ordinal)));
+        Assert.Contains("Enrolled as lb1", await OnAsync(other, 0, again + " --replace"));
     }
 
     [RootFact]
