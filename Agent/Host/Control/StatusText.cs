@@ -24,6 +24,7 @@ internal static class StatusText
         Line(text, "coordinator", membership.Coordinator ?? "none");
         Line(text, "lease", membership.MayRun ? string.Create(CultureInfo.InvariantCulture, $"{membership.LeaseRemainingMs:0} ms left")
             : report.Addresses.Any(a => a.Anycast == true) ? "none: only active-active groups run here" : "none: nothing runs here");
+        Line(text, "watchdog", report.WatchdogMs is { } ms ? $"armed: it resets this machine within {ms / 1_000} s" : "not armed");
         foreach (var peer in report.Peers)
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
