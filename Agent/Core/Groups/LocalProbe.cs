@@ -39,6 +39,9 @@ internal sealed class LocalProbe
     /// <summary>Found copies that became part of the group here, and until when that is reported.</summary>
     public (string Resources, Instant Until)? Adopted { get; set; }
 
+    /// <summary>The peer that found the virtual machine running after it had failed here, and the time of that failure.</summary>
+    public (int Node, Instant FailedAt)? FoundElsewhere { get; set; }
+
     public ProbeEntry Report => !Resources.HasRounds ? default
         : new(!IsCandidate ? ProbeState.None : _pending ? ProbeState.Pending : ProbeState.Done, Round, _copies);
 

@@ -11,6 +11,7 @@ internal sealed class NodeGroups
     private readonly GroupFailures _failures;
     private readonly GroupResults _results;
     private readonly GroupEligibility _eligibility;
+    private readonly HandMigrations _handMigrations;
 
     public NodeGroups(StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, NodeHandover? handover)
     {
@@ -19,6 +20,7 @@ internal sealed class NodeGroups
         Control = new GroupControl(step, Table, Probes);
         _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
+        _handMigrations = new HandMigrations(step, peers, _failures);
         _eligibility = new GroupEligibility(step, Table, _failures);
         Revisions = new GroupRevisions(cluster, Table, Control, _failures, Probes, _eligibility);
         _results = new GroupResults(step, cluster, Table, Control, _failures, Revisions);
@@ -80,6 +82,7 @@ internal sealed class NodeGroups
         {
             Probes.Advance(group);
             _restarts.Advance(group);
+            _handMigrations.Advance(group);
         }
     }
 }
