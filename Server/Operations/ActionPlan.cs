@@ -33,6 +33,9 @@ internal sealed record ActionPlan(string Subject)
     /// <value>Asked once the action has succeeded.</value>
     public Func<ClusterStatus, IEnumerable<Sentence>> Findings { get; init; } = static _ => [];
 
+    /// <value>Asked with <see cref="Findings"/>: the groups that the action leaves stopped.</value>
+    public Func<ClusterStatus, IEnumerable<string>> Stopped { get; init; } = static _ => [];
+
     /// <value>What follows a success (false) or a <see cref="Failure"/> (true); null: nothing.</value>
     public Func<ClusterStatus, bool, ActionPlan?> Afterwards { get; init; } = static (_, _) => null;
 
@@ -57,6 +60,7 @@ internal sealed record ActionPlan(string Subject)
         WaitsFor = relocation.WaitsFor,
         Failure = relocation.Failure,
         Findings = relocation.Findings,
+        Stopped = relocation.Stopped,
         ThroughWithin = relocation.Within,
     };
 }

@@ -219,9 +219,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
         Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
 
-    /// <summary>A failed stop blocks the group without raising its fail count.</summary>
-    private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
-        GroupOn(now, node, group) is { FailCount: > 0 } or { State: GroupState.Blocked } or { CopyAdopted: true };
+    private static bool NeedsCleanup(ClusterStatus now, string node, string group) => GroupOn(now, node, group)?.NeedsCleanup() == true;
 
     /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
     private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch

@@ -62,6 +62,8 @@ public sealed class ActionService(
         }
 
         run.Find(plan.Findings(now));
+        if (plan.Stopped(now).ToList() is [_, ..] stopped)
+            run.Tell(operation => operation with { StoppedGroups = stopped });
         if (plan.Afterwards(now, false) is { } next)
             await DoAsync(run, cluster, actor, next);
         else if (run.Now.Steps.Any(s => s.Name == InCluster))

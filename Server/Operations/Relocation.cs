@@ -72,6 +72,8 @@ internal sealed class Relocation
             .Concat(Unserved(view).Select(group => (Sentence)$"{group.Name} is stopped: no other node may run it."));
     }
 
+    public IEnumerable<string> Stopped(ClusterStatus now) => Unserved(ClusterView.Of(now)).Select(group => group.Name);
+
     /// <summary>The error of a start that has failed since the action began.</summary>
     /// <param name="node">Null: any but the one that is left.</param>
     private Sentence? FailedStart(ClusterView view, GroupView group, string? node)

@@ -40,6 +40,9 @@ public sealed record ClusterOperation
         init => Findings = KeyedText.Link(Findings, value);
     }
 
+    /// <value>The groups that stay stopped although the action has succeeded, because no node may run them. Null: none.</value>
+    public IReadOnlyList<string>? StoppedGroups { get; init; }
+
     /// <value>Why it failed or was rolled back, and what to do.</value>
     public string? Error { get; init; }
 

@@ -9,6 +9,14 @@ public static class ReportFacts
     /// <summary>Nothing of the group runs on the node. An agent reports a failure only after a proven stop.</summary>
     public static bool IsIdle(this GroupState state) => state is GroupState.Stopped or GroupState.Failed;
 
+    /// <summary>Also during a retry, which resets the fail count. A failed append is no failure of the group.</summary>
+    public static bool HasFailed(this GroupReport report) =>
+        report is { FailCount: > 0 } or { RunsUpTo: null, State: GroupState.Failed } or { RunsUpTo: null, Error: not null };
+
+    /// <summary>A cleanup has something to clear. A failed stop blocks the group without raising its fail count.</summary>
+    public static bool NeedsCleanup(this GroupReport report) =>
+        report.HasFailed() || report is { State: GroupState.Blocked } or { CopyAdopted: true };
+
     public static bool Runs(this NodeReport report, string group)
     {
         ArgumentNullException.ThrowIfNull(report);

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
@@ -60,8 +61,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         var peers = command.Target is null ? Survey(own) : PeerReports.None;
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
 
-        bool HasFailed(NodeReport report) =>
-            report.Groups.Any(g => g.Group == command.Group && (g.FailCount > 0 || g.State == GroupState.Blocked || g.CopyAdopted == true));
+        bool HasFailed(NodeReport report) => report.Groups.Any(g => g.Group == command.Group && g.NeedsCleanup());
     }
 
     /// <summary>Refused while any member that answers still hears the node.</summary>

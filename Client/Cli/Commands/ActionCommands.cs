@@ -16,7 +16,8 @@ internal static class ActionCommands
 
     public static IEnumerable<Command> All() =>
     [
-        Action(OperationKind.Standby, "Move everything off a node, and wait until it serves elsewhere. The node keeps its vote.", Node),
+        Action(OperationKind.Standby, "Move everything off a node, and wait until it serves elsewhere. The node keeps its vote. "
+            + "What no other node may run stays stopped, unless --allow forbids that.", Node),
         Action(OperationKind.Online, "End a node's standby.", Node),
         Action(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
         Action(OperationKind.EndMaintenance, "End a node's maintenance.", Node),

@@ -45,6 +45,8 @@ internal static class Operations
         var json = session.Args.GetValue(NoWaitOption) ? started : await WaitAsync(session, cluster, started);
         var operation = CliJson.Read<ClusterOperation>(json);
         var summary = $"{operation.Kind} {operation.Subject}: {Wording.Of(operation.State)}";
+        if (operation.StoppedGroups is [_, ..] stopped)
+            summary += $", but {string.Join(", ", stopped)} {(stopped.Count == 1 ? "stays" : "stay")} stopped";
         session.Printer.Print(json, () => [.. operation.Findings, operation.EndedAt is null ? $"{summary} ({operation.Id})" : summary]);
         var isWanted = operation.State == OperationState.Done || (isCancelled && operation.State != OperationState.Failed);
         if (operation.EndedAt is not null && !isWanted)

@@ -23,6 +23,8 @@ public sealed class RealCliTests(SharedRealCluster shared, ITestOutputHelper out
         await _user.FailsAsync(7, "10.88.0.50", "standby", "b", "--allow", "interruption");
         Assert.Equal(1, await _user.AnswerAsync("n", "standby", "b"));
         Assert.True(cluster.Job.Runs(2));
+        Assert.Matches(@"\nstandby b: done, but .*vip.* stays? stopped\n$", await _user.OkAsync("standby", "b"));
+        await _user.OkAsync("online", "b");
         await _user.OkAsync("online", "a");
         await _user.OkAsync("move", "vip", "a");
         await _user.OkAsync("move", "job", "a");

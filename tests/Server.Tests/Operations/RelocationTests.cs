@@ -35,6 +35,21 @@ public sealed class RelocationTests
         var (plan, now) = (Plan(new(OperationKind.Standby, "lb1")), Status(owner: null, target: null, InStandby, Out("lb2", "standby")));
         Assert.Null(plan.WaitsFor(now) ?? plan.Failure(now));
         Assert.Equal("vip is stopped: no other node may run it.", Assert.Single(plan.Findings(now)).ToString());
+        Assert.Equal(["vip"], plan.Stopped(now));
+    }
+
+    [Fact]
+    public void Cleanup_accepts_the_failure_that_the_status_shows_during_a_retry()
+    {
+        var retry = new GroupReport { Group = "vip", State = GroupState.Starting, Error = "it died", Failures = 2 };
+        var status = Before.WithNode("lb1", n => n with { Report = n.Report! with { Groups = [retry] } });
+        var offered = Shared.Status.ClusterView.Of(status).Problems.Single(p => p.Code == ProblemCode.GroupFailed).Remedy.Action!;
+
+        var plan = new ActionPlanner(offered, status).Plan().Value;
+
+        Assert.Equal(["lb1"], plan?.Nodes);
+        Assert.NotNull(plan!.WaitsFor(status));
+        Assert.Null(plan.WaitsFor(Before));
     }
 
     [Fact]
