@@ -7,6 +7,7 @@ namespace ClusterPortal.Agent.Core;
 public sealed partial class ClusterNode
 {
     private Instant _longLeaseUntil = Instant.Past;
+    private TimeSpan _inheritedWatchdog;
 
     /// <summary>After <see cref="RestartPlanned"/>: the lease outlasts the handover, or no such lease was granted in time.</summary>
     public bool ReadyForRestart(Instant now) => LeaseEnd > now + (LeaseMath.ForRestart * 3 / 4) || now >= _longLeaseUntil;
@@ -32,6 +33,7 @@ public sealed partial class ClusterNode
             HighestTerm = _views.Floor,
             Standby = _self.Standby,
             Ping = new PingScoreChanged(_self.PingScore) { QuorumGroupAnswers = _self.ReachesPing },
+            Watchdog = WatchdogInForce,
             OpenGrants = grants,
             Peers = Peers(),
             Groups = groups,
@@ -63,7 +65,7 @@ public sealed partial class ClusterNode
         _self.Standby |= handover.Standby;
         if (handover.Ping is { } ping)
             SetPingScore(ping);
-        LeaseEnd = handover.LeaseEnd;
+        (LeaseEnd, _inheritedWatchdog) = (handover.LeaseEnd, handover.Watchdog);
         _hadLease = LeaseEnd > Instant.Past; // if it has ended meanwhile, the first step stops everything
         if (handover.LongestLeaseEnd > _step.Now)
             _views.ResumeAbove(handover.HighestTerm);

@@ -53,6 +53,8 @@ public sealed partial class ClusterNode
     private void RenewLease()
     {
         var end = _grants.LeaseEnd(!_views.Accepted.Id.IsNone);
+        if (end > _step.Now)
+            _inheritedWatchdog = TimeSpan.Zero;
         var advanced = end > LeaseEnd;
         LeaseEnd = Instant.Max(LeaseEnd, end);
         if (LeaseEnd <= _step.Now)

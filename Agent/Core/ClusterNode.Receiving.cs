@@ -68,7 +68,7 @@ public sealed partial class ClusterNode
         // With each revision, the coordinator needs new reports.
         if (packet.Sender == _views.Accepted.Id.Proposer && packet.Revision != before?.Revision)
             _step.Changed = true;
-        return _waits || before is null || !_peers.Up.Contains(packet.Sender) || !packet.Repeats(before)
+        return _waits || before is null || !_peers.Up.Contains(packet.Sender) || !packet.Repeats(before) || _watchdogs.Awaits(packet.Sender)
             ? Consequence.Any
             : Consequence.Lease;
     }

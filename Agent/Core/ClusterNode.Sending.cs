@@ -79,6 +79,7 @@ public sealed partial class ClusterNode
             Replicas = _replicas.Entries,
             Moves = _coordinator.Moves.Entries,
             Fenced = _fencer.Reports(),
+            Watchdogs = _watchdogs.Entries(_views.Accepted.Members),
             Polls = _polls.Send(),
             Boot = _boot,
         };

@@ -27,6 +27,7 @@ public sealed partial class ClusterNode
     private readonly LocalNode _self;
     private readonly PeerTable _peers = new();
     private readonly Electorate _quorum;
+    private readonly WatchdogRecords _watchdogs;
     private readonly LeaseGrants _grants;
     private readonly Connectivity _connectivity;
     private readonly ViewAgreement _views;
@@ -75,8 +76,9 @@ public sealed partial class ClusterNode
         var quarantine = Quarantine(start, rule);
         var inheritsGrants = start.Handover is not null && !OneVoteIsEnough(start, rule) && KnowsGrants(start);
         _quorum = new Electorate(_step, _cluster, _self, _peers, rule, stored?.Votes, now + quarantine);
+        _watchdogs = new WatchdogRecords(_step, _cluster, _self, _peers, _quorum, stored?.Watchdogs ?? []);
         _grants = new LeaseGrants(
-            _step, _cluster, _self, _peers, _quorum, stored?.LongestGrant ?? TimeSpan.Zero, stored?.Grantees ?? [],
+            _step, _cluster, _self, _peers, _quorum, _watchdogs, stored?.LongestGrant ?? TimeSpan.Zero, stored?.Grantees ?? [],
             inheritsGrants ? TimeSpan.Zero : quarantine)
         {
             GrantsUnknown = !KnowsGrants(start),
@@ -87,8 +89,9 @@ public sealed partial class ClusterNode
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
-        _coordinator = new Coordinator(_step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed);
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, stored?.Replicas ?? []);
+        _coordinator = new Coordinator(
+            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, () => _replicas.Entries);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
@@ -134,6 +137,12 @@ public sealed partial class ClusterNode
     private TimeSpan GrantMargin => _cluster.Topology.Safety == Safety.Fast ? TimeSpan.Zero : _addressesLinger;
 
     private TimeSpan Watchdog { get; }
+
+    /// <summary>
+    /// The timeout that the driver must keep its watchdog to. After a planned restart with a longer one, peers count on the old one until
+    /// this incarnation has a lease of its own.
+    /// </summary>
+    public TimeSpan WatchdogInForce => _inheritedWatchdog > TimeSpan.Zero && _inheritedWatchdog < Watchdog ? _inheritedWatchdog : Watchdog;
 
     /// <summary>
     /// Whether the watchdog may be fed: while the lease lasts, or nothing runs here that would outlive it. Peers rely on the reset that
@@ -255,6 +264,7 @@ public sealed partial class ClusterNode
         _views.Persisted(persisted.TermCeiling);
         _grants.Persisted(persisted);
         _absent.Persisted(persisted);
+        _watchdogs.Persisted(persisted);
         _replicas.Persisted(persisted);
         if (_quorum.Persisted(persisted.Votes))
             _connectivity.Invalidate();
@@ -310,7 +320,8 @@ public sealed partial class ClusterNode
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest);
         _grants.ApplyView(_views.Accepted, _acceptedBy);
         LeaveWhenExcluded();
-        Persist(wanted: _absent.Update(_views.Accepted.Members));
+        var watchdogsChanged = _watchdogs.Update();
+        Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
         if (_replicas.Advance())
             Persist(wanted: true);
@@ -363,6 +374,7 @@ public sealed partial class ClusterNode
             Votes = _quorum.Record,
             GrantsUnknown = _grants.GrantsUnknown,
             AbsentNodes = _absent.Records,
+            Watchdogs = _watchdogs.Records,
             Replicas = _replicas.ToStore,
             Removed = _removed.Stored,
             Nodes = _removed.Nodes,

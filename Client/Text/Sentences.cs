@@ -49,7 +49,7 @@ public static class Sentences
         this IStringLocalizer localizer, FailoverStory story, DateTimeOffset now, IEnumerable<ClusterProblem> problems)
     {
         var isStuck = problems.Any(p => p.Code == ProblemCode.NoQuorum || (p.Subject == story.Group
-            && p.Data.GetValueOrDefault("waiting") is var wait && (wait == WaitReasons.NoCandidate || WaitReasons.NeedsOperator(wait))));
+            && (p.Code == ProblemCode.GroupBlocked || p.Data.GetValueOrDefault("waiting") == WaitReasons.NoCandidate)));
         var what = story.Addresses.Count is > 0 and <= 16 ? string.Join(", ", story.Addresses) : story.Group;
         var key = (story.Finished, story.From, story.To) switch
         {

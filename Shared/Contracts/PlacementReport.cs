@@ -14,7 +14,7 @@ public sealed record PlacementReport
     /// <value>What is waited for; null when nothing is. Words: docs/placement.md.</value>
     public string? WaitingFor { get; init; }
 
-    /// <value>The node or group that is waited for, where it is one.</value>
+    /// <value>The node or group that is waited for, where it is one. For no-candidate: a lost node that has the data.</value>
     public string? WaitingOn { get; init; }
 
     /// <value>For a wait until a lease expires: the time left, rounded up to seconds. Agents before 0.3.0 give none.</value>
@@ -35,7 +35,7 @@ public sealed record PlacementReport
 /// <summary>One thing that a person can do so that a group runs, e.g. "online lvs-backup", "cleanup web on n2", "2 more votes".</summary>
 /// <param name="Action">
 /// online, cleanup, confirm-fenced, end-maintenance, restore-gateway, power-on (node); votes (count); enable; start-group (group);
-/// allow-node; fix-condition, fix-host (node, group).
+/// allow-node; fix-condition, fix-host, drbd-accept-copy (node, group).
 /// </param>
 /// <param name="Node">Where.</param>
 /// <param name="Group">For cleanup: this group; for start-group: the other one; for restore-gateway: the ping group.</param>

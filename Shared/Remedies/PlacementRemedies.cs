@@ -17,6 +17,8 @@ internal static class PlacementRemedies
             OperationKind.EndMaintenance => EndMaintenance(node),
             "stop-copy" => StopCopy(name, node),
             "power-on" => BringBack(node),
+            "drbd-accept-copy" => $"If the current data is gone for good, run \"clusterportal-agent drbd-accept-copy {name}\" on {node}. "
+                + $"The writes that it lacks are lost.",
             "votes" when remedy.Count <= 0 => CheckQuorum, // from an older agent
             "votes" => remedy.Count == 1 ? (Sentence)$"1 more vote is needed." : $"{remedy.Count} more votes are needed.",
             "restore-gateway" => $"restore the connection from {node} to the ping group {name}, or correct its addresses",

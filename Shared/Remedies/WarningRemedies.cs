@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Remedies;
 
@@ -56,6 +57,24 @@ internal static class WarningRemedies
         NodeWarning.ReportTrimmed => $"Fix the warnings and drift entries that are shown. The others then appear.",
         _ => ForStorage(code),
     };
+
+    /// <summary>With real names in its commands. A warning about a DRBD resource names that resource right after the code.</summary>
+    public static Sentence? For(string code, string warning, ClusterTopology topology)
+    {
+        var disk = warning.Split(' ').ElementAtOrDefault(1) ?? "";
+        var clone = topology.Groups.FirstOrDefault(group => group.Resources.OfType<OcfResource>()
+            .Any(resource => resource.Promotable == true && resource.Parameters.GetValueOrDefault("drbd_resource") == disk))?.Name;
+        return clone is null ? For(code) : code switch
+        {
+            NodeWarning.ReplicaSplit =>
+                $"Run \"drbdadm connect {disk}\" on both nodes. If the kernel log reports a split-brain, run \"drbdadm connect "
+                + $"--discard-my-data {disk}\" on the secondary instead; its own changes are lost.",
+            NodeWarning.ReplicaDegraded =>
+                $"Start the other copy or repair the replication link, and let DRBD resynchronise. If the only current copy is gone for "
+                + $"good, run \"clusterportal-agent drbd-accept-copy {clone}\" on the other node; the writes that it lacks are lost.",
+            _ => For(code),
+        };
+    }
 
     private static Sentence? ForStorage(string code) => code switch
     {

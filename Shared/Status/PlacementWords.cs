@@ -17,6 +17,7 @@ public static class PlacementWords
         return plan.WaitingFor switch
         {
             WaitReasons.Quorum => $"there is no quorum",
+            WaitReasons.NoCandidate when on is not null => LostCopies(plan),
             WaitReasons.NoCandidate => $"no node may run it",
             WaitReasons.Cleanup => $"it is blocked on {on} and may still run there",
             WaitReasons.Fencing => $"it may still run on {on}, which is not fenced yet",
@@ -87,6 +88,11 @@ public static class PlacementWords
             _ => advice,
         });
     }
+
+    private static Sentence LostCopies(PlacementReport plan) =>
+        plan.Remedies.Where(remedy => remedy.Action == "power-on").Select(remedy => remedy.Node).ToList() is [_, _, ..] nodes
+            ? (Sentence)$"only {string.Join(", ", nodes)} have current copies"
+            : $"{plan.WaitingOn} has the only current copy";
 
     private static Sentence WithCommand(Sentence advice, params string[] words) => $"{advice} Command: {string.Join(' ', words)}";
 }

@@ -25,4 +25,8 @@ public static class WaitReasons
 
     /// <summary>Time alone may never end the wait.</summary>
     public static bool NeedsOperator(string? reason) => reason is Cleanup or Fencing or Maintenance or Copy;
+
+    /// <summary>Fencing ends a wait by itself, until the coordinator names a remedy: there is no device, or it has failed.</summary>
+    public static bool WaitsForOperator(PlacementReport? plan) =>
+        NeedsOperator(plan?.WaitingFor) && plan is not { WaitingFor: Fencing, Remedies: [] };
 }

@@ -382,6 +382,7 @@ public sealed partial class AgentProcess
         Fenced = [],
         Polls = default,
         Replicas = [],
+        Watchdogs = [],
         Boot = 0,
         LeaseReleased = false,
         AcceptsRelease = false,

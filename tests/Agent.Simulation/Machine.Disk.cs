@@ -16,6 +16,7 @@ public sealed partial class Machine
     /// <value>Votes, nodes and timing are as they were then. Else docs/guides/backup.md says to delete the core's state.</value>
     public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestGrant == _disk.LongestGrant
         && _backup.AbsentNodes.SequenceEqual(_disk.AbsentNodes) && _backup.Replicas.SequenceEqual(_disk.Replicas)
+        && _backup.Watchdogs.SequenceEqual(_disk.Watchdogs)
         && _backup.Nodes.SequenceEqual(_disk.Nodes, StringComparer.Ordinal)
         && _backup.Grantees.SequenceEqual(_disk.Grantees) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.GrantsUnknown;
 

@@ -32,8 +32,11 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
     /// <value>An operator's word, kept on disk.</value>
     public bool Standby { get; set; }
 
-    /// <value>Zero: it has none. Counts from the next start of the machine.</value>
-    public TimeSpan WatchdogTimeout { get; set; }
+    /// <value>In agent.conf; zero: none. Counts from the next start of the machine.</value>
+    public TimeSpan WatchdogSetting { get; set; }
+
+    /// <value>What its agents ask of the watchdog; zero: it has none.</value>
+    public TimeSpan WatchdogTimeout { get; private set; }
 
     /// <value>Its agent neither says nor understands what was added to heartbeats since the first version.</value>
     public bool Outdated { get; set; }
@@ -65,7 +68,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
     {
         if (Powered)
             return;
-        (Powered, _boot) = (true, ++cluster.Boots);
+        (Powered, _boot, WatchdogTimeout) = (true, ++cluster.Boots, WatchdogSetting);
         Clock = new NodeClock(cluster.Scheduler.Now, TimeSpan.FromSeconds(3 + index).Ticks, ratePpm);
         var lateness = HasEbpf && Lifetime == TimeSpan.Zero ? TimeSpan.Zero : cluster.KernelLateness + Lifetime;
         Kernel = new Kernel { Lateness = lateness, HasFilter = Lifetime == TimeSpan.Zero, HasEbpf = HasEbpf };
@@ -163,6 +166,14 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
             Agent.TakeOver(old, handover);
             TellConditions(always: handover.Groups.Any(group => group.Eligibility != default)); // the agent always reports its first look
         });
+    }
+
+    /// <summary>A planned restart after an edit of the watchdog's timeout. Without an armed watchdog, it is only a restart.</summary>
+    public void ReplaceAgent(TimeSpan takes, TimeSpan watchdog)
+    {
+        ReplaceAgent(takes);
+        if (_predecessor is not null && WatchdogTimeout > TimeSpan.Zero)
+            WatchdogSetting = WatchdogTimeout = watchdog;
     }
 
     private NodeStart Start() => new()

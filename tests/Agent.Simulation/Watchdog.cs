@@ -14,7 +14,7 @@ internal static class Watchdog
             if (machine.Clock != clock || !machine.Powered)
                 return;
             if (machine.Agent is { Alive: true, Paused: false } agent && agent.Core.MayFeedWatchdog(machine.Now))
-                fed = machine.Now;
+                (fed, timeout) = (machine.Now, agent.Core.WatchdogInForce);
             if (machine.Now - fed < timeout)
             {
                 cluster.Scheduler.After(timeout / 10, Look);

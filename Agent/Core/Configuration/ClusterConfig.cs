@@ -67,6 +67,11 @@ internal sealed class ClusterConfig
 
     public bool CanBeFenced(int node) => Topology.FenceDevices.Any(device => device.Nodes.Contains(Name(node), StringComparer.Ordinal));
 
+    /// <summary>It has fence devices, and none of them is set to leave it off.</summary>
+    public bool IsRestartedByFencing(int node) => CanBeFenced(node) && Topology.FenceDevices.All(device =>
+        !device.Nodes.Contains(Name(node), StringComparer.Ordinal)
+        || device is { Action: FenceAction.Reboot, AgentAction: null or "reboot" });
+
     /// <summary>The node with the highest priority, then the first name; -1 for an empty set.</summary>
     public int Best(NodeSet nodes)
     {

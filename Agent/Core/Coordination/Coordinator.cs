@@ -28,7 +28,8 @@ internal sealed class Coordinator
 
     public Coordinator(
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views,
-        LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed)
+        LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs,
+        Func<ImmutableArray<ReplicaEntry>> replicas)
     {
         (_views, _fencer) = (views, fencer);
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
@@ -36,14 +37,15 @@ internal sealed class Coordinator
         _causes = new MoveCauses(step, cluster, peers, views, members);
         _report = new PlanReport(step, cluster, quorum, _wakeUp);
         var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, _wakeUp);
+        var currentCopies = new CurrentCopies(cluster, peers, views, replicas);
         _newTerm = () =>
         {
-            var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, _wakeUp);
+            var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, _wakeUp);
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
                 new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
-                new ReturnedLink(step, cluster, members, groups.Table, _wakeUp));
+                new ReturnedLink(step, cluster, members, groups.Table, _wakeUp), currentCopies);
             var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp);
             return new CoordinatorTerm(
                 views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, _causes, _report);

@@ -22,7 +22,7 @@ internal sealed class FailoverRisks(ClusterConfig cluster, Electorate quorum)
         foreach (var other in cluster.Nodes)
         {
             indispensable = quorum.Quorate(cluster.Nodes.Without(other)) ? indispensable : indispensable.With(other);
-            unfenced = proof.CanProveOff(other) ? unfenced : unfenced.With(other);
+            unfenced = proof.LacksFencing(other) ? unfenced.With(other) : unfenced;
         }
 
         var changed = indispensable != _indispensable || unfenced != _unfenced;

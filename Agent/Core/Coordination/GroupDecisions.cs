@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class GroupDecisions(
     ClusterConfig cluster, MemberReports members, OrderBook orders, StopProof proof, CopyCheck copies, MigrationOrders migrations,
-    AppendOrders appends, ReturnedLink link)
+    AppendOrders appends, ReturnedLink link, CurrentCopies currentCopies)
 {
     /// <summary>Gives the next order, if one is due, and returns what the group waits for.</summary>
     public Wait Decide(GroupInView group, GroupDependencies dependencies)
@@ -98,7 +98,18 @@ internal sealed class GroupDecisions(
         if (group.Declared.Disabled || group.Declared.Unmanaged == true)
             return Wait.None;
         return dependencies.StartingClone(group) is { } clone ? new Wait(WaitReason.Dependency, clone)
-            : copies.InTheWay(group, -1) ?? new Wait(WaitReason.NoCandidate);
+            : copies.InTheWay(group, -1) ?? AwaitCandidate(group);
+    }
+
+    /// <summary>No start is planned, so nothing else would fence a lost node that has the only current copy.</summary>
+    private Wait AwaitCandidate(GroupInView group)
+    {
+        var shortage = currentCopies.Of(group.Name);
+        if (shortage is not { AreLost: true })
+            return new Wait(WaitReason.NoCandidate) { Copies = shortage };
+        foreach (var other in shortage.Current)
+            proof.PowerCycle(other);
+        return For(WaitReason.NoCandidate, cluster.Best(shortage.Current)) with { Copies = shortage };
     }
 
     /// <summary>No member runs the group, and it has a target.</summary>

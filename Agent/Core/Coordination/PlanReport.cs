@@ -108,8 +108,14 @@ internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electo
             Weight = facts.Eligibility.Weight is not 0 and var weight ? weight : null,
         };
 
-    private static IReadOnlyList<RemedyReport> RemediesFor(PlacementInput input, GroupPlan plan, Wait wait) => wait switch
+    private IReadOnlyList<RemedyReport> RemediesFor(PlacementInput input, GroupPlan plan, Wait wait) => wait switch
     {
+        { Copies: { AreLost: true } lost } =>
+        [
+            .. cluster.Roster.Names(lost.Current).Select(node => new RemedyReport("power-on", node)),
+            .. cluster.Roster.Names(lost.Stale).Select(node => new RemedyReport("drbd-accept-copy", node, lost.Group)),
+        ],
+        { Copies: { } copies } => Remedies.For(input, plan, node => copies.Current.Contains(cluster.Roster.IndexOf(node))),
         { Reason: WaitReason.NoCandidate } => Remedies.For(input, plan),
         { Reason: WaitReason.Cleanup } => [new RemedyReport("cleanup", wait.On, plan.Group.Declared.Name)],
         { Reason: WaitReason.Copy } => [new RemedyReport("stop-copy", wait.On, plan.Group.Declared.Name)],

@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class StopProof(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views, LeaseGrants grants,
-    Fencer fencer, RemovedNodes removed, WakeUp wakeUp)
+    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, WakeUp wakeUp)
 {
     /// <summary>Watchdogs count in whole seconds (include/uapi/linux/watchdog.h, WDIOC_SETTIMEOUT).</summary>
     private static readonly TimeSpan WatchdogMargin = TimeSpan.FromSeconds(1);
@@ -73,9 +73,26 @@ internal sealed class StopProof(
     /// <summary>The group starts elsewhere only once an unresponsive node is known to be off.</summary>
     public bool NeedsNodeOff(Group group) => quorum.OutlivesLease(group) && !ByTimeout(group);
 
-    /// <summary>Its fence device or watchdog gives that proof without an operator.</summary>
-    public bool CanProveOff(int other) => cluster.CanBeFenced(other)
-        || (quorum.Exclusive && (other == cluster.Self ? self.HasWatchdog : WatchdogOf(other) > TimeSpan.Zero));
+    /// <summary>
+    /// It is known to have neither a fence device nor a watchdog that gives that proof. A node that has sent nothing since this agent's
+    /// start may well have a watchdog.
+    /// </summary>
+    public bool LacksFencing(int other) => !cluster.CanBeFenced(other) && (!quorum.Exclusive
+        || (other == cluster.Self ? !self.HasWatchdog : (peers[other].Last?.Watchdog ?? peers[other].Stored?.Watchdog) == TimeSpan.Zero));
+
+    /// <summary>Restarts a lost node whose return alone can end an outage. Not one that is away on purpose, or still sends.</summary>
+    public void PowerCycle(int other)
+    {
+        var peer = peers[other];
+        if (cluster.Declared(other) is not { Maintenance: false, Standby: false } || !cluster.IsRestartedByFencing(other)
+            || peer is { Last.ShutDown: true } or { Last.Standby: true } or { Last: null, Stored.ShutDown: true })
+            return;
+        var silentAt = Instant.Max(peer.ReceivedAt, peer.CandidateReceivedAt) + cluster.Deadtime;
+        if (Instant.Max(silentAt, GrantsExpireAt(other)) is var due && due > step.Now)
+            wakeUp.By(due);
+        else
+            fencer.FenceOnce(other, FenceReason.CurrentCopy);
+    }
 
     private Wait? AwaitGrants(Group group, NodeSet outside)
     {
@@ -149,7 +166,7 @@ internal sealed class StopProof(
             return null;
         if (cluster.CanBeFenced(other))
             fencer.Fence(other, FenceReason.Unresponsive);
-        else if (reset == Instant.Never)
+        if (reset == Instant.Never && (!cluster.CanBeFenced(other) || fencer.Failing.Contains(other)))
             return new Wait(WaitReason.Fencing, name, NeedsOperator: true);
         wakeUp.By(reset);
         return new Wait(cluster.CanBeFenced(other) ? WaitReason.Fencing : WaitReason.Watchdog, name);
@@ -172,8 +189,12 @@ internal sealed class StopProof(
 
     private bool HasNotRestarted(int other) => _evidence.IsLatest(View, other, peers[other].Incarnation);
 
+    /// <summary>What its last known incarnation said, unless a later one may have held a lease. A removed node gets no more.</summary>
     private TimeSpan WatchdogOf(int other) =>
-        peers[other].Last?.Watchdog ?? (peers[other].Stored is { } stored && HasNotRestarted(other) ? stored.Watchdog : TimeSpan.Zero);
+        (peers[other].Last?.Watchdog ?? peers[other].Stored?.Watchdog) is { } said
+        && (!cluster.Nodes.Contains(other) || HasNotRestarted(other))
+            ? said
+            : watchdogs.OfQuorum(View, other);
 
     /// <summary>Not while a node without quorum keeps its groups: the second copy would be certain, and would stay.</summary>
     private bool ByTimeout(Group group) => group.Takeover == TakeoverPolicy.Timeout && !quorum.AlwaysNeedsFencing;

@@ -30,13 +30,16 @@ internal enum WaitReason
 }
 
 /// <param name="On">The node or group that is waited for.</param>
-/// <param name="NeedsOperator">Only an operator's confirmation that the node is off ends the wait.</param>
+/// <param name="NeedsOperator">Nothing but an operator's confirmation that the node is off is known to end the wait.</param>
 internal sealed record Wait(WaitReason Reason, string? On = null, bool NeedsOperator = false)
 {
     public static readonly Wait None = new(WaitReason.None);
 
     /// <summary>When time alone ends the wait; null: not known.</summary>
     public Instant? Until { get; init; }
+
+    /// <summary>Without a candidate: where the group's data is, if that rules nodes out.</summary>
+    public CopyShortage? Copies { get; init; }
 
     public bool IsNone => Reason == WaitReason.None;
 

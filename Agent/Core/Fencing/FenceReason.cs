@@ -5,6 +5,9 @@ internal enum FenceReason
     Operator,
     StopFailed,
     Unresponsive,
+
+    /// <summary>The node is lost with the only current copy of a replicated disk, so it must boot again.</summary>
+    CurrentCopy,
 }
 
 internal static class FenceReasonCodes
@@ -15,6 +18,7 @@ internal static class FenceReasonCodes
         FenceReason.Operator => "operator",
         FenceReason.StopFailed => "stop-failed",
         FenceReason.Unresponsive => "silent",
+        FenceReason.CurrentCopy => "current-copy",
         _ => throw new ArgumentOutOfRangeException(nameof(reason)),
     };
 }

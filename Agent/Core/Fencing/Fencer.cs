@@ -22,6 +22,12 @@ internal sealed class Fencer(
     private NodeSet _view;
     private NodeSet _byOperator;
 
+    /// <summary>The nodes that some member has fenced since they were last in the view.</summary>
+    private NodeSet _fencedWhileAway;
+
+    /// <summary>The nodes whose fencing has failed here since they were last in the view, and has not succeeded since.</summary>
+    public NodeSet Failing { get; private set; }
+
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     /// <summary>Ignores the inputs of other parts, and unknown nodes.</summary>
@@ -41,6 +47,7 @@ internal sealed class Fencer(
     {
         NextDeadline = Instant.Never;
         _view = view;
+        (_fencedWhileAway, Failing) = (_fencedWhileAway - view, Failing - view);
         MergeReports();
         var stuck = NodeSet.None;
         foreach (var member in view)
@@ -74,6 +81,13 @@ internal sealed class Fencer(
         NextDeadline = Instant.Min(NextDeadline, attempt.RetryAt);
         step.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", cluster.Name(other)), ("reason", reason.Code()));
         step.Effects.Add(new FenceNode(cluster.Name(other), reason.Code()));
+    }
+
+    /// <summary>At most once until the node has been a member again: a further power cycle would only interrupt its boot.</summary>
+    public void FenceOnce(int other, FenceReason reason)
+    {
+        if (!_fencedWhileAway.Contains(other) && peers[other] is not { Last: null, Stored.Fenced: true })
+            Fence(other, reason);
     }
 
     /// <summary>Those of the nodes outside the view that are fenced and have not restarted since.</summary>
@@ -157,7 +171,8 @@ internal sealed class Fencer(
         // A slow device may hit a machine that has already rebooted. The pause doubles each time, or every boot would be hit again.
         attempt.LateHits = peers[other].Incarnation == attempt.Incarnation ? 0 : Math.Min(attempt.LateHits + 1, 8);
         attempt.RetryAt = step.Now + (cluster.Initdead * (1 << attempt.LateHits));
-        _byOperator = _byOperator.Without(other);
+        (_byOperator, _fencedWhileAway) = (_byOperator.Without(other), _fencedWhileAway.With(other));
+        Failing = Failing.Without(other);
         step.Emit(EventKind.NodeFenced, EventSeverity.Info, ("target", cluster.Name(other)));
     }
 
@@ -165,6 +180,7 @@ internal sealed class Fencer(
     {
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
+        Failing = Failing.With(other);
         var pause = FirstPause * Math.Pow(2, attempt.Failures);
         pause = pause < LongestPause ? pause : LongestPause;
         (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));
@@ -192,6 +208,8 @@ internal sealed class Fencer(
             if (!off)
                 continue;
             _byOperator = _byOperator.Without(node);
+            if (!peers.Up.Contains(node) && (peers[node].Last is null || peers[node].Incarnation == incarnation))
+                _fencedWhileAway = _fencedWhileAway.With(node);
             // A stored record is evidence only if it includes the fencing. Otherwise the node may have been seen again afterwards.
             var observers = peers[node] is { Last: null, Stored.Fenced: false } ? _view.Without(cluster.Self) : _view;
             if (node == cluster.Self || peers.Up.Contains(node)

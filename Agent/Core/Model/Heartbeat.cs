@@ -94,6 +94,9 @@ public sealed record Heartbeat
     /// <summary>One for each replicated disk that the sender knows, by name. Older agents send none.</summary>
     public ImmutableArray<ReplicaEntry> Replicas { get; init; } = [];
 
+    /// <summary>The sender's watchdog records of the nodes outside its accepted view, by name. Older agents send none.</summary>
+    public ImmutableArray<WatchdogEntry> Watchdogs { get; init; } = [];
+
     /// <summary>Nodes that the packet names and the roster lacked when it was read. Never written.</summary>
     public ImmutableArray<string> UnknownNodes { get; init; } = [];
 
@@ -122,6 +125,7 @@ public sealed record Heartbeat
             && VotesClosed == earlier.VotesClosed && Votes == earlier.Votes && SameGrantees(earlier.OpenGrants)
             && LongestGrant == earlier.LongestGrant && Fenced.Length == 0 && earlier.Fenced.Length == 0
             && Same(Replicas, earlier.Replicas)
+            && Same(Watchdogs, earlier.Watchdogs)
             && Same(Groups, earlier.Groups) && Same(Orders, earlier.Orders) && Same(Moves, earlier.Moves);
     }
 

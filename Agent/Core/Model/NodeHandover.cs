@@ -26,6 +26,9 @@ public sealed record NodeHandover
     /// <value>The last ping result, without which the node would lose its groups. Null from older agents.</value>
     public PingScoreChanged? Ping { get; init; }
 
+    /// <value>The watchdog timeout on which peers may rely while the old lease lasts. Zero: none, or an older agent.</value>
+    public TimeSpan Watchdog { get; init; }
+
     /// <value>By node: when the grants to it expire.</value>
     [JsonPropertyName("promises")]
     public required IReadOnlyDictionary<string, Instant> OpenGrants { get; init; }

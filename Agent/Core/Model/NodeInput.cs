@@ -60,6 +60,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
     /// <value>None of them is in <see cref="Grantees"/>.</value>
     public IReadOnlyList<AbsentNode> AbsentNodes { get; init; } = [];
 
+    public IReadOnlyList<WatchdogRecord> Watchdogs { get; init; } = [];
+
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
 
     public IReadOnlyList<RemovedNode> Removed { get; init; } = [];

@@ -11,12 +11,13 @@ internal static class Remedies
     /// For the nodes that need the fewest changes. Remedies for one node are needed together, different nodes are alternatives, and a
     /// remedy without a node is always needed.
     /// </summary>
-    public static IReadOnlyList<RemedyReport> For(PlacementInput input, GroupPlan groupPlan)
+    /// <param name="hasData">Null: every node has. Nothing that is done on another node helps.</param>
+    public static IReadOnlyList<RemedyReport> For(PlacementInput input, GroupPlan groupPlan, Func<string, bool>? hasData = null)
     {
         var ways = new List<List<RemedyReport>>();
         for (var i = 0; i < groupPlan.Candidates.Count; i++)
         {
-            if (Way(input, groupPlan, i) is { } way)
+            if (hasData?.Invoke(input.Nodes[i].Name) != false && Way(input, groupPlan, i) is { } way)
                 ways.Add(way);
         }
 

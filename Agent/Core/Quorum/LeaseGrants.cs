@@ -15,6 +15,7 @@ internal sealed class LeaseGrants
     private readonly LocalNode _self;
     private readonly PeerTable _peers;
     private readonly Electorate _quorum;
+    private readonly WatchdogRecords _watchdogs;
     private readonly Grants[] _given = new Grants[Roster.Capacity];
     private readonly Instant[] _forgotten = new Instant[Roster.Capacity];
     private Instant _quarantine;
@@ -28,11 +29,11 @@ internal sealed class LeaseGrants
     /// <param name="grantees">The nodes that may hold an open grant.</param>
     /// <param name="quarantine">How long after the start every node is assumed to hold a grant.</param>
     public LeaseGrants(
-        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, TimeSpan longestOnDisk,
-        IReadOnlyList<string> grantees, TimeSpan quarantine)
+        StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, WatchdogRecords watchdogs,
+        TimeSpan longestOnDisk, IReadOnlyList<string> grantees, TimeSpan quarantine)
     {
         (_step, _cluster, _self, _peers, _quorum) = (step, cluster, self, peers, quorum);
-        _longestOnDisk = longestOnDisk;
+        (_watchdogs, _longestOnDisk) = (watchdogs, longestOnDisk);
         _namesOnDisk = _namesRequested = IndexesOf(grantees);
         // A restart forgets the grants, so every node is assumed to hold the longest one ever given.
         Array.Fill(_given, Grants.None);
@@ -207,6 +208,8 @@ internal sealed class LeaseGrants
         if (packet.LeaseReleased)
             return false;
         if (!Grantees.Contains(other) || !(_namesOnDisk - Withheld).Contains(other) || !_quorum.MayGrantTo(packet.Votes))
+            return false;
+        if (!_watchdogs.MayGrant(packet))
             return false;
         var length = LeaseMath.Grant(packet.Lease);
         if (length > _longestOnDisk)

@@ -40,6 +40,7 @@ internal static class AdditionsCodec
             writer.Byte((byte)((packet.LeaseReleased ? Released : 0) | (packet.AcceptsRelease ? AcceptsRelease : 0)));
         writer.Wrap(HeartbeatAdditions.Release, start);
         GroupDetailsCodec.WriteRestarts(ref writer, packet.Groups);
+        WatchdogCodec.Write(ref writer, packet.Watchdogs);
         GroupDetailsCodec.WriteStaging(ref writer, nodes, packet.Groups);
     }
 
@@ -47,7 +48,7 @@ internal static class AdditionsCodec
     /// <param name="groups">Those of the body. Their conditions, migrations, probes and restarts are filled in.</param>
     public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
     {
-        var read = new Additions { Moves = [], Fenced = [], Replicas = [] };
+        var read = new Additions { Moves = [], Fenced = [], Replicas = [], Watchdogs = [] };
         for (var last = 0; reader.Refusal is null && !reader.AtEnd;)
         {
             var tag = reader.Byte();
@@ -75,6 +76,7 @@ internal static class AdditionsCodec
                     (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
                     break;
                 case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
+                case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
                 case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
                 default: reader.Take(length); break;
             }
@@ -90,7 +92,7 @@ internal static class AdditionsCodec
 /// <summary>The fields of a <see cref="Heartbeat"/> that come from its additions.</summary>
 internal record struct Additions(
     TimeSpan LongestGrant, ImmutableArray<MoveEntry> Moves, ImmutableArray<FenceEntry> Fenced, NodeSet Polls, uint Boot,
-    ImmutableArray<ReplicaEntry> Replicas, bool LeaseReleased, bool AcceptsRelease);
+    ImmutableArray<ReplicaEntry> Replicas, bool LeaseReleased, bool AcceptsRelease, ImmutableArray<WatchdogEntry> Watchdogs);
 
 /// <summary>The tags. A number is never used again.</summary>
 internal static class HeartbeatAdditions
@@ -106,5 +108,6 @@ internal static class HeartbeatAdditions
     public const byte Probes = 9;
     public const byte Release = 10;
     public const byte Restarts = 11;
+    public const byte Watchdogs = 14;
     public const byte Staging = 16;
 }

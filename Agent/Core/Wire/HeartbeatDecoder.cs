@@ -106,6 +106,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Polls = additions.Polls,
             Boot = additions.Boot,
             Replicas = additions.Replicas,
+            Watchdogs = additions.Watchdogs,
             UnknownNodes = _nodes.Unknown,
         };
     }

@@ -43,6 +43,7 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
                 state.Grantees, state.Votes, state.GrantsUnknown)
             {
                 LastLives = state.AbsentNodes is [] ? null : state.AbsentNodes,
+                Watchdogs = state.Watchdogs is [] ? null : state.Watchdogs,
                 Replicas = state.Replicas is [] ? null : state.Replicas,
                 Removed = state.Removed is [] ? null : state.Removed,
                 Nodes = state.Nodes,

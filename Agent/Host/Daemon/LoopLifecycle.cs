@@ -43,7 +43,11 @@ internal sealed class LoopLifecycle(
         if (memory.Keys is { } keys)
             parts.Packets.Use(keys);
         if (daemon.Watchdog is var (device, timeout) && adoption is not { DefersWatchdog: true })
-            _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal);
+        {
+            _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal,
+                handover?.Watchdog ?? TimeSpan.Zero);
+        }
+
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
         parts.Keeper.Ownership.AllowFor(memory.Core?.LongestGrant ?? TimeSpan.Zero);

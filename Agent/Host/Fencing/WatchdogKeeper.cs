@@ -20,14 +20,19 @@ public sealed partial class WatchdogKeeper : IDisposable
     private readonly Worker _worker = new("watchdog", realTime: true);
     private readonly Worker _holding = new("watchdog-holder");
     private readonly TimeSpan _interval;
+
+    /// <summary>What the device is set to. Only the feeding thread changes it.</summary>
+    private TimeSpan _timeout;
+    private volatile bool _keepsFormerTimeout;
     private string? _holderRefusal;
     private long _mayUntil = Instant.Past.Ticks;
 
-    private WatchdogKeeper(WatchdogDevice device, ILogger log)
+    private WatchdogKeeper(WatchdogDevice device, TimeSpan timeout, ILogger log)
     {
         _device = device;
         _log = log;
-        _interval = (device.Timeout - device.Pretimeout) / 8;
+        (_timeout, _keepsFormerTimeout) = (timeout, timeout < device.Timeout);
+        _interval = (timeout - device.Pretimeout) / 8;
         _worker.Post(Feed);
         _holding.Post(Hold);
     }
@@ -37,7 +42,9 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     /// <summary>Null, and said in the log, where there is no watchdog to be had.</summary>
     /// <param name="path">e.g. <c>/dev/watchdog</c>.</param>
-    public static WatchdogKeeper? Arm(string path, TimeSpan timeout, ILogger<WatchdogKeeper> log, out string? refusal)
+    /// <param name="former">The predecessor's <see cref="ResetsWithin"/>. If shorter, kept until <see cref="EndFormerTimeout"/>.</param>
+    public static WatchdogKeeper? Arm(
+        string path, TimeSpan timeout, ILogger<WatchdogKeeper> log, out string? refusal, TimeSpan former = default)
     {
         refusal = null;
         try
@@ -46,7 +53,7 @@ public sealed partial class WatchdogKeeper : IDisposable
             LogArmed(log, path, device.Timeout.TotalSeconds);
             if (device.Pretimeout > TimeSpan.Zero)
                 LogPretimeout(log, path, device.Pretimeout.TotalSeconds);
-            return new WatchdogKeeper(device, log);
+            return new WatchdogKeeper(device, KeepFormer(device, former - DriverMargin, log), log);
         }
         catch (KernelException e)
         {
@@ -59,6 +66,9 @@ public sealed partial class WatchdogKeeper : IDisposable
     /// <summary>From the loop's thread, each time it turns: it may be fed until then.</summary>
     public void MayFeedUntil(Instant end) => Volatile.Write(ref _mayUntil, end.Ticks);
 
+    /// <summary>From the loop's thread: a quorum knows of the new timeout.</summary>
+    public void EndFormerTimeout() => _keepsFormerTimeout = false;
+
     /// <summary>A clean end: nothing runs here that needs watching.</summary>
     public void Disarm() => End(_device.Disarm);
 
@@ -67,6 +77,23 @@ public sealed partial class WatchdogKeeper : IDisposable
 
     /// <summary>Any other end leaves it armed, open and unfed, until the reset or the next agent.</summary>
     public void Dispose() => End(_device.Dispose);
+
+    /// <summary>Returns the timeout that the device has afterwards.</summary>
+    private static TimeSpan KeepFormer(WatchdogDevice device, TimeSpan former, ILogger log)
+    {
+        if (former <= device.Pretimeout || former >= device.Timeout)
+            return device.Timeout;
+        try
+        {
+            device.SetTimeout(former);
+            return former;
+        }
+        catch (KernelException e)
+        {
+            LogRefused(log, e.Message);
+            return device.Timeout;
+        }
+    }
 
     private void End(Action close)
     {
@@ -96,7 +123,11 @@ public sealed partial class WatchdogKeeper : IDisposable
         try
         {
             if (LeaseClock.Now.Ticks < Volatile.Read(ref _mayUntil))
+            {
                 _device.Feed();
+                if (!_keepsFormerTimeout && _timeout != _device.Timeout)
+                    _device.SetTimeout(_timeout = _device.Timeout);
+            }
         }
         catch (KernelException e)
         {

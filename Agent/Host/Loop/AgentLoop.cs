@@ -234,6 +234,8 @@ public sealed partial class AgentLoop : IDisposable
         }
 
         // Each turn anew: a loop that hangs lets the machine be reset.
+        if (_parts.Watchdog is { } watchdog && _node.WatchdogInForce == watchdog.ResetsWithin)
+            watchdog.EndFormerTimeout();
         _parts.Watchdog?.MayFeedUntil(!_node.MayFeedWatchdog(now) ? Instant.Past : _node.LeaseEnd > now ? _node.LeaseEnd : now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs));
     }
 

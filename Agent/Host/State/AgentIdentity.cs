@@ -48,6 +48,9 @@ public sealed record CoreState(
     /// <value>Of nodes that are away; null: none.</value>
     public IReadOnlyList<AbsentNode>? LastLives { get; init; }
 
+    /// <value>Of peers with an armed watchdog; null: none.</value>
+    public IReadOnlyList<WatchdogRecord>? Watchdogs { get; init; }
+
     /// <value>Null: none.</value>
     public IReadOnlyList<Core.Model.ReplicaRecord>? Replicas { get; init; }
 

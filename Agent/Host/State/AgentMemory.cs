@@ -168,6 +168,7 @@ public sealed class AgentMemory
         Votes = core.Votes,
         GrantsUnknown = core.Forgetful,
         AbsentNodes = core.LastLives ?? [],
+        Watchdogs = core.Watchdogs ?? [],
         Replicas = core.Replicas ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],

@@ -65,6 +65,14 @@ public sealed partial class WatchdogDevice : IDisposable
         Errno.OrThrow(Control(_device, KeepAlive, &unused), $"feed the watchdog {_path}");
     }
 
+    /// <summary>Sets another timeout than the negotiated one, or that one again. The kernel also feeds the watchdog.</summary>
+    /// <exception cref="KernelException">The driver refuses it.</exception>
+    public unsafe void SetTimeout(TimeSpan timeout)
+    {
+        var seconds = (int)timeout.TotalSeconds;
+        Errno.OrThrow(Control(_device, WatchdogTiming.SetTimeout, &seconds), $"set the watchdog {_path} to {(int)timeout.TotalSeconds} s");
+    }
+
     /// <summary>The magic close: nothing is reset afterwards. A driver loaded with nowayout does not listen to it.</summary>
     public void Disarm()
     {

@@ -43,10 +43,10 @@ internal static class GroupRules
         ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Condition)> failing) =>
         from alike in failing.GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
-        let detail = alike.First().Condition.Detail
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
-            string.IsNullOrEmpty(detail) ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}."
-                : $"Condition {alike.Key} of {@group.Name} fails on {Names(nodes)}: {KeyedText.OrLegacy(detail)}",
+            ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => detail is null
+                ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
+                : $"Condition {alike.Key} of {@group.Name} fails on {some}: {detail}"),
             ProblemRemedies.FixCondition(Names(nodes)))
         {
             Nodes = nodes,
@@ -54,12 +54,19 @@ internal static class GroupRules
             Data = [("group", @group.Name), ("condition", alike.Key)],
         };
 
+    private static Sentence? Said(string? detail) => string.IsNullOrEmpty(detail) ? null : Sentence.Reported(detail);
+
+    /// <summary>One sentence for each reason, with the nodes that give it.</summary>
+    private static Sentence ByReason(IEnumerable<(string Node, Sentence? Reason)> reasons, Func<string, Sentence?, Sentence> say) => reasons
+        .GroupBy(given => given.Reason?.ToString(), StringComparer.Ordinal)
+        .Select(alike => say(Names(alike.Select(given => given.Node)), alike.First().Reason))
+        .Aggregate((some, next) => some.ToString().EndsWith('.') ? Sentence.Join([some, next]) : $"{some}. {next}");
+
     /// <summary>A failure that a restart in place has mended excludes no node, and is only worth knowing.</summary>
     private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
     {
         var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
-            .Where(r => r.Report is { State: GroupState.Failed } or { FailCount: > 0 } or { Error: not null }).ToList();
-        failed.RemoveAll(r => r.Report is { RunsUpTo: not null, FailCount: 0 });
+            .Where(r => r.Report.HasFailed()).ToList();
         if (failed.Count == 0)
             yield break;
         // A node that still has an error says more than one that has recovered.
@@ -68,11 +75,11 @@ internal static class GroupRules
         var excludes = failed.Exists(r => r.Report.State == GroupState.Failed || r.Report.Failures > r.Report.FailCount)
             || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
         var report = view.ReportOf(node)!;
-        var last = report.ResourceFailures?.Where(f => f.Group == group.Name).MaxBy(f => f.Since);
+        var last = LastFailure(node);
         yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
-            (first.Error ?? last?.Detail) is { Length: > 0 } error
-                ? (Sentence)$"Group {group.Name} has failed on {Names(nodes)}: {Detail(first, error)}"
-                : $"Group {group.Name} has failed on {Names(nodes)}.",
+            ByReason(failed.Select(r => (r.Node, ErrorOf(r.Node, r.Report))), (some, error) => error is null
+                ? (Sentence)$"Group {group.Name} has failed on {some}."
+                : $"Group {group.Name} has failed on {some}: {error}"),
             ProblemRemedies.CleanUp(group.Name, Names(nodes)))
         {
             Nodes = nodes,
@@ -80,6 +87,12 @@ internal static class GroupRules
             Data = [("resource", first.FailedResource ?? last?.Resource), ("failures", first.Failures is { } n ? Number(n) : null)],
             Action = new(OperationKind.Cleanup, Group: group.Name),
         };
+
+        ResourceReport? LastFailure(string on) =>
+            view.ReportOf(on)!.ResourceFailures?.Where(f => f.Group == group.Name).MaxBy(f => f.Since);
+
+        Sentence? ErrorOf(string on, GroupReport state) =>
+            (state.Error ?? LastFailure(on)?.Detail) is { Length: > 0 } error ? Detail(state, error) : null;
     }
 
     /// <summary>The group serves without its last resources. Where one has failed, the node retries it and nothing moves.</summary>

@@ -67,7 +67,7 @@ internal static class OutageRules
     private static Finding Down(ClusterView view, GroupView group, PlacementReport? plan, List<string> faults)
     {
         var (remedy, action) = Remedy(view, group, plan);
-        return new(WaitReasons.NeedsOperator(plan?.WaitingFor) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
+        return new(WaitReasons.WaitsForOperator(plan) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
             SubjectKind.Group, group.Name,
             plan is not null && PlacementWords.WaitReason(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
                 : $"Group {group.Name} is down.",

@@ -12,7 +12,8 @@ internal static class WarningRules
         from warning in report.Warnings.DistinctBy(ReportFacts.CodeOf, StringComparer.Ordinal)
         let code = ReportFacts.CodeOf(warning)
         select new Finding(code, Severity(code), SubjectKind.Node, report.Node,
-            $"{report.Node} warns: {KeyedText.OrLegacy(warning)}", WarningRemedies.For(code) ?? ProblemRemedies.SeeGuide(code))
+            $"{report.Node} warns: {KeyedText.OrLegacy(warning)}",
+            WarningRemedies.For(code, warning, view.Status.Topology) ?? ProblemRemedies.SeeGuide(code))
         {
             Data = [("warning", warning)],
             Action = code == NodeWarning.CopyAdopted && report.Groups.FirstOrDefault(g => g.CopyAdopted == true) is { } adopted

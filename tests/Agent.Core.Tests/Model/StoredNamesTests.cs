@@ -13,6 +13,10 @@ public sealed class StoredNamesTests
         Names(Json(new AbsentNode("a", 1, ShutDown: true, Fenced: false, TimeSpan.Zero))));
 
     [Fact]
+    public void A_watchdog_record_keeps_its_names() =>
+        Assert.Equal(["node", "timeout", "votes"], Names(Json(new WatchdogRecord("a", TimeSpan.Zero, 1))));
+
+    [Fact]
     public void A_handover_keeps_its_names()
     {
         var json = Json(new NodeHandover
@@ -25,7 +29,8 @@ public sealed class StoredNamesTests
             Groups = [new GroupHandover("web", default, 0, 0, 0, 0, default, Error: null)],
             Moves = new Dictionary<string, string>(StringComparer.Ordinal),
         });
-        Assert.Equal(["leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "promises", "peers", "groups", "wishes"],
+        Assert.Equal(
+            ["leaseEnd", "longestLeaseEnd", "highestTerm", "standby", "ping", "watchdog", "promises", "peers", "groups", "wishes"],
             Names(json));
         Assert.Equal(["node", "packet", "heardAt", "echoedSentAt"], Names(json["peers"]![0]!));
         Assert.Equal(["group", "state", "attempt", "obeyedTerm", "obeyedNumber", "failCount", "failedAt", "error", "eligibility"],

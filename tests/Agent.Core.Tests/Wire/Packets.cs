@@ -162,6 +162,7 @@ internal static class Packets
             LongestGrant = small % 13 == 0 ? lease : TimeSpan.Zero,
             Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveEntry(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceEntry(echo.Peer, echo.Incarnation, echo.Granted, echo.Held))] : [],
+            Watchdogs = small % 3 == 0 && lease > TimeSpan.Zero ? [new("absent", lease), new("away", HeartbeatCodec.MaxDuration)] : [],
             Polls = parts.up & parts.partition,
             Boot = (uint)numbers[1],
             LeaseReleased = (numbers[1] & 1) != 0,
@@ -209,5 +210,6 @@ internal static class Packets
         $"{packet.LeaseReleased} {packet.AcceptsRelease}",
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
+        string.Join(' ', packet.Watchdogs),
         $"{packet.LongestGrant.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 }

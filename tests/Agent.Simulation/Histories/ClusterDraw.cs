@@ -76,6 +76,8 @@ internal sealed class ClusterDraw
 
     public bool AllFenced { get; }
 
+    public bool HasWatchdogs { get; private set; }
+
     /// <value>No two halves can have quorum, or fencing stands between them.</value>
     public bool Exclusive => Policy is QuorumPolicy.Majority or QuorumPolicy.Witness || NoQuorum != NoQuorumPolicy.Stop;
 
@@ -126,7 +128,8 @@ internal sealed class ClusterDraw
             lines.Add($"without quorum {NoQuorum}");
         if (AllFenced)
             lines.Add($"fence device for {string.Join(", ", Nodes)}");
-        else if (HasServices && _random.OneIn(2))
+        HasWatchdogs = !AllFenced && HasServices && _random.OneIn(2);
+        if (HasWatchdogs)
             lines.AddRange(Nodes.Select(node => $"{node} has a watchdog of 2 s"));
         if (_lingers)
             lines.AddRange(Nodes.Select(node => $"{node} has no gate: its addresses last {_random.Below(3) + 1} s longer"));

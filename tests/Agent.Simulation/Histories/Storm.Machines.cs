@@ -12,6 +12,37 @@ internal sealed partial class Storm
         _tale.Later(UpTo(80), $"power on {node}");
     }
 
+    /// <summary>Some nodes return late, and at times one has a battery and hangs instead. The others get the time to take over.</summary>
+    private void SitePowerLoss()
+    {
+        var spared = _cluster.HasWatchdogs && _cluster.Exclusive && !_cluster.Fast && _random.OneIn(2) ? Anyone : null;
+        var away = (_cluster.LongestDeadtime * 2) + 6_000;
+        foreach (var node in _cluster.Nodes)
+        {
+            _tale.Say(node == spared ? $"freeze the agent on {node}" : $"power off {node}");
+            _tale.Later(node == spared || _random.OneIn(4) ? away : UpTo(20),
+                node == spared ? $"thaw the agent on {node}" : $"power on {node}");
+        }
+
+        if (_random.OneIn(2))
+            _tale.Wait(away);
+    }
+
+    /// <summary>A node reboots with another timeout or none, or its agent restarts with another.</summary>
+    private void ChangeWatchdog()
+    {
+        var (node, timeout) = (Anyone, _random.Pick(["1 s", "2 s", "20 s"]));
+        if (!_cluster.Fast && _random.OneIn(3))
+        {
+            _tale.Say($"restart the agent on {node} with a watchdog of {timeout}");
+            return;
+        }
+
+        _tale.Say(_random.OneIn(2) ? $"{node} boots without a watchdog" : $"{node} boots with a watchdog of {timeout}");
+        _tale.Say($"power off {node}");
+        _tale.Later(UpTo(20), $"power on {node}");
+    }
+
     /// <summary>Somebody has to remember who may still run by an older revision (docs/dev/protocol.md).</summary>
     private void LoseDisk()
     {

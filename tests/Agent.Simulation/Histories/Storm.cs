@@ -32,6 +32,10 @@ internal sealed partial class Storm
             AddSome([CutReplication, CutReplication, CutReplication, PowerLoss, DiskFails]);
         else if (cluster.HasPrimary)
             AddSome([Score, DiskFails]);
+        if (cluster.HasWatchdogs)
+            AddSome([SitePowerLoss, SitePowerLoss, ChangeWatchdog]);
+        else if (random.OneIn(4))
+            AddSome([SitePowerLoss]);
         if (cluster.AllFenced)
             AddSome(fencing);
         if (cluster.Exclusive || cluster.BearsSplits)

@@ -26,6 +26,10 @@ internal static class Actions
         known.Add("{node} runs freely again", (s, a) => s.Hamper(a[0], TimeSpan.Zero, TimeSpan.Zero));
         known.Add("a restart of the agent on {node} is planned", (s, a) => s.Tell(a[0], new RestartPlanned()));
         known.Add("restart the agent on {node} within {time...}", (s, a) => s.Cluster[a[0]].ReplaceAgent(Words.Time(a[1])));
+        known.Add("restart the agent on {node} with a watchdog of {time...}", (s, a) =>
+            s.Cluster[a[0]].ReplaceAgent(TimeSpan.FromMilliseconds(20), Words.Time(a[1])));
+        known.Add("{node} boots with a watchdog of {time...}", (s, a) => s.Cluster[a[0]].WatchdogSetting = Words.Time(a[1]));
+        known.Add("{node} boots without a watchdog", (s, a) => s.Cluster[a[0]].WatchdogSetting = TimeSpan.Zero);
         known.Add("restart the agent on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReplaceAgent(TimeSpan.FromMilliseconds(20))));
         known.Add("freeze the agent on {node} in its next kernel call", (s, a) => s.AgentOn(a[0])?.PauseInNextCall());
         known.Add("freeze the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Pause()));

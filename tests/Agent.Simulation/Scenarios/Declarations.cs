@@ -71,6 +71,10 @@ internal sealed class Declarations
         known.Add("failback off", (d, _) => d.Topology = d.Topology with { Failback = new Failback() });
         known.Add("failback after {time...}", (d, a) => d.Topology = d.Topology with { Failback = new Failback { Mode = FailbackMode.After, AfterMs = Words.Ms(a[0]) } });
         known.Add("fence device for {nodes...}", (d, a) => d.Topology = d.Topology with { FenceDevices = [new FenceDevice { Name = "power-switch", Agent = "fence_apc", Nodes = Words.List(a[0]) }] });
+        known.Add("the fence device only switches off", (d, _) => d.Topology = d.Topology with
+        {
+            FenceDevices = [.. d.Topology.FenceDevices.Select(device => device with { Action = FenceAction.Off })],
+        });
 
         known.Add("group {name} of {resources...}", (d, a) => d.Group(a[0], group => group with { Resources = [.. Words.List(a[1]).Select(Resource)] }));
         known.Add("no group {name}", (d, a) => d.Topology = d.Topology with { Groups = [.. d.Topology.Groups.Where(group => group.Name != a[0])] });

@@ -30,7 +30,7 @@ internal sealed class Stage
         }
 
         foreach (var (machine, timeout) in declared.Watchdogs)
-            Cluster[machine].WatchdogTimeout = timeout;
+            Cluster[machine].WatchdogSetting = timeout;
         foreach (var (machine, lifetime) in declared.Lifetimes)
             Cluster[machine].Lifetime = lifetime;
         foreach (var machine in declared.WithoutEbpf)
