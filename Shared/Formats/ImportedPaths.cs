@@ -28,6 +28,7 @@ internal sealed class ImportedPaths
     {
         var members = cluster.Members;
         var paths = new ImportedPaths(members, context);
+        var dropped = members.Nodes.Count > 1 && DropHostOnly(cluster);
         paths._paths.AddRange(members.Paths);
         foreach (var medium in members.Media.Where(m => m.Kind is not PathKind.Unicast))
             paths.Add(medium);
@@ -37,7 +38,7 @@ internal sealed class ImportedPaths
             || (paths._paths.Count == 0 && (members.Nodes.Count > 1 ? paths.AskAddresses(required: false) : paths.AddressesKnown)))
             paths.AddLan(members.Port);
         if (paths._paths.Count == 0 && members.Nodes.Count > 1)
-            paths.Guess(cluster);
+            paths.Guess(cluster, dropped);
         if (paths.HasLan)
             paths.AskAddresses(required: true);
         return paths;
@@ -63,11 +64,32 @@ internal sealed class ImportedPaths
         return AddressesKnown;
     }
 
-    /// <summary>The files of a cluster without its communication layer, such as a CIB alone.</summary>
-    private void Guess(ImportedCluster cluster)
+    /// <summary>True if the files name a path or medium that reaches no other node.</summary>
+    private static bool DropHostOnly(ImportedCluster cluster)
     {
-        var device = cluster.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface)
-            .FirstOrDefault(i => i is not null) ?? "eth0";
+        var (media, paths) = (cluster.Members.Media, cluster.Members.Paths);
+        foreach (var medium in media.Where(m => HostOnlyInterfaces.Contains(m.Interface)))
+            medium.Line.Warning(medium.Column, Unused(medium.Interface));
+        foreach (var path in paths.Where(p => HostOnlyInterfaces.Contains(p.Interface)))
+            cluster.Notes.Add(ImportNote.Of("path-host-only", Unused(path.Interface)) with { Differs = true });
+        return media.RemoveAll(m => HostOnlyInterfaces.Contains(m.Interface))
+            + paths.RemoveAll(p => HostOnlyInterfaces.Contains(p.Interface)) > 0;
+
+        static Sentence Unused(string? device) => $"No heartbeats use {device}, because it reaches no other node.";
+    }
+
+    /// <summary>The files of a cluster without its communication layer, such as a CIB alone.</summary>
+    /// <param name="dropped">The files named only interfaces that reach no other node.</param>
+    private void Guess(ImportedCluster cluster, bool dropped)
+    {
+        var named = cluster.Groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface).OfType<string>().ToList();
+        var device = named.Count == 0 ? "eth0" : named.Find(name => !HostOnlyInterfaces.Contains(name));
+        if (dropped || device is null)
+        {
+            AddLan(_members.Port);
+            return;
+        }
+
         _paths.Add(new HeartbeatPath { Name = ImportedNames.Plain("bcast-" + device), Kind = PathKind.Broadcast, Interface = device });
         cluster.Notes.Add(
             ImportNote.Of("path-guessed", $"The files do not say how the nodes reach each other, so heartbeats are broadcast "

@@ -57,7 +57,8 @@ internal sealed class ClusterPaths(ImportContext context, ImportedMembership mem
     private static HeartbeatPath? Broadcast(string name, string? network, IReadOnlyList<IpResource> vips)
     {
         var path = new HeartbeatPath { Name = name == "lan" ? "broadcast" : name, Kind = PathKind.Broadcast };
-        if (vips.FirstOrDefault(v => v.Interface is not (null or "lo")) is { } bound && network is null)
+        network = LoopbackPaths.IsLoopbackNetwork(network) ? null : network;
+        if (vips.FirstOrDefault(v => v.Interface is not null && !HostOnlyInterfaces.Contains(v.Interface)) is { } bound && network is null)
             return path with { Interface = bound.Interface };
         network ??= vips.FirstOrDefault(v => v.Interface is null && !v.Address.Contains(':', StringComparison.Ordinal))?.Address;
         return network is null || network.Contains(':', StringComparison.Ordinal) ? null : path with { Network = network };

@@ -13,6 +13,9 @@ internal sealed class Findings(ClusterTopology topology)
     /// <value>Whether the cluster already has a value that earlier releases accepted, and that is refused when it is new.</value>
     public Func<string, bool> IsStored { get; set; } = _ => true;
 
+    /// <value>Whether the stored cluster already breaks a rule that earlier releases lacked. Always, unless a change is checked.</value>
+    public Func<Func<ClusterTopology, bool>, bool> StoredHas { get; set; } = _ => true;
+
     /// <summary>Runs rules until they end, have found as many errors as are shown, or find the cluster too large.</summary>
     public static IReadOnlyList<ValidationProblem> Of(ClusterTopology topology, Action<Findings> rules)
     {
