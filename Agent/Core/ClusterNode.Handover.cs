@@ -31,7 +31,7 @@ public sealed partial class ClusterNode
             LeaseEnd = _hadLease ? LeaseEnd : Instant.Past,
             LongestLeaseEnd = _peers.Sent.LongestLeaseEnd,
             HighestTerm = _views.Floor,
-            Standby = _self.Standby,
+            Standby = _self.StandbyRequested,
             Ping = new PingScoreChanged(_self.PingScore) { QuorumGroupAnswers = _self.ReachesPing },
             Watchdog = WatchdogInForce,
             OpenGrants = grants,
@@ -62,7 +62,7 @@ public sealed partial class ClusterNode
 
     private void TakeOver(NodeHandover handover)
     {
-        _self.Standby |= handover.Standby;
+        _self.StandbyRequested |= handover.Standby;
         if (handover.Ping is { } ping)
             SetPingScore(ping);
         (LeaseEnd, _inheritedWatchdog) = (handover.LeaseEnd, handover.Watchdog);

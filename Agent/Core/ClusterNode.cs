@@ -36,6 +36,10 @@ public sealed partial class ClusterNode
     private readonly AbsentNodes _absent;
     private readonly RemovedNodes _removed;
     private readonly Coordinator _coordinator;
+    private readonly OwnLinks _links;
+    private readonly OwnDismissal _dismissal;
+    private readonly FormerNodes _formerNodes;
+    private readonly Listening _listening;
     private readonly Replicas _replicas;
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
@@ -89,9 +93,13 @@ public sealed partial class ClusterNode
         _fencer = new Fencer(_step, _cluster, _self, _peers, _quorum, _groups.Table);
         _absent = new AbsentNodes(_step, _cluster, _peers, _quorum, _grants, _fencer, stored?.AbsentNodes ?? []);
         _removed = new RemovedNodes(_cluster, _peers, _quorum, stored, start.Topology);
+        (_links, _dismissal) = (new OwnLinks(_step, _cluster, _peers), new OwnDismissal(_step, _cluster, _self, _peers, start));
+        _formerNodes = new FormerNodes(_cluster, _self, _peers, _quorum);
+        _listening = new Listening(_step, _cluster, _self, _quorum, _views, _links, _dismissal, _groups.Table);
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
-            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, () => _replicas.Entries);
+            _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening,
+            () => _replicas.Entries);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
@@ -219,6 +227,10 @@ public sealed partial class ClusterNode
             case MoveRequested move: RequestMove(move.Group, move.Target); break;
             case FenceRequested or NodeFenced or FenceFailed: _fencer.Take(input); break;
             case PingScoreChanged ping: SetPingScore(ping); break;
+            case LinksChanged links: _listening.Take(links); break;
+            case ExclusionNotice notice: _dismissal.Take(notice, serves: _groups.Table.Running > 0); break;
+            case PortalRevoked revoked: _dismissal.Take(revoked, serves: _groups.Table.Running > 0); break;
+            case PortalAccepted: _dismissal.PortalAccepted(); break;
             case ReplicaObserved observed: _replicas.Observe(observed); break;
             case ReplicaAccepted accepted: _replicas.Accept(accepted); break;
             case InputBatch batch: TakeAll(batch); break;
@@ -291,9 +303,9 @@ public sealed partial class ClusterNode
 
     private void SetStandby(StandbyChanged standby)
     {
-        if (_self.Standby == standby.Standby || _departure.Begun)
+        if (_self.StandbyRequested == standby.Standby || _departure.Begun)
             return;
-        _self.Standby = standby.Standby;
+        _self.StandbyRequested = standby.Standby;
         _step.Changed = true;
         _step.Emit(standby.Standby ? EventKind.StandbySet : EventKind.StandbyCleared, EventSeverity.Info, ("by", standby.By));
     }
@@ -302,6 +314,8 @@ public sealed partial class ClusterNode
     {
         if (_self.PingScore == ping.Score && _self.ReachesPing == ping.QuorumGroupAnswers)
             return;
+        if (ping.QuorumGroupAnswers && !_self.ReachesPing)
+            _links.PingReturned();
         (_self.PingScore, _self.ReachesPing) = (ping.Score, ping.QuorumGroupAnswers);
         _step.Changed = true;
     }
@@ -320,6 +334,7 @@ public sealed partial class ClusterNode
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest);
         _grants.ApplyView(_views.Accepted, _acceptedBy);
         LeaveWhenExcluded();
+        FollowDismissal();
         var watchdogsChanged = _watchdogs.Update();
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
@@ -378,11 +393,13 @@ public sealed partial class ClusterNode
             Replicas = _replicas.ToStore,
             Removed = _removed.Stored,
             Nodes = _removed.Nodes,
+            Dismissal = _dismissal.Stored,
         }));
     }
 
     /// <summary>The end of the lease, unless peers may count this node as fenced.</summary>
-    private Instant StartsUntil => _hadLease && !_evicted && !_fencer.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
+    private Instant StartsUntil =>
+        _hadLease && !_evicted && !_self.Dismissed && !_fencer.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
 
     /// <summary>False while an order cannot be obeyed yet.</summary>
     private bool Obey()

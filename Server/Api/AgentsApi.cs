@@ -29,7 +29,8 @@ public static class AgentsApi
         agents.MapDelete("/clusters/{cluster}/agents/{node}", Revoke).WithSummary("Revoke a node's agent").RequireAuthorization(Roles.Admin)
             .WithDescription("Its connection to the portal ends at once, and it must be enrolled again to return. The node keeps the "
                 + "heartbeat keys, so it stays in the cluster and gets new revisions from its peers, secrets included. To exclude it, "
-                + "stop or fence the node, run the action rotate-keys, and then change the secrets in the topology.");
+                + "stop or fence the node, run the action rotate-keys, and then change the secrets in the topology. After its next boot it "
+                + "starts nothing, once it has learned of the revocation.");
     }
 
     private static async Task<Results<Ok<EnrollResponse>, ProblemHttpResult>> Enrol(EnrollRequest request, Enrolment enrolment, CancellationToken cancellationToken)

@@ -61,6 +61,7 @@ public static class DataServices
         services.AddSingleton<TrafficStore>();
         services.AddSingleton<ClusterKeys>();
         services.AddSingleton<ClusterSigner>();
+        services.AddSingleton<RevokedAgents>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<AuditHead>();
         services.AddHostedService(s => s.GetRequiredService<AuditHead>());

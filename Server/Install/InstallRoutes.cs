@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Mvc;
 
@@ -21,6 +22,7 @@ public static class InstallRoutes
             downloads.Find(name) is { } file ? Results.File(file) : Results.NotFound());
         install.MapPost("/check", CheckAsync).DisableAntiforgery().WithMetadata(new RequestSizeLimitAttribute(LongestForm));
         install.MapGet("/fingerprint", ConfirmAsync);
+        install.MapGet("/dismissal", DismissAsync);
     }
 
     /// <summary>A dry run of enrolment: <c>enrolled</c>, <c>ready CLUSTER-ID</c> or <c>refused WHY</c>.</summary>
@@ -41,6 +43,27 @@ public static class InstallRoutes
         return holder is null || replace == "yes" ? $"ready {found.ClusterId:D}"
             : $"refused Node \"{node}\" is enrolled on another machine. If this machine replaces it, shut that one down first, "
             + "then run the command again with --replace: after the name of its file, or after \"node.sh\" if you paste it.";
+    }
+
+    /// <summary>
+    /// Tells a revoked agent so: the revision that no longer names its node, or 0, and on a second line the cluster's signature. The agents
+    /// of a deleted cluster get no answer, because they keep their cluster running.
+    /// </summary>
+    private static async Task<IResult> DismissAsync(
+        Guid agent, Guid nonce, string? revision, RevokedAgents agents, LiveClusters live, ClusterSigner signer,
+        CancellationToken cancellationToken)
+    {
+        var hash = revision is not null && revision.All(char.IsAsciiHexDigit) ? revision : "";
+        if (await agents.FindAsync(agent, hash, cancellationToken) is not var (cluster, node, held)
+            || live.Find(cluster)?.Head is not { } head)
+            return Results.NotFound();
+        // A removal stops what runs there. So it must follow from the agent's own revision, and must not be on trial.
+        var removedIn = held < head.Revision.Number && head.Trial is null && head.Topology.Nodes.All(n => n.Name != node)
+            ? head.Revision.Number
+            : 0;
+        return await signer.SignAsync(cluster, PortalDismissal.Statement(cluster, agent, nonce, removedIn), cancellationToken) is { } signed
+            ? Results.Text(FormattableString.Invariant($"{removedIn}\n{Convert.ToBase64String(signed)}"))
+            : Results.NotFound();
     }
 
     /// <summary>Lets an agent follow a new TLS key: the fingerprint and, on a second line, the cluster's signature of it.</summary>

@@ -30,6 +30,12 @@ public static class NodeWarning
     public const string NoRevision = "no-revision";
     public const string NotInTopology = "not-in-topology";
 
+    /// <summary>(who said so, and why) The node was removed or revoked, so it starts nothing.</summary>
+    public const string Dismissed = "dismissed";
+
+    /// <summary>(nodes) They were removed or have only retired keys, and still send heartbeats.</summary>
+    public const string FormerNode = "former-node";
+
     /// <summary>Added by the portal (the address of the machine that it keeps, that of the one that it refuses)</summary>
     public const string Cloned = "cloned";
 

@@ -25,6 +25,12 @@ internal static class WarningRemedies
         NodeWarning.NoRevision =>
             $"Restore its connection to the portal. The \"portal\" line of \"clusterportal-agent status\" says what prevents it.",
         NodeWarning.NotInTopology => $"Add it on the Status page, or stop its agent.",
+        NodeWarning.Dismissed =>
+            $"If the machine has left for good, uninstall its agent. Otherwise add the node to the topology if it is missing, and "
+            + $"enrol it again.",
+        NodeWarning.FormerNode =>
+            $"Stop or uninstall the agent on that machine, or enrol it again. An agent older than 0.4.0 does not learn of its removal, "
+            + $"and may hold VIPs.",
         NodeWarning.Cloned =>
             $"The portal follows the first address in the warning and refuses the second. Find out which machine is the copy. Stop "
             + $"its agent, or enrol it as a node of its own. The warning ends about 20 s later.",

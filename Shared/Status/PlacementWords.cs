@@ -29,6 +29,7 @@ public static class PlacementWords
             WaitReasons.Reports => $"{on} has not reported what it runs",
             WaitReasons.Revision => $"{on} has another revision",
             WaitReasons.Conditions => $"a condition on {on} has not passed yet",
+            WaitReasons.Link => $"{on} has lost its network links, or listens for the owner because they have just returned",
             WaitReasons.Start => $"it is starting on {on}",
             WaitReasons.StopElsewhere => $"it is stopping on {on}",
             WaitReasons.Migration => $"it is migrating to {on}",

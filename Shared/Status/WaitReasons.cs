@@ -16,6 +16,7 @@ public static class WaitReasons
     public const string Reports = "reports";
     public const string Revision = "revision";
     public const string Conditions = "conditions";
+    public const string Link = "link";
     public const string Start = "start";
     public const string StopElsewhere = "stop-elsewhere";
     public const string Migration = "migration";

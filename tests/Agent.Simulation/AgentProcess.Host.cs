@@ -45,6 +45,7 @@ public sealed partial class AgentProcess : IEventSink
     public void LinkChanged()
     {
         var up = _machine.Link == LinkState.Up;
+        Enqueue(_machine.Links);
         OnLoop(() =>
         {
             if (up)

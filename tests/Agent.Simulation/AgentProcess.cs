@@ -251,7 +251,7 @@ public sealed partial class AgentProcess
     {
         if (_reader is null || _reader.Roster.Count != Core.Roster.Count)
             _reader = _cluster.Network.ReaderFor(Core.Roster);
-        if (!_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
+        if (TakeExclusion(packet, path, _reader) || !_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
             return;
         _keys.Received(heartbeat.Sender, packet.Key, _machine.Now);
         if (_machine.Outdated)

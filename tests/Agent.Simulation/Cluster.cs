@@ -86,6 +86,9 @@ public sealed class Cluster
     /// <value>Two halves that both run are what was declared: only the end is judged.</value>
     public bool BearsSplits { get; init; }
 
+    /// <value>Heartbeats and VIPs share an interface.</value>
+    public bool OneInterface { get; init; }
+
     public bool LogPackets { get; set; }
 
     /// <value>True time of the last order to start or stop anything that an agent carried out.</value>

@@ -93,6 +93,7 @@ internal sealed class DecisionChecker(AgentProcess process)
     {
         foreach (var resource in start.Resources.Skip((start as GroupChange.Append)?.Keeps ?? 0))
             _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
+        PairChecker.Starts(process, start);
         if (start.LeaseEnd <= process.Machine.Now && !ActiveActive.Covers(start.Resources))
             throw Broken($"starts {group} without the right to run", 2);
         if (migrated || !RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))

@@ -10,7 +10,7 @@ public sealed partial class Machine
     /// <value>Counts from the next start of the machine.</value>
     public bool HasEbpf { get; set; } = true;
 
-    /// <value>Of the interface that has the VIPs and routes. Heartbeats use other interfaces.</value>
+    /// <value>Of the interface that has the VIPs and routes. Heartbeats end only with <see cref="PullCables"/>.</value>
     public LinkState Link { get; private set; }
 
     /// <summary>A client gets an answer from this machine, or would but for a carrier that the VIP does not track.</summary>
@@ -66,6 +66,12 @@ public sealed partial class Machine
     }
 
     public void SetLink(LinkState state)
+    {
+        if (!Unplugged)
+            ChangeLink(state);
+    }
+
+    private void ChangeLink(LinkState state)
     {
         if (state == Link)
             return;

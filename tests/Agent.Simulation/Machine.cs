@@ -58,6 +58,14 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
 
     internal Keys Keys { get; set; } = Keys.First;
 
+    /// <summary>The portal welcomes the agent, and gives it the newest ring.</summary>
+    internal void TakeKeys()
+    {
+        Keys = cluster.Keys;
+        if (Agent is { } agent && (agent.Core.Dismissed || agent.Paused))
+            agent.Enqueue(new PortalAccepted());
+    }
+
     public void Receive(Datagram packet, int path)
     {
         Agent?.Enqueue(packet, path);

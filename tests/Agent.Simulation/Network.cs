@@ -29,6 +29,7 @@ public sealed class Network
     private readonly int _nodes;
     private readonly int _paths;
     private readonly bool[] _cut;
+    private readonly bool[] _detached;
     private readonly List<(int From, int To, int Path, Datagram Packet)> _seen = [];
     private readonly Stack<Parcel> _idle = new();
     private readonly Dictionary<string, HeartbeatReader> _readers = new(StringComparer.Ordinal);
@@ -37,6 +38,7 @@ public sealed class Network
     {
         (_scheduler, _random, _trace, _nodes, _paths) = (scheduler, random, trace, nodes, paths);
         _cut = new bool[nodes * nodes * paths];
+        _detached = new bool[nodes];
     }
 
     public Weather Weather { get; set; } = new();
@@ -58,6 +60,9 @@ public sealed class Network
         _trace.Add(1, from << 16 | to << 8 | path, open ? 1 : 0);
     }
 
+    /// <summary>The node's switch ports pass nothing, whatever else is cut or healed.</summary>
+    public void Detach(int node, bool detached) => _detached[node] = detached;
+
     /// <summary>One for all whose rosters are alike at this moment.</summary>
     public HeartbeatReader ReaderFor(Roster roster)
     {
@@ -78,14 +83,14 @@ public sealed class Network
         _trace.Write("network", $"everything is connected");
     }
 
-    public bool Open(int from, int to, int path) => !_cut[Place(from, to, path)];
+    public bool Open(int from, int to, int path) => !_cut[Place(from, to, path)] && !_detached[from] && !_detached[to];
 
     /// <summary>On any path.</summary>
     public bool Open(int from, int to)
     {
         for (var path = 0; path < _paths; path++)
         {
-            if (!_cut[Place(from, to, path)])
+            if (Open(from, to, path))
                 return true;
         }
 
@@ -121,7 +126,7 @@ public sealed class Network
     private void Arrived(Parcel parcel)
     {
         var (to, path, packet) = (parcel.To, parcel.Path, parcel.Packet!);
-        var cut = _cut[Place(parcel.From, to, path)];
+        var cut = !Open(parcel.From, to, path);
         parcel.Packet = null;
         _idle.Push(parcel);
         if (!cut)

@@ -28,7 +28,7 @@ internal sealed class Coordinator
 
     public Coordinator(
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views,
-        LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs,
+        LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening,
         Func<ImmutableArray<ReplicaEntry>> replicas)
     {
         (_views, _fencer) = (views, fencer);
@@ -40,12 +40,12 @@ internal sealed class Coordinator
         var currentCopies = new CurrentCopies(cluster, peers, views, replicas);
         _newTerm = () =>
         {
-            var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, _wakeUp);
+            var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, _wakeUp);
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
                 new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
-                new ReturnedLink(step, cluster, members, groups.Table, _wakeUp), currentCopies);
+                currentCopies);
             var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp);
             return new CoordinatorTerm(
                 views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, _causes, _report);

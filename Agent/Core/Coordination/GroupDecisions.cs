@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class GroupDecisions(
     ClusterConfig cluster, MemberReports members, OrderBook orders, StopProof proof, CopyCheck copies, MigrationOrders migrations,
-    AppendOrders appends, ReturnedLink link, CurrentCopies currentCopies)
+    AppendOrders appends, CurrentCopies currentCopies)
 {
     /// <summary>Gives the next order, if one is due, and returns what the group waits for.</summary>
     public Wait Decide(GroupInView group, GroupDependencies dependencies)
@@ -136,7 +136,7 @@ internal sealed class GroupDecisions(
         if (dependencies.StartsFirst(group) is { } earlier)
             return new Wait(WaitReason.Dependency, earlier);
         var report = members.ReportOf(target, group.Name);
-        if (report.Eligibility.State == EligibilityState.Pending || link.DelaysStart(group.Name))
+        if (report.Eligibility.State == EligibilityState.Pending)
             return For(WaitReason.Conditions, target);
         if (copies.BeforeStart(group, target) is { } unordered)
             return unordered;

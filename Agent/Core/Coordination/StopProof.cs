@@ -15,7 +15,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class StopProof(
     StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views, LeaseGrants grants,
-    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, WakeUp wakeUp)
+    Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening, WakeUp wakeUp)
 {
     /// <summary>Watchdogs count in whole seconds (include/uapi/linux/watchdog.h, WDIOC_SETTIMEOUT).</summary>
     private static readonly TimeSpan WatchdogMargin = TimeSpan.FromSeconds(1);
@@ -42,6 +42,8 @@ internal sealed class StopProof(
             return new Wait(WaitReason.Reports, cluster.Name(cluster.Best(outside & peers.Up)));
         if (AwaitGrants(group, outside) is { } open)
             return open;
+        if (Listens(group.Name) is { } listens)
+            return listens;
         if (!quorum.OutlivesLease(group))
             return null;
         Wait? wait = null;
@@ -57,6 +59,8 @@ internal sealed class StopProof(
     public void FenceRivals()
     {
         if (quorum.Exclusive || !cluster.Topology.Groups.Any(group => !group.Disabled && NeedsNodeOff(group)))
+            return;
+        if (listening.HasLeft || Listens() is not null)
             return;
         var outside = cluster.Nodes - View - peers.Up;
         foreach (var other in outside - fencer.Off(outside, View))
@@ -87,11 +91,20 @@ internal sealed class StopProof(
         if (cluster.Declared(other) is not { Maintenance: false, Standby: false } || !cluster.IsRestartedByFencing(other)
             || peer is { Last.ShutDown: true } or { Last.Standby: true } or { Last: null, Stored.ShutDown: true })
             return;
+        if (listening.HasLeft || Listens() is not null)
+            return;
         var silentAt = Instant.Max(peer.ReceivedAt, peer.CandidateReceivedAt) + cluster.Deadtime;
         if (Instant.Max(silentAt, GrantsExpireAt(other)) is var due && due > step.Now)
             wakeUp.By(due);
         else
             fencer.FenceOnce(other, FenceReason.CurrentCopy);
+    }
+
+    private Wait? Listens(string? group = null)
+    {
+        var wait = listening.Pending(group);
+        wakeUp.By(wait?.Until ?? Instant.Never);
+        return wait;
     }
 
     private Wait? AwaitGrants(Group group, NodeSet outside)

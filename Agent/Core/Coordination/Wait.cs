@@ -17,6 +17,9 @@ internal enum WaitReason
 
     /// <summary>The lease grants to a node outside the view have not expired.</summary>
     Grants,
+
+    /// <summary>See <see cref="Listening"/>.</summary>
+    Link,
     Watchdog,
     Fencing,
     Cleanup,
@@ -54,6 +57,7 @@ internal sealed record Wait(WaitReason Reason, string? On = null, bool NeedsOper
         WaitReason.Migration => "migration",
         WaitReason.Conditions => "conditions",
         WaitReason.Grants => "promises",
+        WaitReason.Link => "link",
         WaitReason.Watchdog => "watchdog",
         WaitReason.Fencing => "fencing",
         WaitReason.Cleanup => "cleanup",

@@ -59,8 +59,8 @@ internal sealed class GroupFailures(
             case FailureAction.Fence:
                 record.FenceMe = true;
                 break;
-            case FailureAction.Standby when !self.Standby:
-                self.Standby = true;
+            case FailureAction.Standby when !self.StandbyRequested:
+                self.StandbyRequested = true;
                 step.Emit(EventKind.StandbySet, EventSeverity.Warning, ("by", failure.Resource));
                 break;
         }

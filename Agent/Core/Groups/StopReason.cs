@@ -24,6 +24,7 @@ internal enum StopReason
     /// <summary>The agent found the group in an unknown state at its start.</summary>
     LeftOver,
     CopyElsewhere,
+    Dismissed,
 }
 
 internal static class StopReasonCodes
@@ -44,6 +45,7 @@ internal static class StopReasonCodes
         StopReason.Cleanup => "cleanup",
         StopReason.LeftOver => "left-over",
         StopReason.CopyElsewhere => "copy-elsewhere",
+        StopReason.Dismissed => "dismissed",
         _ => throw new ArgumentOutOfRangeException(nameof(reason)),
     };
 }

@@ -10,7 +10,13 @@ internal sealed class LocalNode(NodeStart start, Instant started)
     public bool HasWatchdog { get; } = start.Watchdog > TimeSpan.Zero;
 
     /// <summary>Set by an operator, by <c>onFail: standby</c> or by a shutdown. The topology has a flag of its own.</summary>
-    public bool Standby { get; set; } = start.Standby;
+    public bool StandbyRequested { get; set; } = start.Standby;
+
+    /// <summary>See <see cref="Dismissal"/>.</summary>
+    public bool Dismissed { get; set; }
+
+    /// <summary>No group is placed here. A dismissed node reports this too, so that older coordinators pass it over.</summary>
+    public bool Standby => StandbyRequested || Dismissed;
 
     public short PingScore { get; set; }
 

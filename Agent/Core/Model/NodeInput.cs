@@ -68,6 +68,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
 
     /// <value>Those of the topology when <see cref="Removed"/> was written.</value>
     public IReadOnlyList<string> Nodes { get; init; } = [];
+
+    public Dismissal? Dismissal { get; init; }
 }
 
 /// <summary>The disk has refused or not finished a <see cref="PersistState"/> for some time, or works again.</summary>

@@ -36,7 +36,7 @@ internal sealed class Departure(
     {
         if (Begun)
             return;
-        self.Standby = true;
+        self.StandbyRequested = true;
         step.Changed = true;
         _waitsUntil = step.Now + Timeout;
         var resources = cluster.Topology.Groups.SelectMany(group => group.Resources)

@@ -63,7 +63,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var log = loggers.CreateLogger<AgentDaemon>();
         Events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
         Memory = new AgentMemory(state, parts.Identity, Events);
-        _coreState = new CoreStateWriter(state, _disk, log);
+        _coreState = new CoreStateWriter(state, parts.Identity.AgentId, _disk, log);
         _diskWatch = new DiskWatch(state, Memory, _coreState, _disk);
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
@@ -108,7 +108,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips },
             () => NodeFiles.Collect(state.Path, Memory.Topology));
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
-        Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys) };
+        Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 
         Startup.Announce(state, parts.IncarnationText, Events, log);
         Startup.WarmUp(Memory.Topology, node, kernel);

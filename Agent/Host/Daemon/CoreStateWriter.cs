@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Writes core.json on the disk thread, and tries again while the disk refuses.</summary>
-internal sealed partial class CoreStateWriter(StateDirectory directory, Worker disk, ILogger log)
+internal sealed partial class CoreStateWriter(StateDirectory directory, Guid agent, Worker disk, ILogger log)
 {
     private static readonly TimeSpan DiskRetry = TimeSpan.FromSeconds(1);
 
@@ -47,6 +47,8 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Worker d
                 Replicas = state.Replicas is [] ? null : state.Replicas,
                 Removed = state.Removed is [] ? null : state.Removed,
                 Nodes = state.Nodes,
+                Dismissal = state.Dismissal,
+                DismissedAgent = state.Dismissal is null ? null : agent,
             };
             directory.WriteCore(stored);
             (_written, _refusal) = (stored, null);

@@ -23,6 +23,7 @@ internal sealed class LoopLifecycle(
 
     private readonly uint _boot = BootId.Short(daemon.Kernel);
     private volatile AgentLoop? _loop;
+    private volatile NodeInput? _portalsWord;
     private KernelWatch? _watch;
     private WatchdogKeeper? _watchdog;
     private string? _watchdogRefusal;
@@ -41,7 +42,7 @@ internal sealed class LoopLifecycle(
         IReadOnlyList<UnstoppedGroup> unstopped, Adoption? adoption)
     {
         if (memory.Keys is { } keys)
-            parts.Packets.Use(keys);
+            parts.Packets.Use(keys, memory.RetiredKeys);
         if (daemon.Watchdog is var (device, timeout) && adoption is not { DefersWatchdog: true })
         {
             _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal,
@@ -71,6 +72,8 @@ internal sealed class LoopLifecycle(
         // A successor has a lease to renew first, and knows the conditions from its predecessor meanwhile.
         if (handover is null)
             conditions.Follow(topology, adoption?.Groups ?? []);
+        if (_portalsWord is { } word)
+            _loop.Post(word);
         _loop.Start();
         if (handover is not null)
             conditions.Follow(topology, [.. handover.Groups.Where(g => g.State is GroupState.Started).Select(g => g.Group)]);
@@ -90,6 +93,13 @@ internal sealed class LoopLifecycle(
         loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash)));
         _watch?.Follow(topology);
         return true;
+    }
+
+    /// <summary>Passes on that the portal has accepted or revoked this agent, now or when the loop begins.</summary>
+    public void Judged(NodeInput word)
+    {
+        _portalsWord = word;
+        _loop?.Post(word);
     }
 
     /// <summary>Only when nothing runs here any more.</summary>

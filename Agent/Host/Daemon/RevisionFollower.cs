@@ -56,7 +56,7 @@ internal sealed partial class RevisionFollower(
     {
         if (!memory.Accept(keys))
             return;
-        loop.Current?.Post(keys);
+        loop.Current?.Post(keys, memory.RetiredKeys);
         OfferRevision();
     }
 

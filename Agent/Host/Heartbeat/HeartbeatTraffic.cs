@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -39,6 +40,12 @@ internal sealed class HeartbeatTraffic
 
     /// <value>Takes a relayed command or reply, and returns the reply to send, if any.</value>
     public Func<RelayMessage, Instant, RelayMessage?>? Relayed { get; init; }
+
+    /// <value>See <see cref="Core.ClusterNode.Answer"/>.</value>
+    public Func<HeartbeatHead, bool, int, ExclusionNotice?>? Answer { get; init; }
+
+    /// <value>Takes another node's answer to a heartbeat of this one.</value>
+    public Action<ExclusionNotice>? Excluded { get; init; }
 
     public Drill Drill { get; set; } = Drill.None;
 
@@ -114,7 +121,11 @@ internal sealed class HeartbeatTraffic
         }
 
         var now = LeaseClock.Now;
-        if (!other.IsEmpty && !Revisions.Take(other, _path, now) && !TakeRelayed(other, now))
+        if (_packets.Stranger is { } stranger && Answer?.Invoke(stranger.Head, stranger.KeyRetired, _path) is { } answer)
+            _paths.Ready(_path)?.Answer(_send.AsSpan(0, _packets.SealForStranger(answer, _path, _send)));
+        if (ExclusionCodec.Decode(other) is { } notice)
+            Excluded?.Invoke(notice);
+        else if (!other.IsEmpty && !Revisions.Take(other, _path, now) && !TakeRelayed(other, now))
             _counters.Add("refused-malformed");
         if (packet is null)
             return null;

@@ -20,6 +20,9 @@ public interface IOpenPath : IDisposable
     /// <summary>Sends to every target; answers how many were refused.</summary>
     int Send(ReadOnlySpan<byte> packet);
 
+    /// <summary>Sends to whoever sent the packet that was received last, which need not be a target. A refusal is ignored.</summary>
+    void Answer(ReadOnlySpan<byte> packet);
+
     /// <summary>Bytes of one packet received, or one of <see cref="Reception"/>.</summary>
     int Receive(Span<byte> buffer);
 

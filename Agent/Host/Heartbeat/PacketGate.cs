@@ -38,6 +38,8 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     private UInt128? _digest;
     private HeartbeatReader? _reader;
     private SealKey[] _keys = [];
+    private SealKey[] _retired = [];
+    private SealKey _strangersKey;
     private int _sendWith = -1;
     private int _bodyLength;
     private long _order;
@@ -49,20 +51,23 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     public bool HasKeys => _sendWith >= 0;
 
     /// <summary>Takes a ring into use. Keys whose secret is not at least 32 bytes of base64 are left out.</summary>
-    public void Use(KeyRing ring)
+    /// <param name="retired">A packet under one of these is refused like any unknown key's, but sets <see cref="Stranger"/>.</param>
+    public void Use(KeyRing ring, IReadOnlyList<HeartbeatKey>? retired = null)
     {
         ArgumentNullException.ThrowIfNull(ring);
-        var keys = new List<SealKey>();
-        foreach (var key in ring.Keys)
-        {
-            var secret = new byte[256];
-            if (Convert.TryFromBase64String(key.Secret, secret, out var length) && length >= PacketSeal.MinSecretLength)
-                keys.Add(new SealKey(key.Id, secret.AsMemory(0, length)));
-        }
-
-        _keys = [.. keys];
+        (_keys, _retired) = (Usable(ring.Keys), Usable(retired ?? []));
         _sendWith = Array.FindIndex(_keys, k => k.Id == ring.SendWith);
     }
+
+    /// <value>Whether the core counts the heartbeats of a node of its roster.</value>
+    public Func<int, bool> IsNode { get; set; } = _ => true;
+
+    /// <value>The datagram that was opened last was an authentic heartbeat from outside the topology, or under a retired key.</value>
+    public (HeartbeatHead Head, bool KeyRetired)? Stranger { get; private set; }
+
+    /// <summary>With the key that <see cref="Stranger"/> used. Returns the packet's length.</summary>
+    public int SealForStranger(ExclusionNotice notice, int path, byte[] destination) =>
+        PacketSeal.Seal(ExclusionCodec.Encode(notice), cluster, _strangersKey, (byte)path, clock.Current, destination);
 
     /// <summary>How many times each packet is sealed and sent: more than once only while a key is rotated.</summary>
     public int Copies => _sealWith.Count;
@@ -120,11 +125,15 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     public Packet? Open(ReadOnlySpan<byte> datagram, Roster roster, out ReadOnlySpan<byte> other, int path = 0)
     {
         other = default;
-        OpenedPiece = false;
+        (OpenedPiece, Stranger) = (false, null);
         if (!PacketSeal.Open(datagram, cluster, _keys, out var opened, out var refusal))
+        {
+            TryRetiredKeys(datagram);
             return Refuse(refusal);
+        }
+
         var body = opened.Body;
-        if (body.Length > 0 && (RevisionMessage.IsKind(body[0]) || body[0] == RelayMessage.Kind))
+        if (body.Length > 0 && (RevisionMessage.IsKind(body[0]) || body[0] is RelayMessage.Kind or ExclusionCodec.Kind))
         {
             other = body;
             return null;
@@ -135,6 +144,8 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
         if (_reader?.Roster != roster)
             _reader = new HeartbeatReader(roster);
         var packet = _reader.Read(body, out refusal);
+        if (packet is null ? refusal == HeartbeatCodec.UnknownSender : !IsNode(packet.Sender))
+            NoteStranger(body, KeyOf(opened.KeyId), keyRetired: false);
         if (packet is null)
             return Refuse(refusal);
         _readsPieces[roster[packet.Sender]] = opened.ReadsPieces;
@@ -144,6 +155,37 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     }
 
     public void RefuseTooLong() => Refuse(PacketSeal.Oversized);
+
+    private static SealKey[] Usable(IReadOnlyList<HeartbeatKey> keys)
+    {
+        var usable = new List<SealKey>();
+        foreach (var key in keys)
+        {
+            var secret = new byte[256];
+            if (Convert.TryFromBase64String(key.Secret, secret, out var length) && length >= PacketSeal.MinSecretLength)
+                usable.Add(new SealKey(key.Id, secret.AsMemory(0, length)));
+        }
+
+        return [.. usable];
+    }
+
+    private SealKey KeyOf(uint id) => Array.Find(_keys, key => key.Id == id);
+
+    /// <summary>One by one, because key numbers are reused. A node that hears no peer sends its heartbeats whole too.</summary>
+    private void TryRetiredKeys(ReadOnlySpan<byte> datagram)
+    {
+        for (var i = 0; i < _retired.Length && Stranger is null; i++)
+        {
+            if (PacketSeal.Open(datagram, cluster, _retired.AsSpan(i, 1), out var opened, out _))
+                NoteStranger(opened.Body, _retired[i], keyRetired: true);
+        }
+    }
+
+    private void NoteStranger(ReadOnlySpan<byte> body, SealKey key, bool keyRetired)
+    {
+        if (ExclusionCodec.ReadHead(body) is { } head)
+            (Stranger, _strangersKey) = ((head, keyRetired), key);
+    }
 
     private int Seal(ReadOnlySpan<byte> body, int path, int copy, byte[] destination) =>
         PacketSeal.Seal(body, cluster, _keys[_sealWith[copy]], (byte)(path | PacketSeal.ReadsPieces), _order, destination);

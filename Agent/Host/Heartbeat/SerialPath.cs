@@ -63,6 +63,8 @@ public sealed class SerialPath : IOpenPath
 
     public void Flush() => Put();
 
+    public void Answer(ReadOnlySpan<byte> packet) => Send(packet);
+
     public int Receive(Span<byte> buffer)
     {
         if (!HasMore)

@@ -21,11 +21,12 @@ public sealed class UdpPath : IOpenPath
 
     private readonly SocketAddress[] _targets;
     private readonly SocketAddress _from;
+    private readonly bool _isUnicast;
     private bool _enlarged;
 
-    private UdpPath(Socket socket, IReadOnlyList<IPEndPoint> targets)
+    private UdpPath(Socket socket, IReadOnlyList<IPEndPoint> targets, bool isUnicast)
     {
-        Socket = socket;
+        (Socket, _isUnicast) = (socket, isUnicast);
         _targets = [.. targets.Select(t => t.Serialize())];
         _from = new SocketAddress(socket.AddressFamily);
     }
@@ -93,6 +94,19 @@ public sealed class UdpPath : IOpenPath
         {
             // Without CAP_NET_ADMIN the kernel grants up to net.core.wmem_max and rmem_max.
             (Socket.SendBufferSize, Socket.ReceiveBufferSize) = (LargeBuffer, LargeBuffer);
+        }
+    }
+
+    /// <summary>The sockets of a broadcast or multicast path receive nothing that is sent to their host alone.</summary>
+    public void Answer(ReadOnlySpan<byte> packet)
+    {
+        try
+        {
+            Socket.SendTo(packet, SocketFlags.None, _isUnicast ? _from : _targets[0]);
+        }
+        catch (SocketException)
+        {
+            // Its next heartbeat is answered again.
         }
     }
 
@@ -183,7 +197,7 @@ public sealed class UdpPath : IOpenPath
             if (declared.Interface is { } name)
                 socket.SetRawSocketOption(SolSocket, SoBindToDevice, Encoding.ASCII.GetBytes(name + "\0"));
             bind(socket);
-            return new UdpPath(socket, targets);
+            return new UdpPath(socket, targets, declared.Kind == PathKind.Unicast);
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AccessDenied && declared.Port < FirstUnprivilegedPort)
         {

@@ -68,7 +68,10 @@ public sealed partial class AgentLoop : IDisposable
         _traffic = new HeartbeatTraffic(start.Name, _paths, parts.Packets, parts.Counters, parts.PortalIsAway, parts.RevisionReceived)
         {
             Relayed = parts.Relayed,
+            Answer = (head, keyRetired, path) => _node.Answer(head, keyRetired, path, LeaseClock.Now),
+            Excluded = _inputs.Enqueue,
         };
+        parts.Packets.IsNode = sender => _node.IsNode(sender);
         _groups = new GroupRunner(
             parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
             new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing) { Serving = parts.Serving });
@@ -105,7 +108,7 @@ public sealed partial class AgentLoop : IDisposable
         });
     }
 
-    public void Post(KeyRing keys) => _inbox.Post(() => _parts.Packets.Use(keys));
+    public void Post(KeyRing keys, IReadOnlyList<HeartbeatKey> retired) => _inbox.Post(() => _parts.Packets.Use(keys, retired));
 
     /// <summary>From any thread: the revision held, for members that are behind.</summary>
     public void Post(RevisionParcel parcel) => _inbox.Post(() => _traffic.Revisions.Hold(parcel));

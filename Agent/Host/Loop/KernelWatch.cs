@@ -25,6 +25,7 @@ public sealed partial class KernelWatch : IDisposable
     private readonly Worker _worker = new("watch");
     private readonly CancellationTokenSource _end = new();
     private readonly Thread _links;
+    private readonly LinkUses _uses;
     private readonly Dictionary<int, string> _names = [];
     private ClusterTopology _topology;
     private string _hardware = "";
@@ -38,6 +39,7 @@ public sealed partial class KernelWatch : IDisposable
         _node = node;
         _topology = topology;
         _log = log;
+        _uses = new LinkUses(kernel, node, loop.Post);
         _worker.Post(LearnHardware);
         _links = new Thread(WatchLinks) { Name = "links", IsBackground = true };
         _links.Start();
@@ -77,9 +79,15 @@ public sealed partial class KernelWatch : IDisposable
     private void LinkChanged(Link link)
     {
         if (_names.Remove(link.Index, out var before) && before != link.Name)
-            _loop.LinkChanged(link with { Name = before, Up = false, Carrier = false });
+            Tell(link with { Name = before, Up = false, Carrier = false });
         if (link.Up)
             _names[link.Index] = link.Name;
+        Tell(link);
+    }
+
+    private void Tell(Link link)
+    {
+        _uses.Changed(link);
         _loop.LinkChanged(link);
     }
 
@@ -94,6 +102,7 @@ public sealed partial class KernelWatch : IDisposable
         Try(() =>
         {
             Volatile.Write(ref _warnings, PathWires.Warnings(_topology, _node, _kernel.Links.List(), _kernel.Addresses.List()));
+            _uses.Learn(_topology);
             return true;
         });
         if (!IsLocalNode())

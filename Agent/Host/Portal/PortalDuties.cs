@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Portal;
@@ -7,6 +8,9 @@ public sealed record PortalDuties(IStatusSource Status, IRevisionReceiver Revisi
 {
     /// <value>For a portal that has lost it. A probe holds nothing.</value>
     public Func<HeldState> Held { get; init; } = static () => new(Revision: null, Keys: null);
+
+    /// <value>Takes <see cref="PortalAccepted"/> and <see cref="PortalRevoked"/>.</value>
+    public Action<NodeInput> Judged { get; init; } = static _ => { };
 }
 
 public interface IStatusSource

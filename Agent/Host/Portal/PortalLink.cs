@@ -26,6 +26,8 @@ public sealed partial class PortalLink(
 
     private readonly EndlessRetry _retry = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
     private readonly ILogger _log = loggers.CreateLogger<PortalLink>();
+    private readonly RevocationCheck _revocation = new(identity, portal, time);
+    private bool _revoked;
 
     public bool Connected { get; private set; }
 
@@ -41,7 +43,7 @@ public sealed partial class PortalLink(
         {
             try
             {
-                await ConnectedAsync(() => { failures = 0; said = Refusal = null; }, cancellationToken);
+                await ConnectedAsync(() => { failures = 0; said = Refusal = null; _revoked = false; }, cancellationToken);
             }
             catch (Exception e) when (IsTrouble(e))
             {
@@ -49,6 +51,8 @@ public sealed partial class PortalLink(
                     return; // whatever failed: a restart closes the event log before it ends this link
                 // SignalR puts its own words before the portal's.
                 Refusal = e is HubException && e.Message.Split("HubException: ", 2) is [_, var why] ? why : null;
+                if (e is HttpRequestException { StatusCode: System.Net.HttpStatusCode.Unauthorized })
+                    Refusal = await WhyUnknownAsync(cancellationToken);
                 var reason = portal.Trust.Refusal ?? Refusal ?? e.Message;
                 if (await portal.Trust.FollowAsync(portal, identity.ClusterId, identity.PortalKey, cancellationToken))
                     LogNewKey(portal.Text, portal.Trust.Fingerprint ?? PortalFingerprint.None);
@@ -63,6 +67,17 @@ public sealed partial class PortalLink(
             Connected = false;
             await Task.Delay(_retry.Delay(failures++), time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private async Task<string> WhyUnknownAsync(CancellationToken cancellationToken)
+    {
+        if (await _revocation.AskAsync(duties.Held().Revision, cancellationToken) is { } revoked)
+        {
+            _revoked = true;
+            duties.Judged(revoked);
+        }
+
+        return _revoked ? "The portal has revoked this agent." : "The portal does not accept this agent's identity.";
     }
 
     private static bool IsTrouble(Exception e) => e is HttpRequestException or IOException or TimeoutException or HubException or OperationCanceledException
@@ -121,6 +136,7 @@ public sealed partial class PortalLink(
         duties.Revisions.ApplyKeys(welcome.Keys);
         if (welcome.Revision is { } revision)
             duties.Revisions.ApplyRevision(revision);
+        duties.Judged(new Core.Model.PortalAccepted());
     }
 
     private async Task ReportAsync(HubConnection connection, ReportPacer pacer, CancellationToken cancellationToken)
@@ -176,7 +192,7 @@ public sealed partial class PortalLink(
     private partial void LogLost(string portal, string reason);
 
     [LoggerMessage(LogLevel.Error, "{Portal}: {Reason} It was revoked, or the portal has lost it. The node must be enrolled again: run "
-        + "\"clusterportal create node-command NODE\" and then its command here. Until then the node keeps running without the portal.")]
+        + "\"clusterportal create node-command NODE\" and then its command here. Until then it gets no changes from the portal.")]
     private partial void LogNotEnrolled(string portal, string reason);
 
     [LoggerMessage(LogLevel.Error, "the portal {Portal} refuses this agent: {Reason} Retrying.")]

@@ -59,4 +59,10 @@ public sealed record CoreState(
 
     /// <value>Those of the topology when <see cref="Removed"/> was written; null in the files of older agents.</value>
     public IReadOnlyList<string>? Nodes { get; init; }
+
+    /// <value>Null: none.</value>
+    public Dismissal? Dismissal { get; init; }
+
+    /// <value>The identity that <see cref="Dismissal"/> is about. A new enrolment voids it.</value>
+    public Guid? DismissedAgent { get; init; }
 }

@@ -12,6 +12,8 @@ namespace ClusterPortal.Agent.Host.State;
 /// </summary>
 public sealed class AgentMemory
 {
+    private const int MostRetiredKeys = 16;
+
     private readonly StateDirectory _state;
     private readonly EventLog _events;
     private readonly Lock _lock = new();
@@ -32,6 +34,9 @@ public sealed class AgentMemory
     public StatePersisted? Core { get; private set; }
 
     public KeyRing? Keys { get; private set; }
+
+    /// <summary>The keys that left the ring last. They only serve to tell a node that still uses one that it is out.</summary>
+    public IReadOnlyList<HeartbeatKey> RetiredKeys { get; private set; } = [];
 
     public RevisionEnvelope? Revision { get; private set; }
 
@@ -57,6 +62,7 @@ public sealed class AgentMemory
         lock (_lock)
         {
             Keys = _state.ReadKeyRing();
+            RetiredKeys = _state.ReadRetiredKeys() ?? [];
             Standby = _state.ReadStandby();
             if (_state.ReadRevision() is { } revision)
                 Take(revision, onDisk: true);
@@ -113,6 +119,7 @@ public sealed class AgentMemory
             if (_keysWritten && Keys is { } held && (held.SendWith, held.Generation) == (keys.SendWith, keys.Generation)
                 && held.Keys.SequenceEqual(keys.Keys))
                 return false;
+            Retire([.. Keys?.Keys.Except(keys.Keys) ?? []]);
             Keys = keys;
             try
             {
@@ -149,6 +156,22 @@ public sealed class AgentMemory
         }
     }
 
+    private void Retire(HeartbeatKey[] keys)
+    {
+        if (keys.Length == 0)
+            return;
+        HeartbeatKey[] retired = [.. RetiredKeys.Union(keys).TakeLast(MostRetiredKeys)];
+        RetiredKeys = retired;
+        try
+        {
+            _state.WriteRetiredKeys(retired);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // After a restart, only the portal can tell a node that has these keys.
+        }
+    }
+
     private void StoreStandby()
     {
         try
@@ -162,7 +185,7 @@ public sealed class AgentMemory
         }
     }
 
-    private static StatePersisted Read(CoreState core) => new(core.TermCeiling, TimeSpan.FromMilliseconds(core.LongestPromiseMs))
+    private StatePersisted Read(CoreState core) => new(core.TermCeiling, TimeSpan.FromMilliseconds(core.LongestPromiseMs))
     {
         Grantees = core.Promised ?? [],
         Votes = core.Votes,
@@ -172,6 +195,7 @@ public sealed class AgentMemory
         Replicas = core.Replicas ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],
+        Dismissal = core.DismissedAgent == Identity.AgentId ? core.Dismissal : null,
     };
 
     private bool Take(RevisionEnvelope revision, bool onDisk)

@@ -44,6 +44,8 @@ public sealed class StateDirectory
 
     private string KeyRingFile => In("keyring.json");
 
+    private string RetiredKeysFile => In("retired-keys.json");
+
     private string RevisionFile => In("revision.json");
 
     private string RecordsFile => In("records-started");
@@ -79,6 +81,10 @@ public sealed class StateDirectory
     public AgentIdentity? ReadIdentity() => Told(AtomicFile.ReadJson(IdentityFile, StateJson.Default.AgentIdentity));
 
     public KeyRing? ReadKeyRing() => Told(AtomicFile.ReadJson(KeyRingFile, ContractJson.Default.KeyRing));
+
+    public HeartbeatKey[]? ReadRetiredKeys() => Told(AtomicFile.ReadJson(RetiredKeysFile, StateJson.Default.HeartbeatKeyArray));
+
+    public void WriteRetiredKeys(HeartbeatKey[] keys) => AtomicFile.WriteJson(RetiredKeysFile, keys, StateJson.Default.HeartbeatKeyArray);
 
     public RevisionEnvelope? ReadRevision() => Told(AtomicFile.ReadJson(RevisionFile, ContractJson.Default.RevisionEnvelope));
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;
 
@@ -7,5 +8,6 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AgentIdentity))]
 [JsonSerializable(typeof(CoreState))]
+[JsonSerializable(typeof(HeartbeatKey[]))]
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class StateJson : JsonSerializerContext;

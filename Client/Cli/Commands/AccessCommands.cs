@@ -68,6 +68,8 @@ internal static class AccessCommands
             await SendDeleteAsync(session, $"{await session.ClusterAsync()}/agents/{PortalRequest.Segment(name)}");
             Terminal.Note($"{name} still has the heartbeat keys. While the topology names it, it stays a member and gets new revisions.");
             Terminal.Note("To exclude it: stop or fence it, run \"clusterportal rotate-keys\", then change the secrets in the topology.");
+            Terminal.Note($"When {name} boots again and learns of this, it starts nothing. Under the policies two-node and ping, it starts "
+                + "every group if it reaches neither the portal nor a peer: uninstall its agent before you connect it again.");
         }
     }
 

@@ -28,7 +28,7 @@ internal static class WarningRules
             or NodeWarning.ReplicaSplit => Critical,
         NodeWarning.DiskRefuses or NodeWarning.StateUnwritable or NodeWarning.ForeignAddress or NodeWarning.CopyAdopted
             or NodeWarning.FailoverDelayed or NodeWarning.WatchdogRefused or NodeWarning.Cloned or NodeWarning.ReplicaDegraded
-            or NodeWarning.GracefulRestart => Warning,
+            or NodeWarning.GracefulRestart or NodeWarning.Dismissed or NodeWarning.FormerNode => Warning,
         _ => Info,
     };
 }

@@ -6,7 +6,7 @@ internal static class PlantedFaults
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         .. FailureDetection(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
-        .. Replicas(),
+        .. Replicas(), .. Pairs(),
     ];
 
     private static IEnumerable<PlantedFault> FailureDetection() =>
@@ -25,6 +25,20 @@ internal static class PlantedFaults
             "is var end && end > step.Now", "is var end && !FAULT && end > step.Now"),
         new("Nobody answers with the older key that a peer still uses", "Wire/KeyChoice.cs",
             "if (i != sendWith &&", "if (!FAULT && i != sendWith &&"),
+    ];
+
+    private static IEnumerable<PlantedFault> Pairs() =>
+    [
+        new("A returning node listens only for groups with a host condition", "Coordination/Listening.cs",
+            "Instant.Max(links.ReturnedAt, (group", "Instant.Max(FAULT ? Instant.Past : links.ReturnedAt, (group"),
+        new("A node without its links starts groups", "Coordination/Listening.cs",
+            "if (links.CutOff)", "if (!FAULT && links.CutOff)"),
+        new("Nobody tells a removed node of its removal", "ClusterNode.Dismissal.cs",
+            "if (!_hadLease ||", "if (FAULT || !_hadLease ||"),
+        new("A removed node forgets its removal when it boots", "Membership/OwnDismissal.cs",
+            "Set(Stored = start.Persisted?.Dismissal);", "Set(Stored = FAULT ? null : start.Persisted?.Dismissal);"),
+        new("A node that is added again does not wait for a peer that lacks the revision", "Membership/OwnDismissal.cs",
+            "if (notice.Serves)", "if (!FAULT && notice.Serves)"),
     ];
 
     private static IEnumerable<PlantedFault> Views() =>

@@ -27,6 +27,7 @@ internal sealed class ClusterDraw
         var count = Policy switch
         {
             QuorumPolicy.TwoNode => 2,
+            QuorumPolicy.Ping when plan.Nodes is null && random.OneIn(2) => 2,
             QuorumPolicy.Witness => Math.Max(3, plan.Nodes ?? random.Pick([3, 3, 5])),
             _ => plan.Nodes ?? random.Pick([2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7, random.Pick([8, 10, 13, 16])]),
         };
@@ -80,6 +81,9 @@ internal sealed class ClusterDraw
 
     /// <value>No two halves can have quorum, or fencing stands between them.</value>
     public bool Exclusive => Policy is QuorumPolicy.Majority or QuorumPolicy.Witness || NoQuorum != NoQuorumPolicy.Stop;
+
+    /// <value>Two nodes, each of which is a quorum.</value>
+    public bool IsPair => Nodes.Length == 2 && !Exclusive;
 
     /// <value>Where two halves may run by declaration: the network is cut all the same, and only the end is judged.</value>
     public bool BearsSplits { get; }
@@ -145,6 +149,10 @@ internal sealed class ClusterDraw
             lines.AddRange(["group pool of 192.0.2.200", "pool has many VIPs"]);
         if (seed % 19 == 18 && !HasBadEdits)
             lines.AddRange(["vip1 tracks no carrier", "vip1 has scores from 0 to 10", $"vip1 never fails back to {Nodes[0]}"]);
+        if (IsPair && !HasBadEdits && _random.OneIn(3))
+            lines.Add("vip1 tracks no carrier");
+        if (IsPair && _random.OneIn(2))
+            lines.Add("heartbeats and VIPs share an interface");
         lines.Add($"everything takes its time by seed {seed}");
         return lines;
     }
@@ -163,7 +171,7 @@ internal sealed class ClusterDraw
     private List<(string, string)> DrawGroups()
     {
         var groups = new List<(string, string)>();
-        for (var i = 1; i <= (_random.OneIn(2) ? 1 : _random.Below(3) + 1); i++)
+        for (var i = 1; i <= (_random.OneIn(IsPair ? 4 : 2) ? 1 : _random.Below(3) + 1); i++)
         {
             var service = _random.Pick([$"service service{i}", $"mount data{i}", $"vm guest{i}"]);
             groups.Add(($"vip{i}", _random.Below(HasServices ? 4 : 2) switch

@@ -32,6 +32,11 @@ internal static class HistoryDraw
             Calm(tale, random, cluster, broken);
             if (!broken && random.OneIn(2))
                 DisturbHosts(tale, random, cluster, storm);
+            if (cluster.IsPair && random.OneIn(4))
+            {
+                storm.RemoveAbsentNode();
+                Calm(tale, random, cluster, broken: false);
+            }
         }
 
         return tale.Text();

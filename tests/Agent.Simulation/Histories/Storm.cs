@@ -40,6 +40,8 @@ internal sealed partial class Storm
             AddSome(fencing);
         if (cluster.Exclusive || cluster.BearsSplits)
             AddSome([.. cutting, ReloadAndFreeze]);
+        if (cluster.IsPair)
+            AddSome([PullCables, PullCables, PullCables]);
         if (cluster.HasBadEdits)
             AddSome([AppendBroken, AppendBroken, RemoveLast, EditUnmanaged]);
         if (cluster.Fast)

@@ -58,7 +58,7 @@ internal static class Actions
         known.Add("the portal adds a key", (s, _) => s.Cluster.Keys = s.Cluster.Keys.WithAnother());
         known.Add("the portal has the new key used", (s, _) => s.Cluster.Keys = s.Cluster.Keys.SendingWithNewest());
         known.Add("the portal retires the old keys", (s, _) => s.Cluster.Keys = s.Cluster.Keys.WithoutOlder());
-        known.Add("the keys reach {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].Keys = s.Cluster.Keys));
+        known.Add("the keys reach {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].TakeKeys()));
 
         known.Add("cut {node} from {nodes...}", (s, a) => Each(a[1], node => s.Cluster.Cut(a[0], node)));
         known.Add("cut {node} to {node} one way", (s, a) => s.Cluster.Network.Set(s.Cluster.IndexOf(a[0]), s.Cluster.IndexOf(a[1]), open: false));
@@ -133,6 +133,7 @@ internal static class Actions
         known.Add("revise on {node} alone: {declaration...}", (s, a) => s.Revise(a[1], [a[0]]));
         known.Add("the revision reaches {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].TakeRevision(s.Cluster.Revisions.Count - 1)));
         AddHostFaults(known);
+        AddPairFaults(known);
         return known;
     }
 
@@ -158,6 +159,22 @@ internal static class Actions
         known.Add("the link is back on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.Up)));
         known.Add("a migration takes {time...}", (s, a) => s.Cluster.Troubles.Migration = Words.Time(a[0]));
         known.Add("migrations fail", (s, _) => s.Cluster.Troubles.MigrationsFail = true);
+    }
+
+    private static void AddPairFaults(Vocabulary<Stage> known)
+    {
+        known.Add("the cables of {node} are pulled", (s, a) => s.Cluster[a[0]].PullCables());
+        known.Add("the cables of {node} are pulled, unless it would keep a group", (s, a) =>
+        {
+            if (s.Cluster[a[0]].LetsGoWithoutCables)
+                s.Cluster[a[0]].PullCables();
+        });
+        known.Add("the portal tells {node} that it is revoked", (s, a) => s.Tell(a[0], new PortalRevoked(RemovedIn: 0)));
+        known.Add("the portal tells {node} that it is removed", (s, a) => s.Tell(a[0], new PortalRevoked(s.Cluster.Revisions.Count)));
+        known.Add("the portal welcomes {node}", (s, a) => s.Tell(a[0], new PortalAccepted()));
+        known.Add("the cables of {node} are back, and forward after {time...}", (s, a) => s.Cluster[a[0]].PlugCables(Words.Time(a[1])));
+        known.Add("the cross-over cable loses its carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(false));
+        known.Add("the cross-over cable has a carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(true));
     }
 
     private static void Each(string nodes, Action<string> action)

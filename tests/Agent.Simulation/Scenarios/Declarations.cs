@@ -33,6 +33,9 @@ internal sealed class Declarations
     /// <value>An address that answers twice is no fault while the network is cut.</value>
     public bool BearsSplits { get; private set; }
 
+    /// <inheritdoc cref="Cluster.OneInterface"/>
+    public bool OneInterface { get; private set; }
+
     public bool Take(string line) => Sentences.Say(this, line) is not null;
 
     private static Vocabulary<Declarations> Known()
@@ -112,6 +115,7 @@ internal sealed class Declarations
 
     private static void AddPolicies(Vocabulary<Declarations> known)
     {
+        known.Add("heartbeats and VIPs share an interface", (d, _) => d.OneInterface = true);
         known.Add("{group} is taken over by {policy}", (d, a) =>
             d.Group(a[0], group => group with { Takeover = Enum.Parse<TakeoverPolicy>(a[1], ignoreCase: true) }));
         known.Add("{group} restarts with {group}", (d, a) => d.Group(a[0], group => group with

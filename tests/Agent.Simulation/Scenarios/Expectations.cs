@@ -61,6 +61,8 @@ internal static class Expectations
             Same(null, s.AgentOn(a[1])!.Report().ResourceTimes!.Single(time => time.Resource == a[0]).StopMs is null ? null : "stopped"));
         known.Add("{node} reports {group} as {state...}", (s, a) => Same(a[2], Text(s.Report(a[0]).Groups.First(g => g.Group == a[1]))));
         known.Add("{node} says: {warning...}", (s, a) => Same(a[1], string.Join(" ", s.Report(a[0]).Warnings)));
+        known.Add("{node} serves nothing", (s, a) =>
+            Same(null, s.Cluster[a[0]].Kernel.Open.Select(vip => $"{vip}").Concat(s.Cluster[a[0]].Kernel.Services).FirstOrDefault()));
         known.Add("the wait of {group} ends in {time...}", (s, a) => Same(a[1], $"{s.Placement(a[0]).WaitRemainingMs / 1_000} s"));
     }
 

@@ -22,7 +22,10 @@ internal sealed class Stage
                 log.Add(Cluster!.Elapsed, node, $"{notify.Group}: notify {notify.Transition.ToString().ToLowerInvariant()}"),
             LogPackets = packets,
             BearsSplits = declared.BearsSplits,
+            OneInterface = declared.OneInterface,
         };
+        if (declared is { BearsSplits: true, Topology.Nodes.Count: 2 })
+            new PairChecker(Cluster).Watch();
         if (!Varied)
         {
             Cluster.HostRandom.Even = true;
@@ -135,10 +138,12 @@ internal sealed class Stage
                 machine.EndAgent();
             machine.EndClone();
             machine.SetDisk(fails: false);
+            machine.PlugCables(forwardsAfter: TimeSpan.Zero);
             machine.SetLink(LinkState.Up);
-            (machine.Standby, machine.Keys) = (false, Cluster.Keys);
+            machine.Standby = false;
             machine.TakeRevision(Cluster.Revisions.Count - 1);
             machine.StartAgent();
+            machine.TakeKeys();
             machine.ClearConditions();
             machine.Agent?.Enqueue(new StandbyChanged(Standby: false, "operator"));
             machine.Agent?.Enqueue(new PingScoreChanged(0));

@@ -125,6 +125,23 @@ public sealed class PlanTests(PortalFixture portal)
         Assert.Empty(plan.Moves);
     }
 
+    [Theory]
+    [InlineData(QuorumPolicy.TwoNode, true)]
+    [InlineData(QuorumPolicy.Majority, false)]
+    public async Task Warns_of_replacing_an_absent_node_whose_own_vote_is_a_quorum(QuorumPolicy policy, bool warns)
+    {
+        var pair = _topology with
+        {
+            Quorum = new Quorum { Policy = policy, AcceptSplitRisk = warns },
+            Nodes = [.. _topology.Nodes.Take(2)],
+            Groups = [_topology.Groups[0] with { Preferences = [], PreferredOnly = false }],
+        };
+        await portal.CreateAsync(pair);
+
+        var plan = await PlanAsync(pair with { Nodes = [pair.Nodes[0] with { Name = "lb4" }, pair.Nodes[1]] });
+        Assert.Equal(warns, plan.Problems.Any(p => p is { Code: "removed-node-may-return", Severity: "warning" }));
+    }
+
     [Fact]
     public async Task Puts_how_late_heartbeats_were_beside_the_timing()
     {

@@ -1,0 +1,37 @@
+using ClusterPortal.Agent.Core.Groups;
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core;
+
+/// <summary>Nodes that have left the cluster without knowing it: this one tells them, or is told.</summary>
+public sealed partial class ClusterNode
+{
+    /// <summary>It was removed or revoked, so it runs nothing.</summary>
+    public bool Dismissed => _self.Dismissed;
+
+    /// <summary>False: the driver also passes that node's heartbeats to <see cref="Answer"/>.</summary>
+    public bool IsNode(int sender) => _cluster.Nodes.Contains(sender);
+
+    /// <summary>
+    /// For an authentic heartbeat from outside the topology, or under a retired key. The driver sends the notice back the way it came,
+    /// with the same key. Only a member with a lease answers, because nobody else could take the sender's place.
+    /// </summary>
+    public ExclusionNotice? Answer(HeartbeatHead head, bool keyRetired, int path, Instant now)
+    {
+        ArgumentNullException.ThrowIfNull(head);
+        if (!_hadLease || LeaseEnd <= now || _self.Dismissed || _cluster.Declared(_cluster.Self) is null)
+            return null;
+        var serves = _groups.Table.Running > 0;
+        foreach (var other in _peers.Up)
+            serves |= RunningAt(other) > 0;
+        return _formerNodes.Answer(head, keyRetired, path, serves, now);
+    }
+
+    private void FollowDismissal()
+    {
+        if (_dismissal.Update())
+            Persist(wanted: true);
+        if (_self.Dismissed)
+            _groups.Control.StopAll(StopReason.Dismissed);
+    }
+}
