@@ -25,8 +25,7 @@ public sealed partial class ClusterNode
         Membership = Membership(now),
         Peers = [.. OtherNodes().Select(other => Peer(other, now))],
         Groups = [.. _groups.Table.All.Select(group => GroupStatus.Of(group, _self.Started, now))],
-        // Alone, a dismissed node would advise ending its standby. Its warning has the remedy.
-        Placement = _self.Dismissed && _peers.Up.IsEmpty ? [] : _coordinator.Report(_connectivity.Agreed, now),
+        Placement = _coordinator.Report(_connectivity.Agreed, now),
         Warnings =
         [
             .. _groups.Probes.Warnings(now), .. GroupStatus.Warnings(_groups.Table), .. LongLeases.Warnings(_cluster, _peers, now),

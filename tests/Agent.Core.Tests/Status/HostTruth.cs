@@ -78,7 +78,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             ProblemCode.NodePartitioned or ProblemCode.QuorumTwice or ProblemCode.NoCoordinator or ProblemCode.PreviousQuorumRule =>
                 !IsWhole(),
             ProblemCode.NoQuorum => !IsWhole() || cluster.Topology.Quorum.Policy == QuorumPolicy.Ping,
-            ProblemCode.NodeStandby => machine!.Standby || machine.Leaving || machine.DiskFails
+            ProblemCode.NodeStandby => machine!.Standby || machine.Leaving || machine.DiskFails || machine.Agent?.Core.Dismissed == true
                 || cluster.Topology.Nodes.Any(n => n.Name == machine.Name && n.Standby) || HasFailed(machine),
             ProblemCode.NodeMaintenance => machine!.Topology.Nodes.Any(n => n.Name == machine.Name && n.Maintenance),
             ProblemCode.RevisionBehind => machine!.Agent?.Core.Revision < cluster.Revisions.Count,
@@ -102,6 +102,9 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 cluster.Revisions.Any(revision => revision.Timing.DeadtimeMs > machine!.Topology.Timing.DeadtimeMs),
             NodeWarning.StateUnwritable => machine!.DiskFails,
             NodeWarning.UnorderedCopy => machine!.Kernel.Services.Count > 0,
+            NodeWarning.FormerNode => cluster.Machines.Any(other => other != machine && other.Healthy && IsOut(other)),
+            // The simulator has a revocation only as an input of the core.
+            NodeWarning.Dismissed => IsOut(machine!) || problem.Message.Contains("the portal has revoked", StringComparison.Ordinal),
 
             // The simulator has these only as inputs of the core.
             ProblemCode.GroupPinned or ProblemCode.PingLost or NodeWarning.CopyAdopted => true,
@@ -112,7 +115,11 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
     /// <summary>Every node runs with the newest revision and a working disk, and reaches every other.</summary>
     private bool IsWhole() => cluster.Links() is var links && cluster.AllMachines.Count() == _nodes.Length
         && _nodes.All(m => m is { Healthy: true, DiskFails: false } && m.Agent!.Core.Revision == cluster.Revisions.Count
-            && _nodes.All(other => links[m.Index].Contains(other.Index)));
+            && !IsOut(m) && _nodes.All(other => links[m.Index].Contains(other.Index)));
+
+    /// <summary>It was removed, or another node has retired its keys.</summary>
+    private bool IsOut(Machine machine) =>
+        !_nodes.Contains(machine) || _nodes.Any(other => other.Keys.Held[0].Id > machine.Keys.Held[^1].Id);
 
     private static bool HasFailed(Machine machine) =>
         machine.Agent?.Report().Groups.Any(g => g.FailCount > 0 || g.Error is not null
