@@ -29,9 +29,10 @@ public sealed partial class MessageTests
     private static readonly Dictionary<string, string> Released =
         MessageCatalog.Read(typeof(ReleasedMessages), CultureInfo.InvariantCulture);
 
-    /// <summary>Records and agents of 0.2.0 carry these keys.</summary>
-    private static readonly Dictionary<string, string> Keyed =
-        System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(Upgrade.Release.Second.Text("messages.json"))!;
+    /// <summary>Records and agents of 0.2.0 and 0.3.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
+    private static readonly Dictionary<string, string> Keyed = ((Upgrade.Release[])[Upgrade.Release.Second, Upgrade.Release.Third])
+        .SelectMany(release => System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(release.Text("messages.json"))!)
+        .DistinctBy(message => message.Key, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
 
     [Fact]
     public void Every_message_has_a_key_and_every_key_a_message()

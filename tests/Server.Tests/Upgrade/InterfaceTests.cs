@@ -88,9 +88,10 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     [Collection(nameof(FirstBackup))]
     public sealed class FirstRelease(FirstBackup restored) : InterfaceTests(restored);
 
-    [Collection(nameof(SecondBackup))]
-    public sealed class SecondRelease(SecondBackup restored) : InterfaceTests(restored)
+    public abstract class SinceSecond(UpgradedPortal restored) : InterfaceTests(restored)
     {
+        private readonly Release _release = restored.Release;
+
         /// <summary>By reflection, because the tests only build the CLI and do not reference it.</summary>
         [Fact]
         public void No_command_argument_flag_or_default_of_the_CLI_has_gone()
@@ -98,7 +99,13 @@ public abstract class InterfaceTests(UpgradedPortal portal)
             var file = GetType().Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "Cli").Value!;
             var build = Assembly.LoadFrom(file).GetType("ClusterPortal.Client.Cli.Commands.CommandLine", throwOnError: true)!
                 .GetMethod("Build", BindingFlags.NonPublic | BindingFlags.Static)!;
-            ReleasedHelp.AssertStillOffered(Release.Second.Text("help.txt"), (Command)build.Invoke(null, null)!);
+            ReleasedHelp.AssertStillOffered(_release.Text("help.txt"), (Command)build.Invoke(null, null)!);
         }
     }
+
+    [Collection(nameof(SecondBackup))]
+    public sealed class SecondRelease(SecondBackup restored) : SinceSecond(restored);
+
+    [Collection(nameof(ThirdBackup))]
+    public sealed class ThirdRelease(ThirdBackup restored) : SinceSecond(restored);
 }

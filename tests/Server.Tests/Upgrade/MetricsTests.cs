@@ -122,4 +122,7 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
 
     [Collection(nameof(SecondBackup))]
     public sealed class SecondRelease(SecondBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(ThirdBackup))]
+    public sealed class ThirdRelease(ThirdBackup restored) : MetricsTests(restored);
 }

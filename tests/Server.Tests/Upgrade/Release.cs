@@ -10,6 +10,8 @@ public sealed record Release(string Commit, string Version)
 
     public static Release Second { get; } = new("de3be97", "0.2.0");
 
+    public static Release Third { get; } = new("b75e2ce4", "0.3.0");
+
     public string PathOf(string name) => Path.Combine(Folder(), Commit, name);
 
     public string Text(string name) => File.ReadAllText(PathOf(name));
@@ -36,7 +38,7 @@ public sealed record Release(string Commit, string Version)
         _ => [$"{path} = {node?.ToJsonString()}"],
     };
 
-    /// <summary>Both releases drew the nodes b and c as unresponsive in two timelines, because the partitioned node a said so.</summary>
+    /// <summary>0.1.0 and 0.2.0 drew the nodes b and c as unresponsive in two timelines, because the partitioned node a said so.</summary>
     private static bool IsCorrected(string line) => line.Contains("/web/status?at=", StringComparison.Ordinal)
         && line.Split('/').SkipWhile(part => part != "failovers").ToList() is [_, "1" or "2", "lanes", "1" or "2", var spans, ..]
         && spans.StartsWith("spans", StringComparison.Ordinal);

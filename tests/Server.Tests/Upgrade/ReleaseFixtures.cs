@@ -4,12 +4,19 @@ public sealed class FirstBackup() : UpgradedPortal.FromBackup(Release.First);
 
 public sealed class SecondBackup() : UpgradedPortal.FromBackup(Release.Second);
 
+public sealed class ThirdBackup() : UpgradedPortal.FromBackup(Release.Third);
+
 public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
 
 public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
+
+public sealed class ThirdDatabase() : UpgradedPortal.FromDatabase(Release.Third);
 
 [CollectionDefinition(nameof(FirstBackup))]
 public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
 
 [CollectionDefinition(nameof(SecondBackup))]
 public sealed class SecondBackupCollection : ICollectionFixture<SecondBackup>;
+
+[CollectionDefinition(nameof(ThirdBackup))]
+public sealed class ThirdBackupCollection : ICollectionFixture<ThirdBackup>;

@@ -101,16 +101,16 @@ public abstract class StoredDataTests(UpgradedPortal portal)
 
     public sealed class FirstRelease(FirstDatabase stored) : StoredDataTests(stored), IClassFixture<FirstDatabase>;
 
-    public sealed class SecondRelease(SecondDatabase stored) : StoredDataTests(stored), IClassFixture<SecondDatabase>
+    public abstract class SinceSecond(UpgradedPortal stored) : StoredDataTests(stored)
     {
-        private readonly SecondDatabase _portal = stored;
+        private readonly UpgradedPortal _portal = stored;
 
         [Fact]
         public async Task A_limited_user_and_token_stay_limited()
         {
             using var browser = _portal.With(token: null);
             (await browser.PostAsJsonAsync("/api/v1/sign-in", Credentials("lim"))).EnsureSuccessStatusCode();
-            using var program = _portal.With(Release.Second.Token("limited"));
+            using var program = _portal.With(_portal.Release.Token("limited"));
             foreach (var client in (HttpClient[])[browser, program])
             {
                 Assert.Equal(HttpStatusCode.OK, (await client.GetAsync("/api/v1/clusters/web")).StatusCode);
@@ -118,4 +118,8 @@ public abstract class StoredDataTests(UpgradedPortal portal)
             }
         }
     }
+
+    public sealed class SecondRelease(SecondDatabase stored) : SinceSecond(stored), IClassFixture<SecondDatabase>;
+
+    public sealed class ThirdRelease(ThirdDatabase stored) : SinceSecond(stored), IClassFixture<ThirdDatabase>;
 }

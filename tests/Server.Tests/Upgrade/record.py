@@ -24,7 +24,8 @@ cli = ["dotnet", checkout / "Client/Cli/bin/Release/net10.0/clusterportal.dll"]
 URL, PASSWORD, NODES, WEB = "http://127.0.0.1:5080", "a password of the release", ["a", "b", "c"], "/api/v1/clusters/web"
 UNDOCUMENTED = ["GET /healthz", "GET /readyz", "GET /metrics", "POST /metrics", "GET /swagger/index.html", "GET /sign-in",
                 "GET /culture/en", "POST /account/sign-in", "POST /account/once", "POST /account/sign-out",
-                "POST /hubs/live/negotiate", "GET /_framework/blazor.web.js", "GET /install/node.sh", "GET /install/fingerprint"]
+                "POST /hubs/live/negotiate", "GET /_framework/blazor.web.js", "GET /install/node.sh", "GET /install/fingerprint",
+                "POST /account/password"]
 processes, namespaces, admin = [], [], None
 
 
@@ -64,7 +65,7 @@ def change(method, path, body=None, query=""):
 
 
 def until(condition):
-    deadline = time.monotonic() + 180
+    deadline = time.monotonic() + 300
     while not condition():
         assert time.monotonic() < deadline, (work / "log").read_text()[-4000:]
         time.sleep(0.3)
@@ -125,7 +126,8 @@ def rare_fields():
                   {"kind": "systemd", "name": "unit", "unit": "ssh.service", "rise": 2, "fall": 3, "initFail": True},
                   {"kind": "interface", "name": "link", "interface": "eth0", "nodes": ["a"]},
                   {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True}]
-    routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100"}, {"kind": "director", "name": "table", "conntrack": True},
+    routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100", "trackCarrier": False},
+               {"kind": "director", "name": "table", "conntrack": True},
                {"kind": "route", "name": "route", "destination": "default", "via": "192.0.2.254", "table": 7, "metric": 5, "prepend": True},
                {"kind": "route", "name": "hole", "destination": "198.51.100.0/24", "type": "blackhole"},
                {"kind": "rule", "name": "rule", "priority": 100, "from": "192.0.2.100", "fwmark": 3, "table": 7}]
@@ -138,10 +140,13 @@ def rare_fields():
              "login": "check", "password": "of the check"}
     return {
         "name": "rare", "nodes": nodes, "paths": [{"name": "lan", "kind": "broadcast", "network": "192.0.2.0"}],
-        "groups": [{"name": "vip", "resources": routing, "conditions": conditions,
+        "groups": [{"name": "vip", "resources": routing, "conditions": conditions, "scoreRange": {"lowest": 1, "highest": 254},
+                    "preferences": [{"node": "a", "score": 100, "failback": {"mode": "after", "afterMs": 5000}}],
                     "notify": [{"on": "start", "command": ["/bin/true", "{score}"], "user": "nobody", "timeoutMs": 5000}]},
                    {"name": "services", "resources": services, "takeover": "timeout", "unmanaged": True,
-                    "constraints": [{"kind": "after", "group": "vip", "optional": True}]}],
+                    "constraints": [{"kind": "after", "group": "vip", "optional": True}]},
+                   {"name": "client", "resources": [{"kind": "systemd", "name": "client", "unit": "client.service"}],
+                    "constraints": [{"kind": "after", "group": "vip", "restart": True}]}],
         "virtualServices": [{"name": "http", "group": "vip", "address": "192.0.2.100", "port": 80, "check": check,
                              "realServers": [{"address": "192.0.2.3"}]}],
         "fenceDevices": [{"name": "power", "agent": "fence_ipmilan", "nodes": NODES, "parameters": {"password": "of the device"},
@@ -191,6 +196,8 @@ def add_running_cluster():
     topology["virtualServices"][0]["scheduler"] = "rr"
     finish(change("PUT", WEB + "/topology", topology, "?trial=true"))
     until(lambda: settled() and owner() == ["a"])
+    call("POST", WEB + "/alerts/test")
+    call("POST", WEB + "/alerts/silence", {"minutes": 60, "node": "c", "reason": "kernel update"})
     return agents
 
 
