@@ -131,6 +131,6 @@ lab_tests() { # folder for the trx file, filter
   lab -t 900 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" dotnet vstest \
     tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
     tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \
-    "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs)&$2&Proof!=long" \
+    "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs|FullyQualifiedName~OnVlan)&$2&Proof!=long" \
     --logger:trx '--logger:console;verbosity=normal' --ResultsDirectory:/out
 }

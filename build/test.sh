@@ -198,7 +198,8 @@ run_lane() { # projects; it leaves out those that are not chosen
     case $project in
       Lab) run_lab "$results" "$filter" ;;
       Agent.Core.Tests) simulating run_project "$results" "$project" --filter "$filter" ;;
-      Agent.Linux.Tests) run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs" ;; # those run in the lab
+      Agent.Linux.Tests) # the others run in the lab
+        run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs&FullyQualifiedName!~OnVlan" ;;
       *) run_project "$results" "$project" --filter "$filter" ;;
     esac
   done

@@ -237,7 +237,7 @@ public interface ITunnels
 /// <param name="Ipv6">The outer packets are IPv6.</param>
 public sealed record TunnelEnd(string Device, string Kind, ushort GuePort = 0, bool Ipv6 = false);
 
-/// <summary>Tells neighbours where an address is now.</summary>
+/// <summary>Tells neighbours where an address is now. It sends nothing on an interface without ARP or an Ethernet address.</summary>
 public interface IAnnouncer
 {
     /// <summary>One gratuitous ARP request and reply (RFC 5227 §3), or one unsolicited neighbour advertisement with the override flag (RFC 4861 §7.2.6).</summary>

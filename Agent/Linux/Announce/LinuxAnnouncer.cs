@@ -6,11 +6,12 @@ using ClusterPortal.Agent.Linux.Route;
 namespace ClusterPortal.Agent.Linux.Announce;
 
 /// <summary>ARP and neighbour discovery by packet sockets.</summary>
-internal sealed class LinuxAnnouncer(LinuxLinks links) : IAnnouncer, IDisposable
+internal sealed class LinuxAnnouncer(LinuxLinks links, ISettings settings) : IAnnouncer, IDisposable
 {
     public static readonly PhysicalAddress Broadcast = new([0xff, 0xff, 0xff, 0xff, 0xff, 0xff]);
     public static readonly PhysicalAddress Zero = new(new byte[6]);
     private static readonly PhysicalAddress AllNodes = NeighbourPacket.MulticastHardware(NeighbourPacket.AllNodesGroup);
+    private static readonly ILookup<IPAddress, PhysicalAddress> NoAnswers = Array.Empty<IPAddress>().ToLookup(a => a, _ => Zero);
 
     private readonly Lock _lock = new();
     private PacketSocket? _sender;
@@ -23,22 +24,25 @@ internal sealed class LinuxAnnouncer(LinuxLinks links) : IAnnouncer, IDisposable
             return;
         var asked = $"announce {addresses[0]} on {interfaceName}";
         var link = links.Find(interfaceName, asked);
-        var socket = Sender(asked);
+        if (!HasNeighbours(link))
+            return;
+        var (socket, discovery) = (Sender(asked), DiscoveryOf(link, addresses));
         foreach (var address in addresses)
         {
             if (IsIPv6(address))
-                Send(address, NeighbourPacket.EtherType, NeighbourPacket.Advertise(link.HardwareAddress, address), AllNodes);
+                Send(address, NeighbourPacket.EtherType, NeighbourPacket.Advertise(link.HardwareAddress, address, discovery), AllNodes);
             else
                 Send(address, ArpPacket.EtherType,
                     ArpPacket.Write(ArpPacket.Request, link.HardwareAddress, address, Zero, address), Broadcast);
         }
 
         // RFC 5227 §3: some hosts learn from a request only, some from a reply only. Most learn from the request, so those went first.
+        // A reply is gratuitous only if it names the same hardware address twice (arp_is_garp in net/ipv4/arp.c).
         foreach (var address in addresses)
         {
             if (!IsIPv6(address))
                 Send(address, ArpPacket.EtherType,
-                    ArpPacket.Write(ArpPacket.Reply, link.HardwareAddress, address, Broadcast, address), Broadcast);
+                    ArpPacket.Write(ArpPacket.Reply, link.HardwareAddress, address, link.HardwareAddress, address), Broadcast);
         }
 
         void Send(IPAddress address, ushort etherType, byte[] packet, PhysicalAddress to)
@@ -52,9 +56,12 @@ internal sealed class LinuxAnnouncer(LinuxLinks links) : IAnnouncer, IDisposable
     {
         ArgumentNullException.ThrowIfNull(addresses);
         if (addresses.Count == 0)
-            return addresses.ToLookup(address => address, _ => PhysicalAddress.None);
+            return NoAnswers;
         var asked = $"ask who has {addresses[0]} on {interfaceName}";
-        using var question = new NeighbourQuestion(links.Find(interfaceName, asked), addresses, asked);
+        var on = links.Find(interfaceName, asked);
+        if (!HasNeighbours(on))
+            return NoAnswers;
+        using var question = new NeighbourQuestion(on, DiscoveryOf(on, addresses), addresses, asked);
         var claims = question.Ask(wait);
         // A packet socket hears what this host sends, and with arp_ignore=0 its other interfaces on the same switch answer too.
         var own = claims.Count > 0 ? links.List().Select(link => link.HardwareAddress).ToHashSet() : [];
@@ -69,6 +76,12 @@ internal sealed class LinuxAnnouncer(LinuxLinks links) : IAnnouncer, IDisposable
         lock (_lock)
             return _sender ??= new PacketSocket(asked);
     }
+
+    private DiscoverySettings DiscoveryOf(Link link, IReadOnlyList<IPAddress> addresses) =>
+        addresses.Any(IsIPv6) ? DiscoverySettings.Read(settings, link.Name) : default;
+
+    /// <summary>The host sends no ARP where that is switched off, and these packets have room only for an Ethernet address.</summary>
+    private static bool HasNeighbours(Link link) => !link.NoArp && link.HardwareAddress.GetAddressBytes().Length == 6;
 
     private static bool IsIPv6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
 }

@@ -48,17 +48,19 @@ internal static class NeighbourPacket
     private const byte Advertisement = 136;
     private const byte SourceOption = 1;
     private const byte TargetOption = 2;
-    private const byte OverrideFlag = 0x20; // RFC 4861 §4.4
+    private const byte RouterFlag = 0x80; // RFC 4861 §4.4
+    private const byte OverrideFlag = 0x20;
 
     private static readonly IPAddress AllNodes = IPAddress.Parse("ff02::1");
 
     /// <summary>Unsolicited, to all nodes, with the override flag (RFC 4861 §7.2.6).</summary>
-    public static byte[] Advertise(PhysicalAddress sender, IPAddress address) =>
-        Write(Advertisement, OverrideFlag, address, AllNodes, address, TargetOption, sender);
+    public static byte[] Advertise(PhysicalAddress sender, IPAddress address, DiscoverySettings settings = default) => Write(
+        Advertisement, (byte)(OverrideFlag | (settings.IsRouter ? RouterFlag : 0)), address, AllNodes, address, TargetOption, sender,
+        settings.TrafficClass);
 
     /// <summary>As duplicate address detection asks (RFC 4862 §5.4.2): from the unspecified address, so without the source option.</summary>
-    public static byte[] Solicit(IPAddress address) =>
-        Write(Solicitation, 0, IPAddress.IPv6Any, SolicitedNode(address), address, SourceOption, null);
+    public static byte[] Solicit(IPAddress address, DiscoverySettings settings = default) =>
+        Write(Solicitation, 0, IPAddress.IPv6Any, SolicitedNode(address), address, SourceOption, null, settings.TrafficClass);
 
     /// <summary>RFC 4291 §2.7.1.</summary>
     public static IPAddress SolicitedNode(IPAddress address)
@@ -90,11 +92,12 @@ internal static class NeighbourPacket
     }
 
     private static byte[] Write(
-        byte type, byte flags, IPAddress source, IPAddress destination, IPAddress target, byte option, PhysicalAddress? hardware)
+        byte type, byte flags, IPAddress source, IPAddress destination, IPAddress target, byte option, PhysicalAddress? hardware,
+        byte trafficClass)
     {
         var payload = hardware is null ? MessageLength : MessageLength + OptionLength;
         var packet = new byte[HeaderLength + payload];
-        packet[0] = 0x60; // version 6
+        BinaryPrimitives.WriteUInt16BigEndian(packet, (ushort)(0x6000 | (trafficClass << 4))); // version 6
         BinaryPrimitives.WriteUInt16BigEndian(packet.AsSpan(4), (ushort)payload);
         packet[6] = Icmpv6;
         packet[7] = HopLimit;

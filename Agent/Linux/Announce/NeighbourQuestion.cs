@@ -9,7 +9,8 @@ namespace ClusterPortal.Agent.Linux.Announce;
 internal sealed record NeighbourClaim(IPAddress Address, PhysicalAddress Hardware);
 
 /// <summary>Asks on one link who has some addresses, and collects the answers.</summary>
-internal sealed class NeighbourQuestion(Link link, IReadOnlyList<IPAddress> addresses, string asked) : IDisposable
+internal sealed class NeighbourQuestion(Link link, DiscoverySettings discovery, IReadOnlyList<IPAddress> addresses, string asked)
+    : IDisposable
 {
     /// <summary>Questions go out in groups with a pause between them, so that the answers fit into the socket's buffer.</summary>
     private const int GroupLength = 32;
@@ -57,7 +58,7 @@ internal sealed class NeighbourQuestion(Link link, IReadOnlyList<IPAddress> addr
         }
 
         var packet = ipv6
-            ? NeighbourPacket.Solicit(address)
+            ? NeighbourPacket.Solicit(address, discovery)
             : ArpPacket.Write(ArpPacket.Request, link.HardwareAddress, IPAddress.Any, LinuxAnnouncer.Zero, address);
         var to = ipv6 ? NeighbourPacket.MulticastHardware(NeighbourPacket.SolicitedNode(address)) : LinuxAnnouncer.Broadcast;
         open.Socket.Send(link.Index, etherType, packet, to, asked);
