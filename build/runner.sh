@@ -5,6 +5,8 @@
 # The output of each appears whole: several run at a time.
 run_project() {
   local results=$1 project=$2 name=$2${suite:++$suite} began status=0; shift 2
+  # Ends the run and names the test when none has ended for this long. Soak tests may take longer.
+  [ "${suite:-}" = soak ] || set -- "$@" --blame-hang-timeout 10m --blame-hang-dump-type none
   began=$(now)
   timeout --kill-after=10 2400 dotnet test "tests/$project" -c Release --no-build --nologo --results-directory "$results" \
     --logger "trx;LogFileName=$name.trx" "$@" </dev/null >"$results/$name.log" 2>&1 || status=$?

@@ -30,10 +30,11 @@ public static class ControlClient
         var path = Path.Combine(Path.GetFullPath(stateDirectory), "control.sock");
         try
         {
+            // Before connecting: the agent serves one connection at a time, and drops a client that is silent for 5 s.
+            byte[] question = [.. JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest), (byte)'\n'];
             using var socket = ControlPaths.Connect(path);
+            socket.Send(question);
             using var stream = new NetworkStream(socket);
-            stream.Write(JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest));
-            stream.Write("\n"u8);
             using var reader = new StreamReader(stream, Encoding.UTF8);
             var line = reader.ReadLine() ?? throw new IOException("it closed the connection");
             var response = JsonSerializer.Deserialize(line, ControlJson.Default.ControlResponse)
