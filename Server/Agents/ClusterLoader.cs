@@ -10,6 +10,9 @@ public sealed partial class ClusterLoader(
     RevisionStore revisions, RevisionRecovery recovery, AgentStore agentStore, AgentDirectory agents, AgentConnections connections,
     LiveClusters live, ILogger<ClusterLoader> log) : IDisposable
 {
+    /// <summary>Short, because the portal reads this much of every cluster before it listens.</summary>
+    private static readonly RevisionDepth Recent = new(Revisions: 100, Characters: 4_000_000);
+
     private readonly SemaphoreSlim _readingAgents = new(1, 1);
 
     public void Dispose() => _readingAgents.Dispose();
@@ -22,7 +25,11 @@ public sealed partial class ClusterLoader(
         var known = clusters.Select(c => c.Head).ToDictionary(h => h.Id);
         var heads = await revisions.HeadsAsync(only, cancellationToken);
         foreach (var head in heads)
-            await TakeAsync(known.Remove(head.Id, out var held) ? await WithoutLossAsync(head, held, cancellationToken) : head);
+        {
+            var newest = known.Remove(head.Id, out var held) ? await WithoutLossAsync(head, held, cancellationToken) : head;
+            Take(newest, await revisions.FormerSecretsAsync(newest, after: held?.Revision.Number ?? 0, Recent, cancellationToken));
+        }
+
         foreach (var gone in known.Keys)
             live.Remove(gone);
     }
@@ -41,8 +48,7 @@ public sealed partial class ClusterLoader(
     public Task TakeAsync(ClusterHead head)
     {
         ArgumentNullException.ThrowIfNull(head);
-        if (live.Put(head, EnrolledIn(head.Id)))
-            connections.Push(head.Id, () => live.Find(head.Id)?.Head);
+        Take(head, skippedSecrets: []);
         return Task.CompletedTask;
     }
 
@@ -61,6 +67,12 @@ public sealed partial class ClusterLoader(
         {
             _readingAgents.Release();
         }
+    }
+
+    private void Take(ClusterHead head, IReadOnlyList<string> skippedSecrets)
+    {
+        if (live.Put(head, EnrolledIn(head.Id), skippedSecrets))
+            connections.Push(head.Id, () => live.Find(head.Id)?.Head);
     }
 
     /// <summary>A promoted standby may lack what this replica has seen committed. That is written back.</summary>

@@ -34,7 +34,7 @@ public static class EventsApi
         if (http.Request.Headers.Accept.ToString().Contains("text/event-stream", StringComparison.OrdinalIgnoreCase))
             return await StreamAsync(there, e => (node is null || e.Node == node) && (kind is null || e.Kind == kind) && e.Severity >= least, http, store);
         var query = new EventQuery(node, kind, severity is null ? null : least, cursor, limit, at) { Since = notBefore };
-        return TypedResults.Ok(await store.PageAsync(there.Head.Id, there.Head.Name, query, http.RequestAborted));
+        return TypedResults.Ok(there.WithoutSecrets(await store.PageAsync(there.Head.Id, there.Head.Name, query, http.RequestAborted)));
     }
 
     private static async Task<IResult> StreamAsync(LiveCluster cluster, Func<ClusterEvent, bool> wanted, HttpContext http, EventStore store)

@@ -51,7 +51,7 @@ public sealed class LiveCluster : IDisposable
     /// <value>All that are held in memory, oldest first.</value>
     internal IReadOnlyList<ClusterEvent> Events => _picture.History.Events;
 
-    /// <value>Knows the secrets of every revision that this replica has seen.</value>
+    /// <value>Knows the secrets of every revision that this replica has seen, and of the recent ones before them.</value>
     public Redactor Redactor => _redactor;
 
     public Broadcast<ClusterStatus> Snapshots
@@ -106,6 +106,19 @@ public sealed class LiveCluster : IDisposable
         }
     }
 
+    internal void Hide(IReadOnlyList<string> formerSecrets)
+    {
+        lock (_gate)
+            _redactor = _redactor.WithFormer(formerSecrets);
+    }
+
+    /// <summary>An older portal may have stored events with secrets that it did not know.</summary>
+    public EventPage WithoutSecrets(EventPage page)
+    {
+        ArgumentNullException.ThrowIfNull(page);
+        return page with { Events = _redactor.Clean(page.Events) };
+    }
+
     /// <summary>A newer head. An older one changes nothing.</summary>
     public bool Revised(ClusterHead head)
     {
@@ -145,7 +158,8 @@ public sealed class LiveCluster : IDisposable
     public void Happened(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithEvents(events, _time.GetUtcNow(), _all.HeldEvents));
 
     /// <summary>The history as it was read at the start, or after a time without the database.</summary>
-    public void Reloaded(IReadOnlyList<ClusterEvent> events) => Write(p => p.WithOnlyEvents(events, _time.GetUtcNow(), _all.HeldEvents));
+    public void Reloaded(IReadOnlyList<ClusterEvent> events) =>
+        Write(p => p.WithOnlyEvents(_redactor.Clean(events), _time.GetUtcNow(), _all.HeldEvents));
 
     public void Alerted(ClusterAlerts alerts) => Write(p => p.WithAlerts(alerts));
 

@@ -57,7 +57,8 @@ public sealed class LiveClusters : IDisposable
     }
 
     /// <summary>A new cluster, or a newer revision of one. Answers whether anything is newer than before.</summary>
-    public bool Put(ClusterHead head, IEnumerable<string> enrolled)
+    /// <param name="skippedSecrets">Those of the earlier revisions that this replica has not seen.</param>
+    public bool Put(ClusterHead head, IEnumerable<string> enrolled, IReadOnlyList<string>? skippedSecrets = null)
     {
         ArgumentNullException.ThrowIfNull(head);
         LiveCluster? known;
@@ -67,12 +68,14 @@ public sealed class LiveClusters : IDisposable
             {
                 var first = new ClusterPicture(head, _demonstration.Control is not null);
                 var cluster = new LiveCluster(first.WithEnrolled(enrolled.ToHashSet(StringComparer.Ordinal)), _time, this);
+                cluster.Hide(skippedSecrets ?? []);
                 (_all, _count) = (null, _count + 1); // first: whoever finds the cluster also finds it in All
                 _byName[head.Name] = _clusters[head.Id] = cluster;
                 Changed();
             }
         }
 
+        known?.Hide(skippedSecrets ?? []);
         return known?.Revised(head) ?? true;
     }
 

@@ -26,10 +26,12 @@ public sealed partial class Past(PictureStore pictures, EventStore events, LiveC
         ArgumentNullException.ThrowIfNull(cluster);
         if (await pictures.FindAsync(cluster.Head.Id, at - LongestGap, at, cancellationToken) is not { } picture)
             return null;
-        var history = (await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken)).Events;
+        var page = await events.PageAsync(cluster.Head.Id, cluster.Head.Name, new(Limit: EventStore.MaxPage, At: at), cancellationToken);
+        var history = cluster.WithoutSecrets(page).Events;
         var past = picture with
         {
             Topology = cluster.Head.Hide(picture.Topology, picture.Cluster.Revision), // less may have counted as secret then
+            Nodes = [.. picture.Nodes.Select(n => n.Report is { } report ? n with { Report = cluster.Redactor.Clean(report) } : n)],
             RecentEvents = [.. history.Take(ClusterPicture.ShownEvents)],
             Failovers = ClusterPicture.Failovers([.. history.Reverse()], picture.Topology, ConfirmedUntil(picture, at), at),
         };

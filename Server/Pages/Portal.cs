@@ -38,8 +38,10 @@ public sealed partial class Portal(
 
     public Feed<ClusterStatus>? WatchCluster(string cluster) => live.Find(cluster)?.Snapshots.Watch();
 
-    public Task<EventPage> Events(string cluster, EventQuery query, CancellationToken cancellationToken = default) =>
-        live.Find(cluster)?.Head is { } head ? events.PageAsync(head.Id, head.Name, query, cancellationToken) : Task.FromResult(new EventPage([], null));
+    public async Task<EventPage> Events(string cluster, EventQuery query, CancellationToken cancellationToken = default) =>
+        live.Find(cluster) is { } found
+            ? found.WithoutSecrets(await events.PageAsync(found.Head.Id, found.Head.Name, query, cancellationToken))
+            : new EventPage([], null);
 
     public async Task<IReadOnlyList<RevisionInfo>> Revisions(string cluster, CancellationToken cancellationToken = default) =>
         await topologies.RevisionsAsync(cluster, before: null, MaxRevisions, cancellationToken) ?? [];

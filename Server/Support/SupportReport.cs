@@ -12,11 +12,15 @@ namespace ClusterPortal.Server.Support;
 
 /// <summary>Gathers what the portal and the nodes know about a cluster into one archive, without secrets.</summary>
 public sealed class SupportReport(
-    AgentCommands commands, EventStore events, ExportService exports, IOptions<JsonOptions> json, TimeProvider time)
+    AgentCommands commands, EventStore events, RevisionStore revisions, ExportService exports, IOptions<JsonOptions> json,
+    TimeProvider time)
 {
     private const int MostFilesOfANode = 32;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>The journal of an older agent may reach back for months.</summary>
+    private static readonly RevisionDepth History = new(Revisions: 10_000, Characters: 64_000_000);
 
     private readonly JsonSerializerOptions _readable = new(json.Value.SerializerOptions) { WriteIndented = true };
 
@@ -27,13 +31,18 @@ public sealed class SupportReport(
         var nodes = await Task.WhenAll(status.Nodes.Select(node => OfNodeAsync(cluster, node.Name, cancellationToken)));
         var history = await events.PageAsync(head.Id, head.Name, new(Limit: EventStore.MaxPage), cancellationToken);
         var topology = await exports.ExportAsync(head.Name, "yaml", revision: null, cancellationToken);
-        SupportFile[] files =
+        var secrets = cluster.Redactor.WithFormer(await revisions.FormerSecretsAsync(head, after: 0, History, cancellationToken));
+        SupportFile[] reported =
         [
-            .. (topology.Value ?? []).Select(file => new SupportFile(file.Name, file.Text)),
             new("problems.json", JsonSerializer.Serialize(ClusterView.Of(status).Problems, _readable)),
             new("status.json", JsonSerializer.Serialize(status, _readable)),
             new("events.json", JsonSerializer.Serialize(history.Events, _readable)),
             .. nodes.SelectMany(own => own),
+        ];
+        SupportFile[] files =
+        [
+            .. (topology.Value ?? []).Select(file => new SupportFile(file.Name, file.Text)),
+            .. reported.Select(file => SupportMask.Clean(file, secrets, _readable)),
         ];
         var name = SupportArchive.NameOf(head.Name, now);
         return (name + SupportArchive.Extension, SupportArchive.Pack(name, files, now));
@@ -49,8 +58,7 @@ public sealed class SupportReport(
         var why = answer.Value is null ? "is not connected, or did not answer in time" : "is too old to supply its files";
         var files = answer.Value?.Files
             ?? [new("missing.txt", $"The agent of {node} {why}. On that node, run: clusterportal-agent report\n")];
-        // The portal also remembers the secrets of earlier revisions, which the journal may still hold.
         return files.Where(file => IsPlain(file.Name)).Take(MostFilesOfANode)
-            .Select(file => new SupportFile($"nodes/{node}/{file.Name}", cluster.Redactor.Clean(file.Text)));
+            .Select(file => new SupportFile($"nodes/{node}/{file.Name}", file.Text));
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Agent.Host.State;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
@@ -6,7 +7,8 @@ using Microsoft.Extensions.Logging.Console;
 namespace ClusterPortal.Agent.Host.Cli;
 
 /// <summary>One line for each entry, without category and event id. The journal adds the time itself, and reads the priority.</summary>
-internal sealed class LogLine(bool journal, TimeProvider time) : ConsoleFormatter(nameof(LogLine))
+/// <param name="secrets">Null: the program has no topology.</param>
+internal sealed class LogLine(bool journal, TimeProvider time, KnownSecrets? secrets) : ConsoleFormatter(nameof(LogLine))
 {
     public override void Write<TState>(in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
@@ -20,6 +22,6 @@ internal sealed class LogLine(bool journal, TimeProvider time) : ConsoleFormatte
         };
         var start = journal ? priority : $"{time.GetLocalNow().ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture)} {level}: ";
         var text = logEntry.Formatter(logEntry.State, logEntry.Exception) + (logEntry.Exception is { } e ? $" {e}" : "");
-        textWriter.WriteLine(start + text.ReplaceLineEndings(" "));
+        textWriter.WriteLine(start + (secrets?.Redactor.Clean(text) ?? text).ReplaceLineEndings(" "));
     }
 }

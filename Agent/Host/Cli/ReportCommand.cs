@@ -24,7 +24,8 @@ internal static class ReportCommand
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
         var topology = state.ReadRevision() is { } revision ? CanonicalJson.Parse(revision.Document).Topology : null;
-        var files = NodeFiles.Collect(directory, topology).ToList();
+        state.Secrets.Load(topology);
+        var files = NodeFiles.Collect(directory, state.Secrets).ToList();
         if (topology is not null)
             files.Add(new("topology.json", CanonicalJson.WriteIndented(Secrets.Hide(topology))));
         var name = SupportArchive.NameOf(identity.Node, now);

@@ -61,7 +61,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
     {
         var (node, state, kernel, time, loggers) = (parts.Identity.Node, parts.State, parts.Kernel, parts.Time, parts.Loggers);
         var log = loggers.CreateLogger<AgentDaemon>();
-        Events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
+        Events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"))
+        {
+            Clean = one => state.Secrets.Redactor.Clean(one),
+        };
         Memory = new AgentMemory(state, parts.Identity, Events);
         _coreState = new CoreStateWriter(state, parts.Identity.AgentId, _disk, log);
         _diskWatch = new DiskWatch(state, Memory, _coreState, _disk);
@@ -77,6 +80,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _board.Published += report => _director.Hear(report.Peers, report.Membership.Quorate);
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
+        state.Secrets.Include(copies.Started.Read());
         _replicas = new ReplicaWatch(node, Events, PostToLoop, () => _conditions?.LookSoon());
         copies.Judge = _replicas.Rate;
         _programs = ComposePrograms(parts, copies);
@@ -106,7 +110,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
         Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
             new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips },
-            () => NodeFiles.Collect(state.Path, Memory.Topology));
+            () => NodeFiles.Collect(state.Path, state.Secrets), () => Memory.Redactor);
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 

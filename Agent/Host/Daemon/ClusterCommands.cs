@@ -23,7 +23,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         var asked = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).ToList();
         var answers = relay.Ask(asked, AskForReport);
         return new PeerReports(
-            [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>()],
+            [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>().Select(status.WithoutSecrets)],
             [.. asked.Where(node => !answers.ContainsKey(node))]);
     }
 

@@ -3,13 +3,15 @@ using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Every verb of the agent, with its handler for each sender: the portal, the control socket and other members.</summary>
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
-    Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles) : ICommandExecutor
+    Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles, Func<Redactor> secrets)
+    : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -44,13 +46,15 @@ internal sealed class CommandTable(
     ];
 
     /// <summary>From the portal.</summary>
-    public Task<CommandResult> ExecuteAsync(AgentCommand command) => Find(command.Verb)?.Portal?.Invoke(command)
-        ?? Task.FromResult(CommandResult.Refused($"The agent of {node} does not support {command.Verb}."));
+    public async Task<CommandResult> ExecuteAsync(AgentCommand command) => Find(command.Verb)?.Portal is { } handler
+        ? secrets().Clean(await handler(command))
+        : CommandResult.Refused($"The agent of {node} does not support {command.Verb}.");
 
     /// <summary>From the control socket.</summary>
     /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
     public ControlResponse Answer(ControlRequest request, string portal) => Find(request.Verb)?.Socket?.Invoke(new Call(request, portal))
-        ?? new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
+        is { } answer ? answer with { Error = secrets().Clean(answer.Error), Note = secrets().Clean(answer.Note) }
+        : new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
 
     /// <summary>From another member.</summary>
     public RelayAnswer AnswerMember(AgentCommand command) => Find(command.Verb)?.Member?.Invoke(command)

@@ -28,10 +28,17 @@ internal sealed class StatusReporter(
 
     public ClusterTopology? Topology => memory.Topology;
 
+    /// <summary>Also for the reports of other members, whose agents may be too old to do it.</summary>
+    public NodeReport WithoutSecrets(NodeReport report) => memory.Redactor.Clean(report);
+
     public AgentHello Hello() =>
         new(AgentVersion.Text, incarnation, memory.Revision?.Number ?? 0, memory.Revision?.Hash ?? "", memory.Revision?.OnTrial ?? false);
 
-    public NodeReport Report()
+    public NodeReport Report() => WithoutSecrets(Complete());
+
+    public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => board.WaitAsync(longest, cancellationToken);
+
+    private NodeReport Complete()
     {
         var latest = board.Latest;
         var counters = agentCounters.Snapshot();
@@ -70,6 +77,4 @@ internal sealed class StatusReporter(
             CutOver = sources.Observer.Report,
         };
     }
-
-    public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => board.WaitAsync(longest, cancellationToken);
 }

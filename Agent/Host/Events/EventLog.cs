@@ -51,6 +51,9 @@ public sealed partial class EventLog : IEventSink, IDisposable
 
     public HybridClock Clock { get; }
 
+    /// <value>Removes secrets from an event before it is stored. It runs on the log's own thread.</value>
+    public Func<NodeEvent, NodeEvent> Clean { get; init; } = static one => one;
+
     /// <summary>Begins to write; what was said before waited.</summary>
     /// <param name="inherited">What the process before this one had not written.</param>
     public void Open(IReadOnlyList<NodeEvent>? inherited = null)
@@ -211,7 +214,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
             _spool ??= _open();
             _spool.Acknowledge(Volatile.Read(ref _acknowledged));
             before = _spool.LastSequence;
-            _spool.Append([.. batch.Select((one, i) => one with { Sequence = before + 1 + i })]);
+            _spool.Append([.. batch.Select((one, i) => Clean(one) with { Sequence = before + 1 + i })]);
             Volatile.Write(ref _pending, _spool.PendingCount);
             batch.Clear();
             DiskRefuses = false;

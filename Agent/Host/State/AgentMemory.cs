@@ -18,6 +18,7 @@ public sealed class AgentMemory
     private readonly EventLog _events;
     private readonly Lock _lock = new();
     private bool _keysWritten = true;
+    private ClusterTopology? _declared;
 
     public AgentMemory(StateDirectory state, AgentIdentity identity, EventLog events)
     {
@@ -41,6 +42,9 @@ public sealed class AgentMemory
     public RevisionEnvelope? Revision { get; private set; }
 
     public ClusterTopology? Topology { get; private set; }
+
+    /// <summary>Hides the secrets of this revision and of earlier ones.</summary>
+    public Redactor Redactor => _state.Secrets.Redactor;
 
     public bool Standby { get; private set; }
 
@@ -66,6 +70,7 @@ public sealed class AgentMemory
             Standby = _state.ReadStandby();
             if (_state.ReadRevision() is { } revision)
                 Take(revision, onDisk: true);
+            _state.Secrets.Resume(_declared);
             Core = _state.ReadCore() is { } core ? Read(core) : null;
         }
     }
@@ -153,6 +158,7 @@ public sealed class AgentMemory
             if (StandbyRefusal is not null)
                 StoreStandby();
             _state.Reserve();
+            _state.Secrets.Store();
         }
     }
 
@@ -207,7 +213,10 @@ public sealed class AgentMemory
         try
         {
             if (refusal is null && !onDisk)
+            {
+                _state.Secrets.Follow(judged.Topology!);
                 _state.WriteRevision(revision);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -221,7 +230,7 @@ public sealed class AgentMemory
             return false;
         }
 
-        Revision = revision;
+        (Revision, _declared) = (revision, judged.Topology);
         Topology = EnabledResources.Of(LocalInterfaces.On(judged.Topology!, Identity.Node));
         return true;
     }

@@ -18,9 +18,16 @@ public sealed class StateDirectory
 
     private readonly List<Sentence> _damage = [];
 
-    private StateDirectory(string path) => Path = path;
+    private StateDirectory(string path)
+    {
+        Path = path;
+        Secrets = new KnownSecrets(In("secrets.json"), TimeProvider.System);
+    }
 
     public string Path { get; }
+
+    /// <value>Empty until they are loaded.</value>
+    public KnownSecrets Secrets { get; }
 
     public string ControlSocket => In("control.sock");
 

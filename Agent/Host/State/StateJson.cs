@@ -9,5 +9,6 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSerializable(typeof(AgentIdentity))]
 [JsonSerializable(typeof(CoreState))]
 [JsonSerializable(typeof(HeartbeatKey[]))]
+[JsonSerializable(typeof(StoredSecrets))]
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class StateJson : JsonSerializerContext;

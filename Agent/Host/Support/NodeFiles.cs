@@ -2,12 +2,13 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Support;
 
-/// <summary>A node's part of a support report, without the topology's secrets. A file that cannot be had says why.</summary>
+/// <summary>A node's part of a support report, without present and former secrets. A file that cannot be had says why.</summary>
 internal static class NodeFiles
 {
     /// <summary>In characters. All files together must fit into one message to the portal.</summary>
@@ -17,7 +18,6 @@ internal static class NodeFiles
 
     private static readonly (string File, string Command)[] Listings =
     [
-        ("journal.txt", "journalctl --unit clusterportal-agent --lines 1000 --output short-iso-precise --no-pager"),
         ("addresses.txt", "ip address show"),
         ("routes.txt", "ip -4 route show table all"),
         ("routes-ipv6.txt", "ip -6 route show table all"),
@@ -25,19 +25,28 @@ internal static class NodeFiles
     ];
 
     /// <summary>Blocks while programs run. It asks the agent through its control socket, so it also works beside a dead one.</summary>
-    /// <param name="topology">Null: this node has none yet.</param>
-    public static IReadOnlyList<SupportFile> Collect(string stateDirectory, ClusterTopology? topology)
+    public static IReadOnlyList<SupportFile> Collect(string stateDirectory, KnownSecrets known)
     {
-        var secrets = Redactor.Of(topology ?? new ClusterTopology { Name = "" });
+        var secrets = known.Redactor;
         SupportFile[] files =
         [
             new("status.txt", Ask(stateDirectory, "status", text => secrets.Clean(text))),
             new("status.json", Ask(stateDirectory, "report", json => JsonSerializer.Serialize(
                 secrets.Clean(JsonSerializer.Deserialize(json, ContractJson.Default.NodeReport)!), ContractJson.Default.NodeReport))),
             new("ipvs.txt", Ask(stateDirectory, "ipvs-list", text => text)),
-            .. Listings.Select(listing => new SupportFile(listing.File, InlineSecrets.Hide(secrets.Clean(Run(listing.Command))))),
+            new("journal.txt", Journal(known.Since, secrets)),
+            .. Listings.Select(listing => new SupportFile(listing.File, Run(listing.Command, secrets))),
         ];
         return [.. files.Select(Bounded)];
+    }
+
+    private static string Journal(DateTimeOffset? since, Redactor secrets)
+    {
+        const string Command = "journalctl --unit clusterportal-agent --lines 1000 --output short-iso-precise --no-pager";
+        const string Why = "left out, because they may hold former secrets that this agent does not know. Read them with journalctl.\n";
+        return since is { } start
+            ? $"Lines from before {start.UtcDateTime:u} are {Why}" + Run($"{Command} --since @{start.ToUnixTimeSeconds()}", secrets)
+            : "All lines are " + Why;
     }
 
     private static SupportFile Bounded(SupportFile file) => file.Text.Length <= Longest ? file
@@ -55,9 +64,9 @@ internal static class NodeFiles
         }
     }
 
-    private static string Run(string command)
+    private static string Run(string command, Redactor secrets)
     {
         var end = ProgramRun.Run(new ProgramCall(command.Split(' ')), Patience);
-        return $"$ {command}\n{end.Output}{end.Errors}{end.Trouble}";
+        return InlineSecrets.Hide(secrets.Clean($"$ {command}\n{end.Output}{end.Errors}{end.Trouble}"));
     }
 }
