@@ -26,7 +26,7 @@ soak() {
 soak_tests() { # project
   local suite=soak
   install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
-  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent de3be97 CLUSTERPORTAL_PREVIOUS_AGENT; fi
+  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT; fi
   run_suite "$@"
 }
 

@@ -7,6 +7,8 @@ namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 /// <summary>Units, scripts and settings written for the release still run.</summary>
 public abstract class CommandLineTests(Release release)
 {
+    private Release Recorded => release;
+
     [Fact]
     public void No_command_argument_flag_or_default_has_gone_and_no_flag_has_become_required() =>
         ReleasedHelp.AssertStillOffered(release.Text("help.txt"), AgentCommandLine.Build(TimeProvider.System));
@@ -21,9 +23,13 @@ public abstract class CommandLineTests(Release release)
 
     public sealed class FirstRelease() : CommandLineTests(Release.First);
 
-    public sealed class SecondRelease() : CommandLineTests(Release.Second)
+    public abstract class SinceSecond(Release recorded) : CommandLineTests(recorded)
     {
         [Fact]
-        public void Every_setting_is_still_read() => Assert.Empty(AgentSettings.Read(Release.Second.PathOf("agent.conf")).Problems);
+        public void Every_setting_is_still_read() => Assert.Empty(AgentSettings.Read(Recorded.PathOf("agent.conf")).Problems);
     }
+
+    public sealed class SecondRelease() : SinceSecond(Release.Second);
+
+    public sealed class ThirdRelease() : SinceSecond(Release.Third);
 }

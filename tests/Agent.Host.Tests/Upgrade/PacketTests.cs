@@ -92,7 +92,7 @@ public abstract class PacketTests(Release release)
 
     public sealed class FirstRelease() : PacketTests(Release.First);
 
-    public sealed class SecondRelease() : PacketTests(Release.Second)
+    public abstract class SinceSecond(Release recorded) : PacketTests(recorded)
     {
         [Fact]
         public void The_pieces_of_a_long_heartbeat_are_joined()
@@ -120,4 +120,8 @@ public abstract class PacketTests(Release release)
             Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
         }
     }
+
+    public sealed class SecondRelease() : SinceSecond(Release.Second);
+
+    public sealed class ThirdRelease() : SinceSecond(Release.Third);
 }

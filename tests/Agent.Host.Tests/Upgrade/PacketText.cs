@@ -45,6 +45,10 @@ public static class PacketText
             .. p.Orders.Select(o => Word("order", o.Group, o.Number, o.Target, o.Hash)),
             .. p.Moves.Select(m => Word("move", m.Group, m.Number, m.Target)),
             .. p.Fenced.Select(f => Word("fenced", f.Node, f.Incarnation, f.Off, f.Since.Ticks)),
+            .. p.LeaseReleased || p.AcceptsRelease ? [Word("release", p.LeaseReleased, p.AcceptsRelease)] : (string[])[],
+            .. p.Groups.Where(g => g.Probe != default).Select(g => Word("probe", g.Group, g.Probe.State, g.Probe.Round, g.Probe.Copies)),
+            .. p.Groups.Where(g => g.Restarting).Select(g => Word("restarting", g.Group)),
+            .. p.Replicas.Select(r => Word("replica", Text(r.Record), r.Stored)),
         ];
         return string.Join(' ', words);
     }
@@ -57,6 +61,8 @@ public static class PacketText
     private static string Text(NodeSet set) => $"[{string.Concat(Nodes().Names(set))}]";
 
     private static string Text(View view) => Join(view.Id.Term, view.Id.Proposer, view.Id.ProposerIncarnation, Text(view.Members));
+
+    private static string Text(ReplicaRecord r) => Join(r.Disk, r.Term, r.Number, r.Writer, string.Join('+', r.Current));
 
     private static string Text(QuorumRule? rule) => rule is null
         ? "none"

@@ -12,6 +12,8 @@ public sealed record Release(string Commit)
 
     public static Release Second { get; } = new("de3be97");
 
+    public static Release Third { get; } = new("b75e2ce4");
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 
-/// <summary>Agents of 0.2.0, which <c>./portal soak tests</c> builds from the repository's history, beside today's.</summary>
+/// <summary>Agents of 0.3.0, which <c>./portal soak tests</c> builds from the repository's history, beside today's.</summary>
 [Trait("Suite", "soak")]
 [Trait("Proves", "safety")]
 public sealed class RollingUpgradeTests : IDisposable
@@ -35,10 +35,10 @@ public sealed class RollingUpgradeTests : IDisposable
         foreach (var host in (int[])[1, 3, 2])
         {
             var before = File.ReadAllText(journal);
-            Assert.Equal("0.2.0", _cluster.Report(host).AgentVersion);
+            Assert.Equal("0.3.0", _cluster.Report(host).AgentVersion);
             Install(host, AgentProgram.Released);
             _cluster.Order(host, "restart");
-            _cluster.Until(() => _cluster.TryReport(host) is { AgentVersion: not "0.2.0" }, $"host {host} is not upgraded");
+            _cluster.Until(() => _cluster.TryReport(host) is { AgentVersion: not "0.3.0" }, $"host {host} is not upgraded");
             WaitUntilRunsOn(1);
             Assert.Equal(before, File.ReadAllText(journal));
 

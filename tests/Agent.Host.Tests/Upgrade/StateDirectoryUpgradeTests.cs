@@ -22,6 +22,8 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     private readonly TemporaryFolder _folder = new();
 
+    private Release Recorded => release;
+
     public Task InitializeAsync()
     {
         release.CopyState("a", _folder["a"]);
@@ -127,30 +129,81 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     public sealed class FirstRelease() : StateDirectoryUpgradeTests(Release.First);
 
-    public sealed class SecondRelease() : StateDirectoryUpgradeTests(Release.Second)
+    public abstract class SinceSecond(Release recorded) : StateDirectoryUpgradeTests(recorded)
     {
         [Fact]
         public void The_record_of_started_resources_is_read_whole()
         {
-            var group = Assert.Single(new StartedResources(Release.Second.PathOf("started")).Read());
-            var file = Path.GetFileName(Assert.Single(Directory.GetFiles(Release.Second.PathOf("started"))));
+            var group = Assert.Single(new StartedResources(Recorded.PathOf("started")).Read());
+            var file = Path.GetFileName(Assert.Single(Directory.GetFiles(Recorded.PathOf("started"))));
             AssertWhole("started/" + file, JsonSerializer.Serialize(group, ContractJson.Default.Group));
         }
 
         [Fact]
         public void The_pinned_key_of_the_portal_is_read() =>
-            Assert.Equal(Release.Second.Text("state/b/portal.fingerprint").Trim(), StateDirectory.Open(_folder["b"]).ReadFingerprint());
+            Assert.Equal(Recorded.Text("state/b/portal.fingerprint").Trim(), StateDirectory.Open(_folder["b"]).ReadFingerprint());
 
         [Fact]
         public void No_metric_of_the_agent_has_gone() => Release.AssertNoneGone(
-            File.ReadLines(Release.Second.PathOf("metrics.txt")).Where(line => line is not ['#', ..]).Select(line => line.Split('{')[0]),
+            File.ReadLines(Recorded.PathOf("metrics.txt")).Where(line => line is not ['#', ..]).Select(line => line.Split('{')[0]),
             Scrape().SelectMany(text => text.Split('\n')).Select(line => line.Split('{')[0]));
 
-        private static IEnumerable<string> Scrape()
+        private IEnumerable<string> Scrape()
         {
-            var report = Release.Second.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
-            var topology = Shared.Topology.CanonicalJson.Parse(Release.Second.Revision.Document).Topology;
+            var report = Recorded.Json("status-a.json").Deserialize(ContractJson.Default.NodeReport)!;
+            var topology = Shared.Topology.CanonicalJson.Parse(Recorded.Revision.Document).Topology;
             return new AgentMetrics(new ReportedNode("lab", "a", report), topology, PortalConnected: false, PendingEvents: 1).Lines();
         }
+    }
+
+    public sealed class SecondRelease() : SinceSecond(Release.Second);
+
+    public sealed class ThirdRelease() : SinceSecond(Release.Third)
+    {
+        [Fact]
+        public void The_accepted_vips_are_read() => Assert.Equal(["10.88.0.50"], StateDirectory.Open(_folder["a"]).ReadAcceptedVips()!);
+
+        [Theory]
+        [InlineData("lost-a", "lastLives")]
+        [InlineData("lost-b", "replicas")]
+        [InlineData("removed-a", "replicas")]
+        [InlineData("removed-b", "removed")]
+        public void Replica_records_and_absent_and_removed_nodes_are_read_whole(string state, string part)
+        {
+            Assert.NotEmpty(Recorded.Json($"state/{state}/core.json")[part]!.AsArray());
+            Recorded.CopyState(state, _folder[state]);
+            var core = StateDirectory.Open(_folder[state]).ReadCore();
+            AssertWhole($"state/{state}/core.json", JsonSerializer.Serialize(core, StateJson.Default.CoreState));
+        }
+
+        [RootFact]
+        public void The_service_of_a_dead_node_waits_for_its_watchdog_and_its_copy_stays_stale() => AssertStillWaits("lost");
+
+        [RootFact]
+        public void The_service_of_a_removed_node_still_waits_and_its_copy_stays_stale() => AssertStillWaits("removed");
+
+        /// <summary>Node c died with a service and a replicated copy. Its watchdog needs an hour, and its removal proves nothing.</summary>
+        private void AssertStillWaits(string scene)
+        {
+            using var cluster = new AgentCluster(hosts: 3) { Wrapper = _ => ["env", "CLUSTERPORTAL_SIMULATE_IPVS=1"] };
+            string[] states = [scene + "-a", scene + "-b"];
+            foreach (var (index, state) in states.Index())
+            {
+                Recorded.CopyState(state, _folder[state]);
+                cluster.Start(index + 1, _folder[state]);
+            }
+
+            cluster.WaitForOwner(1);
+            Wait.Until(() => states.Any(WaitsForC), () => $"the service does not wait for c: {Status(states[0])}");
+            foreach (var state in states)
+            {
+                var report = Status(state).Deserialize(ContractJson.Default.NodeReport)!;
+                Assert.DoesNotContain(report.Groups, group => group is { Group: "service", State: not GroupState.Stopped });
+                Assert.Equal(["a"], Assert.Single(StateDirectory.Open(_folder[state]).ReadCore()!.Replicas!).Current);
+            }
+        }
+
+        private bool WaitsForC(string state) => Status(state).Deserialize(ContractJson.Default.NodeReport)?.Placement
+            .Any(placement => placement is { Group: "service", WaitingOn: "c" }) ?? false;
     }
 }

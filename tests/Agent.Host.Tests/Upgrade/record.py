@@ -7,8 +7,11 @@ AGENT   the release's Agent/Host/bin/Release/net10.0, after: dotnet build Agent/
 PORTAL  the folder written in the release's source by: dotnet publish Server -c Release -o PORTAL
 OUTPUT  a new folder beside this script, named after the release's commit
 
-Three agents enrol at the portal and run in network namespaces, with the addresses of Namespaces/Lab.cs. Needs fence-agents.
+Three agents enrol at the portal and run in network namespaces, with the addresses of Namespaces/Lab.cs. Needs fence-agents,
+Pacemaker's Stateful agent and gcc.
   state/          the state directories of a (holds the VIP) and b (standby). The portal stopped first: events are undelivered.
+                  lost-*: a and b after c died with an armed watchdog, a service and one of two replicated copies.
+                  removed-*: the same after c was removed from the topology.
   started/        what a had recorded under /run about the resources that it started
   packets.jsonl   one datagram of each kind that they sent, with the release's own reading of it; keys.json opens them
   serial.hex      one frame from a serial path
@@ -17,7 +20,8 @@ Three agents enrol at the portal and run in network namespaces, with the address
   environment.txt the environment variables that the release reads
   agent.conf      every setting, as the release accepts it
   metrics.txt     what a serves on its metrics port
-No packet has a watchdog or a migration, which need a device and libvirt; Agent.Core.Tests/Wire/vectors.txt covers them.
+The watchdog and /proc/drbd are files that a preloaded library presents to the agents.
+No packet has a migration, which needs libvirt; Agent.Core.Tests/Wire/vectors.txt covers it.
 Every key in the output was made for this recording and protects nothing.
 This script uses the features of the newest release; its history has the versions that recorded the earlier ones.
 The data of a release is never recorded again or edited: a failing upgrade test means that the product has to change.
@@ -36,6 +40,24 @@ proxy = http://user:password@192.0.2.1:3128
 metrics = {METRICS}
 watchdog = /dev/watchdog
 watchdog-seconds = 30
+probe-vips = no
+"""
+DEVICES = r"""
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <stdlib.h>
+#include <string.h>
+#define REAL(name) ((int (*)())dlsym(RTLD_NEXT, name))
+static const char *place(const char *path) { return strcmp(path, "/proc/drbd") ? path : getenv("PROC_DRBD"); }
+int open64(const char *path, int flags, int mode) { return REAL("open64")(place(path), flags, mode); }
+int __lxstat64(int version, const char *path, void *status) {
+    return ((int (*)())dlvsym(RTLD_NEXT, "__lxstat64", "GLIBC_2.2.5"))(version, place(path), status);
+}
+/* .NET looks ioctl up in libc itself, which would bypass this library. */
+void *dlopen(const char *name, int flags) {
+    return ((void *(*)())dlsym(RTLD_NEXT, "dlopen"))(name && strcmp(name, "libc.so.6") ? name : NULL, flags);
+}
+int ioctl(int file, unsigned long request, void *value) { return (request >> 8 & 255) == 'W' ? 0 : REAL("ioctl")(file, request, value); }
 """
 processes, namespaces, agents, datagrams, keys = [], [], {}, {}, {}
 
@@ -50,7 +72,7 @@ def start(*command):
 
 
 def until(condition):
-    deadline = time.monotonic() + 120
+    deadline = time.monotonic() + 300
     while not condition():
         assert time.monotonic() < deadline, (work / "log").read_text()[-6000:]
         time.sleep(0.2)
@@ -86,9 +108,17 @@ def ask(node, *words):
     return run(*agent, *words, "--state-dir", work / node)
 
 
-def start_agent(node):
-    settings = ["--config", work / "a.conf"] if node == "a" else []
-    agents[node] = start("ip", "netns", "exec", f"{work.name}-{node}", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1",
+def start_server():
+    before = (work / "log").read_text().count("Application started")
+    server = start("dotnet", portal / "ClusterPortal.Server.dll", "--DataDirectory", work / "data", "--urls", f"{URL};{TLS_URL}",
+                   "--PublicUrl", TLS_URL, "--Bootstrap:TokenFile", work / "token")
+    until(lambda: (work / "log").read_text().count("Application started") > before and (work / "token").exists())
+    return server
+
+
+def start_agent(node, *environment):
+    settings = ["--config", work / f"{node}.conf"] if (work / f"{node}.conf").exists() else []
+    agents[node] = start("ip", "netns", "exec", f"{work.name}-{node}", "env", "CLUSTERPORTAL_SIMULATE_IPVS=1", *environment,
                          *agent, "run", "--state-dir", work / node, *settings)
 
 
@@ -105,7 +135,8 @@ def topology(deadtime=3000, groups=(), paths=(), **more):
         "paths": [{"name": "direct", "kind": "unicast", "interface": "eth1"}, {"name": "all", "kind": "broadcast", "interface": "eth1"},
                   *paths],
         "groups": [{"name": "vip", "preferences": [{"node": "b", "score": 1000}, {"node": "a", "score": 500}],
-                    "resources": [{"kind": "ip", "name": "ip", "address": "10.88.0.50"}, {"kind": "director", "name": "table"},
+                    "resources": [{"kind": "ip", "name": "ip", "address": "10.88.0.50", "trackCarrier": False},
+                                  {"kind": "director", "name": "table"},
                                   {"kind": "route", "name": "route", "destination": "default", "via": "10.88.0.4", "table": 7, "metric": 5},
                                   {"kind": "rule", "name": "rule", "priority": 100, "from": "10.88.0.50", "table": 7}],
                     "conditions": [{"kind": "interface", "name": "link", "interface": "eth1", "weight": 20},
@@ -116,8 +147,8 @@ def topology(deadtime=3000, groups=(), paths=(), **more):
         "pingGroups": [{"name": "router", "addresses": ["10.88.0.4"]}], "failback": {"mode": "on"}, **more}
 
 
-def revise(document, nodes=NODES):
-    call("PUT", LAB + "/topology", document, {"If-Match": call("GET", LAB + "/topology")[1]})
+def revise(document, nodes=NODES, query=""):
+    call("PUT", LAB + "/topology" + query, document, {"If-Match": call("GET", LAB + "/topology")[1]})
     until(lambda: settled(nodes, call("GET", LAB)[0]["revision"]))
     time.sleep(8)  # a change of votes or of the lease takes several deadtimes
 
@@ -177,7 +208,8 @@ def disturb():
 
     barred = {**job("barred"), "conditions": [{"kind": "script", "name": "never", "command": ["/bin/false"]}]}
     revise(topology(groups=[barred, *(job(f"a-name-so-long-that-heartbeats-need-pieces-{i}") for i in range(24))]))
-    ask("a", "status")  # asks the other members
+    for _ in range(3):
+        ask("a", "status")  # asks the other members
     Path("/dev/shm", work.name).write_text("on")  # a device that reports a running node as off is distrusted
     power = [{"name": "power", "agent": "fence_dummy", "nodes": list(NODES), "parameters": {"status_file": "/dev/shm/" + work.name}}]
     may_stop = work / "may-stop"
@@ -198,6 +230,10 @@ def started(node):
     return Path("/run/clusterportal-started", json.loads((work / node / "identity.json").read_text())["agentId"].replace("-", ""))
 
 
+def keep_state(node, name, *without):
+    shutil.copytree(work / node, out / "state" / name, ignore=shutil.ignore_patterns("control.sock", "bin", *without))
+
+
 def record_state(server):
     revise(topology(), "ab")
     stop(server)
@@ -215,7 +251,7 @@ def record_state(server):
     for node in NODES:
         stop(agents[node])
     for node in "ab":
-        shutil.copytree(work / node, out / "state" / node, ignore=shutil.ignore_patterns("control.sock", "bin"))
+        keep_state(node, node)
     for node in NODES:
         start_agent(node)
     until(lambda: settled() and runs("a"))
@@ -223,6 +259,51 @@ def record_state(server):
     for node in "ab":
         (out / f"status-{node}.json").write_text(ask(node, "status", "--json"))
     (out / "metrics.txt").write_bytes(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{METRICS}/metrics").read())
+
+
+def core(node):
+    return json.loads((work / node / "core.json").read_text())
+
+
+def show_drbd(node, state):
+    (work / f"{node}.drbd").write_text(f"version: 8.4.11 (api:1/proto:86-101)\n 0: {state} C r-----\n")
+
+
+def record_loss():
+    start_server()
+    run("gcc", "-shared", "-fPIC", "-o", work / "devices.so", "-x", "c", "-", input=DEVICES)
+    (work / "drbdadm").write_text("#!/bin/sh\necho 0\n")  # the minor number
+    (work / "drbdadm").chmod(0o755)
+    (work / "watchdog").touch()
+    (work / "c.conf").write_text(f"watchdog = {work}/watchdog\nwatchdog-seconds = 3600\n")  # nothing may move before the end
+    for node in "ac":
+        stop(agents[node])
+        show_drbd(node, "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate")
+        start_agent(node, f"LD_PRELOAD={work}/devices.so", f"PROC_DRBD={work}/{node}.drbd", f"PATH={work}:{os.environ['PATH']}",
+                    f"OCF_RESKEY_state={work}/{node}.role")
+    service = job("service")
+    service["resources"][0].update(start=["/usr/bin/touch", f"{work}/service"], stop=["/bin/rm", "-f", f"{work}/service"],
+                                   monitor=["/bin/sh", "-c", f"test -e {work}/service && ip address | grep -q 10.88.1.3/"])
+    disk = {"kind": "ocf", "name": "disk", "provider": "pacemaker", "type": "Stateful", "clone": True, "promotable": True,
+            "parameters": {"drbd_resource": "data"}}
+    database = {"name": "database", "constraints": [{"kind": "with", "group": "disks"}], "preferences": [{"node": "a", "score": 1000}],
+                "resources": [{"kind": "primary", "name": "disk-primary", "of": "disk"}]}
+    disks = {"name": "disks", "resources": [disk], "preferences": [{"node": "b", "score": -1}]}
+    document = topology(groups=[service, disks, database])
+    revise(document)
+    until(lambda: runs("c", "service") and runs("a", "database") and core("b").get("replicas", [{}])[0].get("current") == ["a", "c"])
+    agents["c"].kill()
+    show_drbd("a", "cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown")
+    until(lambda: settled("ab") and all(core(n)["replicas"][0]["current"] == ["a"] and "lastLives" in core(n) for n in "ab"))
+    for node in "ab":
+        keep_state(node, "lost-" + node, "events", "*.spare")
+
+    del document["nodes"][2], document["groups"][0]["conditions"][1], service["preferences"]
+    revise(document, "ab", "?force=true")
+    until(lambda: all("removed" in core(node) for node in "ab"))
+    for node in "ab":
+        keep_state(node, "removed-" + node, "events", "*.spare")
+        (out / f"status-removed-{node}.json").write_text(ask(node, "status", "--json"))
 
 
 def read_with_release(bodies):
@@ -244,7 +325,9 @@ def record_packets():
     exchange = {d[34:-32]: d for d in list(datagrams) if d[34] in b"?="}
     relayed = {d[34:-32]: d for d in list(datagrams) if d[34] in b"!"}
     pieces = {d[34:-32]: d for d in list(datagrams) if d[34] in b"#"}
-    asked = list(relayed)[-1][1:9]
+    # The last request whose answer came to its end: on a busy machine the asking node gives up on some.
+    asked = [body[1:9] for body in relayed
+             if body[25] == 0 and 0 < int.from_bytes(body[21:25], "big") == int.from_bytes(body[17:21], "big") + len(body) - 26][-1]
     digest = list(pieces)[len(pieces) // 2][1:17]
     beats = [d for d in list(datagrams) if d[34] not in b"?=!#"]
     others = [*exchange.values(), *(d for body, d in relayed.items() if body[1:9] == asked),
@@ -273,9 +356,8 @@ def record():
     (out / "agent.conf").write_text(SETTINGS)
     build_network()
     threading.Thread(target=capture, daemon=True).start()
-    server = start("dotnet", portal / "ClusterPortal.Server.dll", "--DataDirectory", work / "data", "--urls", f"{URL};{TLS_URL}",
-                   "--PublicUrl", TLS_URL, "--Bootstrap:TokenFile", work / "token")
-    until(lambda: "Sign in:" in (work / "log").read_text())
+    (work / "log").touch()
+    server = start_server()
     call("POST", "/api/v1/clusters", topology())
     for node in NODES:
         token = call("POST", "/api/v1/enrollment-tokens", {"cluster": "lab", "node": node})[0]
@@ -284,6 +366,7 @@ def record():
         start_agent(node)
     disturb()
     record_state(server)
+    record_loss()
     record_packets()
     (out / "help.txt").write_text(help_of())
     source = "".join(f.read_text() for f in binaries.parents[2].rglob("*.cs"))
