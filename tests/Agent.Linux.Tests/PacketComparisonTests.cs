@@ -202,7 +202,7 @@ public abstract class PacketComparisonTests : IDisposable
     }
 
     /// <summary>In the lab, whose kernel has 802.1Q. The client listens on its VLAN, so it misses a frame with a wrong tag.</summary>
-    [Trait("Suite", "extended")]
+    [Trait("Suite", "soak")]
     public sealed class OnVlan : PacketComparisonTests
     {
         protected override string Device => "eth0.5";
