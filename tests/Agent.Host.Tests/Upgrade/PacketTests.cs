@@ -103,7 +103,16 @@ public abstract class PacketTests(Release release)
         }
 
         [Fact]
-        public void Relayed_commands_and_their_answers_open()
+        public void A_relayed_command_opens() => Assert.Equal("report",
+            RelayAnswer.Seal.Unpack(Relayed().Request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
+
+        private protected void AssertAnswerOpens()
+        {
+            var (request, answer) = Relayed();
+            Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
+        }
+
+        private (RelayMessage Request, byte[] Answer) Relayed()
         {
             List<RelayMessage> messages = [];
             foreach (var datagram in OfKind(RelayMessage.Kind))
@@ -114,14 +123,17 @@ public abstract class PacketTests(Release release)
             }
 
             var request = messages.Last(m => m.Node.Length > 0 && !m.Content.IsEmpty);
-            Assert.Equal("report", RelayAnswer.Seal.Unpack(request.Content.ToArray(), RelayJson.Default.AgentCommand, _ring)!.Verb);
             var pieces = messages.Where(m => m.Id == request.Id && m.Node.Length == 0).OrderBy(m => m.Offset);
-            byte[] answer = [.. pieces.SelectMany(m => m.Content.ToArray())];
-            Assert.Equal(request.Node, RelayAnswer.Seal.Unpack(answer, RelayJson.Default.RelayAnswer, _ring)!.Report!.Node);
+            return (request, [.. pieces.SelectMany(m => m.Content.ToArray())]);
         }
     }
 
-    public sealed class SecondRelease() : SinceSecond(Release.Second);
+    public sealed class SecondRelease() : SinceSecond(Release.Second)
+    {
+        [Fact]
+        public void The_answer_to_a_relayed_command_opens() => AssertAnswerOpens();
+    }
 
+    /// <summary>Its recording has a relayed command, but not the answer.</summary>
     public sealed class ThirdRelease() : SinceSecond(Release.Third);
 }
