@@ -97,10 +97,14 @@ soak_fuzz() { # minutes
 # The tests in guests that boot systemd.
 soak_guests() { # filter
   cd "$root"
-  (package --arch arm64 agent)
-  prepare_guests
+  if [[ ${1:-} == Database* ]]; then # these tests install no package
+    publish_agent
+  else
+    (package --arch arm64 agent)
+    prepare_guests
+    publish_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
+  fi
   build_tests Machines.Tests
-  publish_old_agent 2fee6c7 CLUSTERPORTAL_FIRST_AGENT
   dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter "Proof!=bench${1:+&FullyQualifiedName~$1}" </dev/null
 }
 

@@ -166,6 +166,9 @@ public static class EventKind
     /// <summary>No copy is excluded any more (group, resource).</summary>
     public const string ReplicaInSync = "replica-in-sync";
 
+    /// <summary>The last current copy, on this node, no longer has the recorded data (group, resource).</summary>
+    public const string ReplicaLost = "replica-lost";
+
     /// <summary>DRBD has suspended writes for three seconds (group, resource, detail).</summary>
     public const string ReplicaFrozen = "replica-frozen";
 

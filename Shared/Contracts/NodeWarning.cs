@@ -20,6 +20,9 @@ public static class NodeWarning
     /// <summary>(DRBD resource, why it accepts no writes, and the remedy)</summary>
     public const string ReplicaFrozen = "replica-frozen";
 
+    /// <summary>(DRBD resource of which no copy has all acknowledged writes, since when they are missing, and the remedy)</summary>
+    public const string ReplicaLost = "replica-lost";
+
     /// <summary>(DRBD resource that no longer tries to connect, and the remedy)</summary>
     public const string ReplicaSplit = "replica-split";
 

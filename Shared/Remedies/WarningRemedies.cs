@@ -78,6 +78,9 @@ internal static class WarningRemedies
             NodeWarning.ReplicaDegraded =>
                 $"Start the other copy or repair the replication link, and let DRBD resynchronise. If the only current copy is gone for "
                 + $"good, run \"clusterportal-agent drbd-accept-copy {clone}\" on the other node; the writes that it lacks are lost.",
+            NodeWarning.ReplicaLost =>
+                $"If the original disk still exists, put it back. Otherwise run \"clusterportal-agent drbd-accept-copy {clone}\" on the "
+                + $"node with the best copy; the writes that it lacks are lost.",
             _ => For(code),
         };
     }
@@ -87,6 +90,9 @@ internal static class WarningRemedies
         NodeWarning.ReplicaFrozen =>
             $"DRBD has lost its peer, and waits until a majority has recorded that the peer is stale. The warning says what is "
             + $"missing. Repairing the replication link also ends the wait.",
+        NodeWarning.ReplicaLost =>
+            $"If the original disk still exists, put it back. Otherwise run \"clusterportal-agent drbd-accept-copy GROUP\" on the node "
+            + $"with the best copy; the writes that it lacks are lost.",
         NodeWarning.ReplicaSplit =>
             $"Run \"drbdadm connect RESOURCE\" on both nodes. If the kernel log reports a split-brain, run \"drbdadm connect "
             + $"--discard-my-data RESOURCE\" on the secondary instead; its own changes are lost.",

@@ -47,7 +47,9 @@ public sealed partial class AgentProcess : IEffectHandler
     {
         var before = Replica;
         Replica = effect;
-        if (before?.Record.Lists(effect.Record.Current) != true)
+        if (before?.Record.Lists(effect.Record.Current) != true
+            || (before.LacksData, before.MayBeSuperseded, before.Record.Data?.Lost)
+                != (effect.LacksData, effect.MayBeSuperseded, effect.Record.Data?.Lost))
             _machine.TellConditions();
     }
 

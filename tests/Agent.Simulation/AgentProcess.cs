@@ -256,6 +256,12 @@ public sealed partial class AgentProcess
         _keys.Received(heartbeat.Sender, packet.Key, _machine.Now);
         if (_machine.Outdated)
             heartbeat = FirstVersion(heartbeat);
+        if (_machine.SkipsReplicaData)
+        {
+            var records = heartbeat.Replicas.Select(entry => entry with { Record = entry.Record with { Data = null } });
+            heartbeat = heartbeat with { Replicas = [.. records] };
+        }
+
         if (_cluster.LogPackets)
             _cluster.Trace.Write(_machine.Name, $"    <= {Core.Roster[heartbeat.Sender]} #{heartbeat.Sequence} path {path}");
         var news = !Core.IsLatest(heartbeat);

@@ -20,6 +20,8 @@ public sealed partial class Machine
         && _backup.Nodes.SequenceEqual(_disk.Nodes, StringComparer.Ordinal)
         && _backup.Grantees.SequenceEqual(_disk.Grantees) && (_backup.Votes?.Since, _backup.Votes?.PendingTerm) == (_disk.Votes?.Since, _disk.Votes?.PendingTerm) && !_disk.GrantsUnknown;
 
+    public IReadOnlyList<ReplicaRecord> StoredReplicas => _disk?.Replicas ?? [];
+
     /// <value>It refuses every write.</value>
     public bool DiskFails { get; private set; }
 

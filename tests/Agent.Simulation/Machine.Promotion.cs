@@ -15,6 +15,9 @@ public sealed partial class Machine
     private IEnumerable<Resource> Promotables =>
         Topology.Groups.SelectMany(group => group.Resources).Where(resource => resource is OcfResource { Promotable: true });
 
+    /// <value>Its agent skips the data of replica records, as that of 0.3.0 does.</value>
+    public bool SkipsReplicaData { get; set; }
+
     public IReadOnlyList<ConditionReport> PromotionReports => PromotionScores.Of(Topology.Groups, Rate);
 
     public bool Runs(string clone) => Promotables.Any(resource => resource.Name == clone && Kernel.Services.Contains(resource.Identity));
@@ -27,7 +30,7 @@ public sealed partial class Machine
     }
 
     private CopyRating Rate(string clone) => cluster.Drbd is { } drbd
-        ? CopyRating.Of(drbd.ScoreOf(this), name, Agent?.Replica?.Record, drbd.DiskOf(this))
+        ? CopyRating.Of(drbd.ScoreOf(this), name, Agent?.Replica, drbd.DiskOf(this))
         : new CopyRating(ScoreOf(clone), []);
 
     private int? ScoreOf(string clone) => Runs(clone) ? _scores.GetValueOrDefault(clone, BestScore) : null;

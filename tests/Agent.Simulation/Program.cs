@@ -19,6 +19,7 @@ const string Usage = """
       --nodes 2..16   --policy majority|witness|two-node|ping   --without-quorum stop|freeze|ignore   --minutes N
       --guests: every group is a virtual machine that migrates live
       --drbd: a client writes to a DRBD resource, and every promoted copy must have all acknowledged writes
+              that the operator has not given up
     --log adds every step of every machine to --seed and --play, --packets every packet.
     """;
 

@@ -69,6 +69,9 @@ internal sealed class MachineLab : IDisposable
             Must("fence", guest);
     }
 
+    /// <summary>The file of the guest's second disk. Change it only while the guest is off.</summary>
+    public string OwnDisk(int guest) => Path.Combine(Path.GetDirectoryName(SshKey)!, $"labs/{Name}/{guest}.own");
+
     public void PowerOff(int guest) => Must("off", guest);
 
     public void PowerOn(int guest) => Must("on", guest);

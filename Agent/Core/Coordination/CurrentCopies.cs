@@ -24,8 +24,9 @@ internal sealed class CurrentCopies(ClusterConfig cluster, PeerTable peers, View
             if (!disk.RoleGroups.Contains(group, StringComparer.Ordinal) || cluster.Group(disk.Group) is not { Disabled: false })
                 continue;
             var (all, members) = (IndexesOf(disk.Nodes), views.Accepted.Members);
-            var current = IndexesOf(Latest(disk.Name).Current) & all;
-            if (current.IsEmpty)
+            var record = Latest(disk.Name);
+            var current = IndexesOf(record.Current) & all;
+            if (current.IsEmpty || record.Data?.Lost == true)
                 continue;
             if ((current & members).IsEmpty)
                 return new CopyShortage(disk.Group, current, all & members, AreLost: true);

@@ -12,14 +12,38 @@ public sealed record CopyRating(int? Score, IReadOnlyList<string> Current)
     /// <value>The last call of crm_attribute or crm_master that the agent's stand-in refused.</value>
     public string? RefusedCall { get; init; }
 
-    /// <summary>DRBD's OCF agent gives a consistent disk no score, because it cannot tell whether it is current. The record can.</summary>
-    public static CopyRating Of(int? score, string node, ReplicaRecord? record, DiskState disk) =>
-        record is null or { Current: [] } ? new(score, [])
-        : record.Excludes(node) ? new(score, record.Current)
-        : new(score ?? (disk == DiskState.Consistent ? 0 : null), []);
+    /// <value>The disk is not known to have the data that the replica record names.</value>
+    public bool LacksData { get; init; }
 
-    public Sentence Stale(string clone) =>
-        $"{clone} may lack acknowledged writes here; they are on {string.Join(", ", Current)}. Let DRBD resynchronise from there";
+    /// <value>No copy is known to have it.</value>
+    public bool Lost { get; init; }
+
+    /// <value>An absent voter may have a later record.</value>
+    public bool Unconfirmed { get; init; }
+
+    /// <summary>DRBD's OCF agent gives a consistent disk no score, because it cannot tell whether it is current. The record can.</summary>
+    public static CopyRating Of(int? score, string node, ReplicaStatus? status, DiskState disk) => status?.Record switch
+    {
+        null or { Current: [] } => new(score, []),
+        { Data.Lost: true } => new(score, []) { Lost = true },
+        var record when record.Excludes(node) => new(score, record.Current),
+        _ => new(score ?? (disk == DiskState.Consistent ? 0 : null), [])
+        {
+            LacksData = status.LacksData,
+            Unconfirmed = status.MayBeSuperseded,
+        },
+    };
+
+    /// <summary>Why the replica record forbids a promotion; null: it does not.</summary>
+    public Sentence? Objection(string clone) => this switch
+    {
+        { Lost: true } => $"no copy of {clone} has all acknowledged writes. Put the original disk back, or run drbd-accept-copy",
+        { Current.Count: > 0 } =>
+            $"{clone} may lack acknowledged writes here; they are on {string.Join(", ", Current)}. Let DRBD resynchronise from there",
+        { LacksData: true } => $"{clone} does not show the recorded data generation here. Let DRBD resynchronise from a current copy",
+        { Unconfirmed: true } => $"too few voters have the replica record of {clone}. Bring the others back, or run drbd-accept-copy",
+        _ => null,
+    };
 }
 
 /// <summary>
@@ -40,7 +64,8 @@ public static class PromotionScores
     // Pacemaker promotes with a score of 0, and not with a negative one.
     private static ConditionReport Report(Group group, PrimaryResource primary, CopyRating rating)
     {
-        var score = rating.Current.Count > 0 ? null : rating.Score;
+        var objection = rating.Objection(primary.Of);
+        var score = objection is null ? rating.Score : null;
         return new()
         {
             Group = group.Name,
@@ -49,7 +74,7 @@ public static class PromotionScores
             State = score >= 0 ? ConditionState.Passing : ConditionState.Failing,
             RulesOut = score is not >= 0,
             Weight = Math.Max(0, score ?? 0),
-            Detail = rating.Current.Count > 0 ? Sentence.Text(rating.Stale(primary.Of))
+            Detail = objection is { } reason ? Sentence.Text(reason)
                 : score >= 0 ? Sentence.Text($"{primary.Of} has the promotion score {score}")
                 : rating.RefusedCall is { } call ? Sentence.Text($"{primary.Of} has no promotion score: {call} is not supported")
                 : Sentence.Text($"{primary.Of} has no promotion score: it is stopped here, or its data is not up to date"),

@@ -23,12 +23,16 @@ public sealed record ReplicaState(DiskState Local, bool Primary)
     /// <value>Otherwise those that are, by host name.</value>
     public IReadOnlyList<string> UpToDatePeers { get; init; } = [];
 
+    /// <value>Null: the disk is detached, or DRBD does not tell.</value>
+    public DataLineage? Lineage { get; init; }
+
     public bool InSync => Local == DiskState.UpToDate && PeersUpToDate;
 }
 
 /// <param name="At">Before the state was read.</param>
 /// <param name="AsksToWrite">DRBD's fence-peer handler waits for permission to write without the missing peers.</param>
-public sealed record ReplicaObserved(string Disk, ReplicaState State, Instant At, bool AsksToWrite) : NodeInput;
+/// <param name="UnixTime">The wall clock in seconds, for <see cref="ReplicaData.Since"/>.</param>
+public sealed record ReplicaObserved(string Disk, ReplicaState State, Instant At, bool AsksToWrite, long UnixTime) : NodeInput;
 
 /// <summary>An operator gives up the writes that this node's copy may lack, and makes it the only current one.</summary>
 public sealed record ReplicaAccepted(string Disk) : NodeInput;

@@ -26,13 +26,14 @@ internal sealed class ReplicaRegister(
 
     public bool IsOfThisView => Record.Term == views.Accepted.Id.Term;
 
-    /// <summary>A node that has lost its disk has no record, and so cannot vouch that there was no later one.</summary>
-    public bool IsKnownToMajority => IsMajority(Members(entry => entry.Record.Term > 0));
+    /// <summary>A node that has lost its disk has no record, and so cannot vouch that an absent voter has no later one.</summary>
+    public bool HasReadLatest => IsMajority(Members(entry => entry.Record.Term > 0))
+        || quorum.Counted.TrueForAll(rule => rule.Votes(views.Accepted.Members) == rule.Total);
 
     /// <summary>
     /// Every member reports it, so none of them wrote another one at the same time. A majority has stored it, so later views read it.
     /// </summary>
-    public bool IsCommitted => IsOfThisView && Members(entry => entry.Record == Record) == views.Accepted.Members
+    public bool IsCommitted => IsOfThisView && Members(entry => entry.Record.IsSameWrite(Record)) == views.Accepted.Members
         && IsMajority(Members(entry => entry.Stored));
 
     /// <summary>Whether some node's last heartbeat had no entry for this disk.</summary>
@@ -74,8 +75,8 @@ internal sealed class ReplicaRegister(
         return latest;
     }
 
-    public void Write(IReadOnlyList<string> current) =>
-        Set(new ReplicaRecord(Record.Disk, views.Accepted.Id.Term, Read().Number + 1, cluster.Name(cluster.Self), current));
+    public void Write(IReadOnlyList<string> current, ReplicaData? data) =>
+        Set(new ReplicaRecord(Record.Disk, views.Accepted.Id.Term, Read().Number + 1, cluster.Name(cluster.Self), current) { Data = data });
 
     private void Set(ReplicaRecord record) => (Record, ChangedAt, step.Changed) = (record, step.Now, true);
 

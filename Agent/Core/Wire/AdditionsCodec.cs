@@ -40,6 +40,7 @@ internal static class AdditionsCodec
             writer.Byte((byte)((packet.LeaseReleased ? Released : 0) | (packet.AcceptsRelease ? AcceptsRelease : 0)));
         writer.Wrap(HeartbeatAdditions.Release, start);
         GroupDetailsCodec.WriteRestarts(ref writer, packet.Groups);
+        ReplicaDataCodec.Write(ref writer, packet.Replicas);
         WatchdogCodec.Write(ref writer, packet.Watchdogs);
         GroupDetailsCodec.WriteStaging(ref writer, nodes, packet.Groups);
     }
@@ -76,6 +77,7 @@ internal static class AdditionsCodec
                     (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
                     break;
                 case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
+                case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
                 case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
                 case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
                 default: reader.Take(length); break;
@@ -108,6 +110,7 @@ internal static class HeartbeatAdditions
     public const byte Probes = 9;
     public const byte Release = 10;
     public const byte Restarts = 11;
+    public const byte ReplicaData = 13;
     public const byte Watchdogs = 14;
     public const byte Staging = 16;
 }

@@ -81,8 +81,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
         state.Secrets.Include(copies.Started.Read());
-        _replicas = new ReplicaWatch(node, Events, PostToLoop, () => _conditions?.LookSoon());
-        copies.Judge = _replicas.Rate;
+        _replicas = new ReplicaWatch(node, time, Events, PostToLoop, () => _conditions?.LookSoon());
+        (copies.Judge, copies.Verify) = (_replicas.Rate, _replicas.Verify);
         _programs = ComposePrograms(parts, copies);
         _leftOvers = new LeftOverPrograms(_programs, node, keep: parts.Watchdog is null, loggers.CreateLogger<LeftOverPrograms>())
         {

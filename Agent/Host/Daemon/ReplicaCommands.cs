@@ -37,6 +37,7 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
         var disks = watch.DisksOf(group).ToList();
         if (disks.Count == 0)
             return new ControlResponse(false, Error: $"{node} has no DRBD clone in a group named {group}.");
+        var before = disks.ToDictionary(disk => disk, disk => watch.StatusOf(disk)?.Record);
         disks.ForEach(watch.Accept);
         if (Polling.Until(() => disks.TrueForAll(IsAccepted), AcceptWait, Interval))
             return new ControlResponse(true, $"The copy of {group} on {node} is now the current one. The others are stale.\n");
@@ -44,9 +45,11 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
         return new ControlResponse(false, Error: watch.StatusOf(refused)?.Obstacle is null or ReplicaObstacle.NoMajority
             ? $"{node} is not in a view with a majority of the votes. Bring more voters back."
             : $"Another node holds the primary role of {group}. Put that node into standby first.");
-    }
 
-    private bool IsAccepted(WatchedDisk disk) => watch.StatusOf(disk)?.Record.Current is [var only] && only == node;
+        // Copies that are in sync with the accepted one are listed again at once.
+        bool IsAccepted(WatchedDisk disk) => watch.StatusOf(disk)?.Record is { Data.Lost: false } record
+            && !record.Excludes(node) && (record.Current.Count == 1 || (record.Writer == node && record != before[disk]));
+    }
 
     /// <summary>Beside older agents, or for a clone that names no DRBD resource.</summary>
     private ControlResponse WithoutRecord(ControlRequest request)

@@ -17,23 +17,29 @@ internal sealed record DrbdStatus(ReplicaState State)
     /// <value>DRBD's own words for the local disk and those of the peers, such as UpToDate/DUnknown.</value>
     public string Disks { get; init; } = "";
 
+    /// <value>The arguments with which "drbdsetup get-gi" names each volume; none unless all are attached and whole.</value>
+    public IReadOnlyList<string[]> Volumes { get; init; } = [];
+
     /// <summary>From /proc/drbd of DRBD 8.4. Null: none of these minor numbers is configured.</summary>
     public static DrbdStatus? FromProc(string text, IReadOnlyCollection<string> minors)
     {
         var volumes = Lines(text).Where(words => words is [[.., ':'] minor, ..] && minors.Contains(minor[..^1], StringComparer.Ordinal))
-            .Select(words => (Fields: Fields(words), Flags: words[^1])).Where(volume => volume.Fields.ContainsKey("ds")).ToList();
+            .Select(words => (Minor: words[0][..^1], Fields: Fields(words), Flags: words[^1]))
+            .Where(volume => volume.Fields.ContainsKey("ds")).ToList();
         if (volumes.Count == 0)
             return null;
         var disks = volumes.ConvertAll(volume => volume.Fields["ds"]);
         var links = volumes.ConvertAll(volume => volume.Fields.GetValueOrDefault("cs"));
         var roles = volumes.ConvertAll(volume => volume.Fields.GetValueOrDefault("ro", ""));
-        var local = disks.Min(disk => Disk(disk.Split('/')[0]));
-        return new(new ReplicaState(local, roles.Exists(role => role.StartsWith("Primary/", StringComparison.Ordinal)))
+        var local = disks.ConvertAll(disk => disk.Split('/')[0]);
+        return new(new ReplicaState(local.Min(Disk), roles.Exists(role => role.StartsWith("Primary/", StringComparison.Ordinal)))
         {
             PeersUpToDate = volumes.Count == minors.Count && links.TrueForAll(IsEstablished)
                 && disks.TrueForAll(disk => disk.EndsWith("/UpToDate", StringComparison.Ordinal)),
+            Lineage = LineageOf(local),
         })
         {
+            Volumes = volumes.Count == minors.Count && local.TrueForAll(IsWhole) ? volumes.ConvertAll<string[]>(v => [v.Minor]) : [],
             Frozen = volumes.Exists(volume => volume.Flags is ['s', ..]),
             StandAlone = links.Contains("StandAlone", StringComparer.Ordinal),
             Connected = !roles.Exists(role => role.EndsWith("/Unknown", StringComparison.Ordinal)),
@@ -56,8 +62,10 @@ internal sealed record DrbdStatus(ReplicaState State)
         {
             PeersUpToDate = peers.Count > 0 && upToDate.Count == peers.Count,
             UpToDatePeers = upToDate,
+            Lineage = LineageOf(disks),
         })
         {
+            Volumes = disks.TrueForAll(IsWhole) ? peerDisks.ConvertAll(Address) : [],
             Frozen = resource.GetValueOrDefault("suspended", "no") != "no",
             StandAlone = links.Contains("StandAlone", StringComparer.Ordinal),
             Connected = links.Count > 0 && links.TrueForAll(link => link == "Connected"),
@@ -65,6 +73,14 @@ internal sealed record DrbdStatus(ReplicaState State)
                 + string.Join(", ", peerDisks.Select(device => device.GetValueOrDefault("peer-disk")).Distinct(StringComparer.Ordinal)),
         };
     }
+
+    private static string[] Address(Dictionary<string, string> peerDevice) =>
+        [.. ((string[])["name", "peer-node-id", "volume"]).Select(field => peerDevice.GetValueOrDefault(field, ""))];
+
+    /// <summary>The UUIDs of an inconsistent disk mean nothing: an invalidated one keeps them.</summary>
+    private static DataLineage? LineageOf(List<string> disks) => disks.Contains("Inconsistent") ? DataLineage.None : null;
+
+    private static bool IsWhole(string disk) => disk is "UpToDate" or "Consistent" or "Outdated";
 
     private static bool IsUpToDate(Dictionary<string, string> peerDevice) =>
         peerDevice.GetValueOrDefault("peer-disk") == "UpToDate" && IsEstablished(peerDevice.GetValueOrDefault("replication"));

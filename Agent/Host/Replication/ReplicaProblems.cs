@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
@@ -20,6 +21,20 @@ internal static class ReplicaProblems
     public static string Warning(string code, ReplicatedDisk disk, DrbdStatus drbd, ReplicaStatus? status) =>
         NodeWarning.Of(code, Detail(code, disk, drbd, status));
 
+    /// <summary>The warning that no copy has all acknowledged writes; null: one has.</summary>
+    public static string? Loss(ReplicatedDisk disk, ReplicaRecord? record)
+    {
+        if (record is not { Data: { Lost: true } data })
+            return null;
+        var since = DateTimeOffset.FromUnixTimeSeconds(data.Since).ToString("u", CultureInfo.InvariantCulture);
+        var last = string.Join(", ", record.Current);
+        Sentence missing = data.Since > 0
+            ? (Sentence)$"{disk.Name} lacks the acknowledged writes since {since}, or earlier"
+            : $"{disk.Name} lacks acknowledged writes";
+        return NodeWarning.Of(NodeWarning.ReplicaLost,
+            $"{missing}: the last current copy, on {last}, was replaced or overwritten. Put it back, or run drbd-accept-copy {disk.Group}");
+    }
+
     private static Sentence Detail(string code, ReplicatedDisk disk, DrbdStatus drbd, ReplicaStatus? status) => code switch
     {
         NodeWarning.ReplicaFrozen => $"{disk.Name} accepts no writes. {Obstacle(disk, status)}",
@@ -36,6 +51,7 @@ internal static class ReplicaProblems
         ReplicaObstacle.OlderAgent => $"Older agents cannot record a stale copy. Repair the replication link, or put the peer into standby",
         ReplicaObstacle.PrimaryElsewhere => $"Another node holds the primary role",
         ReplicaObstacle.Stale => $"Only {string.Join(", ", status.Record.Current)} has all acknowledged writes. Connect this copy to it",
+        ReplicaObstacle.OtherData => $"This disk does not have the recorded data. Connect it to a current copy",
         ReplicaObstacle.Unverified => $"This copy may have missed writes. Start the other one, or run drbd-accept-copy {disk.Group}",
         ReplicaObstacle.Storing => $"A majority has not stored the replica record yet. Check the voters' disks",
         _ => $"The cluster does not hold it back. Check DRBD's fence-peer handler, or run drbdadm resume-io {disk.Name}",

@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -10,18 +11,23 @@ namespace ClusterPortal.Agent.Host.Replication;
 
 /// <summary>Reports DRBD's state to the core, and keeps what the core concludes. Safe from any thread.</summary>
 /// <param name="changed">A rating or a warning may have changed. It must not block.</param>
-internal sealed class ReplicaWatch(string node, IEventSink events, Action<NodeInput> post, Action changed) : IDisposable
+internal sealed class ReplicaWatch(string node, TimeProvider time, IEventSink events, Action<NodeInput> post, Action changed) : IDisposable
 {
     /// <summary>A resynchronised copy stays excluded for this long at most.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>After a crash, DRBD may begin a short resynchronisation between the order to promote and the promotion.</summary>
+    private static readonly TimeSpan LongestVerification = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<string, ReplicaStatus> _statuses = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<WatchedDisk> _disks = [];
     private Worker? _worker;
 
-    public IEnumerable<string> Warnings => _disks.Select(disk => (disk.Problem, disk.Drbd) is ({ } code, { } drbd)
-        ? ReplicaProblems.Warning(code, disk.Declared, drbd, StatusOf(disk))
-        : null).OfType<string>();
+    public IEnumerable<string> Warnings => _disks.SelectMany(disk => (string?[])
+    [
+        ReplicaProblems.Loss(disk.Declared, StatusOf(disk)?.Record),
+        (disk.Problem, disk.Drbd) is ({ } code, { } drbd) ? ReplicaProblems.Warning(code, disk.Declared, drbd, StatusOf(disk)) : null,
+    ]).OfType<string>();
 
     public IEnumerable<WatchedDisk> DisksOf(string? group) => _disks.Where(disk => disk.Declared.Group == group);
 
@@ -38,26 +44,52 @@ internal sealed class ReplicaWatch(string node, IEventSink events, Action<NodeIn
     /// <summary>Called on the loop's thread.</summary>
     public void Take(ReplicaStatus status)
     {
+        if (_statuses.GetValueOrDefault(status.Record.Disk)?.Record.Data != status.Record.Data)
+            _disks.FirstOrDefault(disk => disk.Declared.Name == status.Record.Disk)?.Reader.ExpireLineage();
         _statuses[status.Record.Disk] = status;
         changed();
     }
 
-    public CopyRating Rate(string clone, int? score) => _disks.FirstOrDefault(disk => disk.Declared.Resource.Name == clone) is { } watched
-        ? CopyRating.Of(score, node, StatusOf(watched)?.Record, watched.Drbd?.State.Local ?? DiskState.Unusable)
+    public CopyRating Rate(string clone, int? score) => DiskOf(clone) is { } watched
+        ? CopyRating.Of(score, node, StatusOf(watched), watched.Drbd?.State.Local ?? DiskState.Unusable)
         : new CopyRating(score, []);
+
+    /// <summary>The last check before a promotion. The disk may have changed since the rating that led to the order.</summary>
+    public CopyRating Verify(string clone)
+    {
+        if (DiskOf(clone) is not { } disk)
+            return new CopyRating(Score: null, []);
+        var isHeld = Polling.Until(IsHeld, LongestVerification, Interval);
+        return Rate(clone, score: null) with { LacksData = !isHeld };
+
+        bool IsHeld()
+        {
+            disk.Reader.ExpireLineage();
+            var state = Observe(disk, asksToWrite: false)?.State ?? ReplicaState.Down;
+            return StatusOf(disk)?.Record.Match(state) is null or DataMatch.Held;
+        }
+    }
 
     /// <summary>Reads DRBD's state now and passes it to the core.</summary>
     public DrbdStatus? Observe(WatchedDisk disk, bool asksToWrite)
     {
         var at = LeaseClock.Now;
-        var drbd = disk.Reader.Read();
-        post(new ReplicaObserved(disk.Declared.Name, drbd?.State ?? ReplicaState.Down, at, asksToWrite));
+        var drbd = asksToWrite ? disk.Reader.WithLastLineage(disk.Reader.Read()) : disk.Reader.ReadWithLineage();
+        var state = drbd?.State ?? ReplicaState.Down;
+        post(new ReplicaObserved(disk.Declared.Name, state, at, asksToWrite, time.GetUtcNow().ToUnixTimeSeconds()));
         return drbd;
     }
 
-    public void Accept(WatchedDisk disk) => post(new ReplicaAccepted(disk.Declared.Name));
+    public void Accept(WatchedDisk disk)
+    {
+        disk.Reader.ExpireLineage();
+        Observe(disk, asksToWrite: false);
+        post(new ReplicaAccepted(disk.Declared.Name));
+    }
 
     public void Dispose() => _worker?.Dispose();
+
+    private WatchedDisk? DiskOf(string clone) => _disks.FirstOrDefault(disk => disk.Declared.Resource.Name == clone);
 
     private WatchedDisk Watched(ReplicatedDisk declared)
     {

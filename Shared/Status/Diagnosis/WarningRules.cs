@@ -25,7 +25,7 @@ internal static class WarningRules
     private static ProblemSeverity Severity(string code) => code switch
     {
         NodeWarning.LeftOver or NodeWarning.DuplicateAddress or NodeWarning.UnorderedCopy or NodeWarning.ReplicaFrozen
-            or NodeWarning.ReplicaSplit => Critical,
+            or NodeWarning.ReplicaLost or NodeWarning.ReplicaSplit => Critical,
         NodeWarning.DiskRefuses or NodeWarning.StateUnwritable or NodeWarning.ForeignAddress or NodeWarning.CopyAdopted
             or NodeWarning.FailoverDelayed or NodeWarning.WatchdogRefused or NodeWarning.Cloned or NodeWarning.ReplicaDegraded
             or NodeWarning.GracefulRestart or NodeWarning.Dismissed or NodeWarning.FormerNode => Warning,

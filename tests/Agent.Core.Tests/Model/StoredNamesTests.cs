@@ -17,6 +17,14 @@ public sealed class StoredNamesTests
         Assert.Equal(["node", "timeout", "votes"], Names(Json(new WatchdogRecord("a", TimeSpan.Zero, 1))));
 
     [Fact]
+    public void A_replica_record_keeps_its_names()
+    {
+        var json = Json(new ReplicaRecord("data", 1, 1, "a", ["a"]) { Data = ReplicaData.Unknown });
+        Assert.Equal(["disk", "term", "number", "writer", "current", "data"], Names(json));
+        Assert.Equal(["generations", "since", "lost", "provisional"], Names(json["data"]!));
+    }
+
+    [Fact]
     public void A_handover_keeps_its_names()
     {
         var json = Json(new NodeHandover

@@ -33,6 +33,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 
         Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
         Assert.True(outcomes.Sum(o => o.PromotionsAlone) > outcomes.Count, "hardly any copy was promoted alone: the faults prove nothing");
+        Assert.True(outcomes.Sum(o => o.LossesAccepted) > 0, "no current copy was destroyed: the faults prove nothing");
     }
 
     [Fact]

@@ -162,12 +162,23 @@ internal static class Packets
             LongestGrant = small % 13 == 0 ? lease : TimeSpan.Zero,
             Moves = [.. groups.Where((_, i) => i % 2 == small % 2).Select(word => new MoveEntry(word.Group, word.ObeyedTerm, echoes.Length > 0 ? echoes[0].Peer : -1))],
             Fenced = small % 5 == 0 ? [.. echoes.Select(echo => new FenceEntry(echo.Peer, echo.Incarnation, echo.Granted, echo.Held))] : [],
+            Replicas = [.. numbers.Take(Math.Abs(small % 6)).Select(Replica)],
             Watchdogs = small % 3 == 0 && lease > TimeSpan.Zero ? [new("absent", lease), new("away", HeartbeatCodec.MaxDuration)] : [],
             Polls = parts.up & parts.partition,
             Boot = (uint)numbers[1],
             LeaseReleased = (numbers[1] & 1) != 0,
             AcceptsRelease = (numbers[1] & 2) != 0,
         };
+
+    private static ReplicaEntry Replica(ulong number, int place) => number % 4 == 0
+        ? new(ReplicaRecord.None($"disk{place}"), Stored: true)
+        : new(new ReplicaRecord($"disk{place}", number, number / 2, "host1", ["host1", "host2"])
+        {
+            Data = number % 4 == 1 ? null : new([.. Enumerable.Repeat(~number, place)], (uint)number, Lost: number % 4 == 2)
+            {
+                Provisional = place > 2,
+            },
+        }, Stored: place % 2 == 0);
 
     public static Gen<NodeSet> Sets(int nodes) =>
         from bits in ArbMap.Default.GeneratorFor<ulong>() select new NodeSet(nodes == 64 ? bits : bits & ((1UL << nodes) - 1));
@@ -197,6 +208,10 @@ internal static class Packets
         from items in Gen.CollectToArray(shuffled.Take(take), generate)
         select items;
 
+    private static string Text(ReplicaRecord record) =>
+        $"{record.Disk} {record.Term} {record.Number} {record.Writer} {string.Join(',', record.Current)} "
+        + $"{record.Data?.Since} {record.Data?.Lost} {record.Data?.Provisional} {string.Join(',', record.Data?.Generations ?? [])}";
+
     private static string Text(QuorumRule? rule) =>
         rule is null ? "none" : $"{rule.Revision} {rule.Traits} {rule.UnknownVotes} {string.Join(',', Enumerable.Range(0, 64).Select(rule.VotesOf))}";
 
@@ -210,6 +225,7 @@ internal static class Packets
         $"{packet.LeaseReleased} {packet.AcceptsRelease}",
         string.Join(' ', packet.Groups),
         string.Join(' ', packet.Orders),
+        string.Join(' ', packet.Replicas.Select(entry => Text(entry.Record) + entry.Stored)),
         string.Join(' ', packet.Watchdogs),
         $"{packet.LongestGrant.Ticks} {string.Join(' ', packet.Moves)} {string.Join(' ', packet.Fenced)} {packet.Polls} {packet.Boot}");
 }

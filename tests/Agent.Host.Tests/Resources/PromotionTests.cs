@@ -115,7 +115,7 @@ public sealed class PromotionTests : IDisposable
     public void A_stale_copy_is_not_promoted()
     {
         Agent("test $1 != promote || touch $OCF_RESKEY_state");
-        _copies.Judge = (_, score) => new(score, ["b"]);
+        _copies.Verify = _ => new(Score: null, ["b"]);
 
         Assert.Contains("they are on b", Control(Role).Start()?.ToString(), StringComparison.Ordinal);
         Assert.False(File.Exists(State));

@@ -20,6 +20,8 @@ internal static class HistoryDraw
         tale.Say($"power on {string.Join(", ", cluster.Nodes)}");
         if (cluster.HasServices || cluster.AllFenced)
             tale.Say("fenced machines boot again after 1 s");
+        if (cluster.Copies > 0)
+            tale.Say("an operator looks after DRBD");
         while (tale.Now < plan.Length.TotalMilliseconds)
         {
             var storm = new Storm(tale, random, cluster);

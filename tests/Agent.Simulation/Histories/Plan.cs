@@ -51,6 +51,8 @@ public sealed record Outcome(Plan Plan, ulong Hash, TimeSpan Simulated, long Eve
 
     public int PromotionsAlone { get; init; }
 
+    public int LossesAccepted { get; init; }
+
     /// <value>How often each thing happened, by its sentence.</value>
     public IReadOnlyDictionary<string, int> Faults { get; init; } = new Dictionary<string, int>(StringComparer.Ordinal);
 }

@@ -36,6 +36,7 @@ public static class SeedRun
                 Faults = scenario.Happened,
                 LiveMigrations = cluster.LiveMigrations,
                 PromotionsAlone = cluster.Drbd?.PromotionsAlone ?? 0,
+                LossesAccepted = cluster.Drbd?.LossesAccepted ?? 0,
             };
     }
 }

@@ -5,6 +5,10 @@ internal sealed partial class Storm
 {
     private bool _policies;
 
+    private Action[] DataFaults => [ChangeCopy, ChangeCopy, ChangeCurrentCopy, AllLosePower];
+
+    private string AnyCopy => _random.Pick(_cluster.Nodes[.._cluster.Copies].Where(node => node != _cluster.Witness).ToList());
+
     private void Unmanage()
     {
         _policies = true;
@@ -32,6 +36,48 @@ internal sealed partial class Storm
         var node = _cluster.Nodes[_random.Below(_cluster.Copies)];
         _tale.Say($"cut the replication link of {node}");
         _tale.Later(UpTo(200), $"repair the replication link of {node}");
+    }
+
+    /// <summary>While the node runs, is in standby or is off. A new machine has neither the copy nor the agent's state.</summary>
+    private void ChangeCopy() => ChangeCopy(AnyCopy);
+
+    private void ChangeCopy(string node)
+    {
+        var (leaves, returns) = _random.Pick([("", ""), ("standby", "online"), ("power off", "power on")]);
+        if (leaves.Length > 0)
+            _tale.Say($"{leaves} {node}");
+        _tale.Wait(UpTo(20));
+        _tale.Say(_random.Pick([
+            $"replace the DRBD disk of {node}", $"invalidate the copy on {node}", $"discard the copy on {node} after a split-brain",
+            $"restore the snapshot of the copy on {node}", $"put the former DRBD disk of {node} back"]));
+        if (leaves == "power off" && _random.OneIn(2) && (_forgot.Count == 0 || _forgot.Contains(node)))
+        {
+            _forgot.Add(node);
+            _tale.Say($"lose the disk of {node} if enough others remember the votes");
+        }
+
+        if (returns.Length > 0)
+            _tale.Later(UpTo(30), $"{returns} {node}");
+    }
+
+    /// <summary>If the node is the primary, it has the only current copy by then.</summary>
+    private void ChangeCurrentCopy()
+    {
+        var node = AnyCopy;
+        _tale.Say($"take a snapshot of the copy on {node}");
+        _tale.Say($"cut the replication link of {node}");
+        _tale.Wait(3_000 + UpTo(20));
+        ChangeCopy(node);
+        _tale.Later(UpTo(60), $"repair the replication link of {node}");
+    }
+
+    private void AllLosePower()
+    {
+        _tale.Say($"power off {string.Join(", ", _cluster.Nodes)}");
+        if (_random.OneIn(2))
+            _tale.Say($"restore the snapshot of the copy on {AnyCopy}");
+        foreach (var node in _cluster.Nodes)
+            _tale.Later(UpTo(40), $"power on {node}");
     }
 
     private void DiskFails() => _tale.Say(_random.OneIn(2) ? $"disk fails on {Anyone}" : "restart disks");

@@ -29,7 +29,7 @@ internal sealed partial class Storm
         if (cluster.HasServices)
             AddSome([StopTrouble, EmptyStart]);
         if (cluster.Copies > 0)
-            AddSome([CutReplication, CutReplication, CutReplication, PowerLoss, DiskFails]);
+            AddSome([CutReplication, CutReplication, CutReplication, PowerLoss, DiskFails, .. DataFaults]);
         else if (cluster.HasPrimary)
             AddSome([Score, DiskFails]);
         if (cluster.HasWatchdogs)

@@ -8,8 +8,11 @@ namespace ClusterPortal.Agent.Simulation.Hosts;
 /// A DRBD resource with protocol C and resource-and-stonith, and a client that writes whenever it can. The copies run in the kernels,
 /// whatever the agents do. Each end notices a lost link in its own time.
 /// </summary>
-internal sealed class SimulatedDrbd
+internal sealed partial class SimulatedDrbd
 {
+    /// <summary>Earlier generations that a disk remembers.</summary>
+    private const int Remembered = 2;
+
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestNotice = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestResync = TimeSpan.FromSeconds(1);
@@ -19,6 +22,7 @@ internal sealed class SimulatedDrbd
     private readonly ReplicatedDisk _disk;
     private readonly List<Copy> _copies;
     private long _steps;
+    private long _writes;
 
     public SimulatedDrbd(Cluster cluster, ReplicatedDisk disk)
     {
@@ -37,6 +41,7 @@ internal sealed class SimulatedDrbd
         UpToDate,
     }
 
+    /// <value>The number of the last acknowledged write that the operator has not given up.</value>
     public long Acknowledged { get; private set; }
 
     /// <value>Promotions of a copy that could not reach all its peers.</value>
@@ -44,6 +49,9 @@ internal sealed class SimulatedDrbd
 
     /// <value>Nodes whose replication link is cut.</value>
     public HashSet<string> Unplugged { get; } = new(StringComparer.Ordinal);
+
+    /// <value>It loses power after the first write of its next generation, before its agent has seen that generation.</value>
+    public Machine? Doomed { get; set; }
 
     public TimeSpan SinceLastWrite => new(_cluster.Scheduler.Now - LastWrite);
 
@@ -65,13 +73,6 @@ internal sealed class SimulatedDrbd
         TakeDown(copy);
     }
 
-    /// <summary>An operator gives up the writes that this copy lacks.</summary>
-    public void Accept(Machine machine)
-    {
-        Acknowledged = Of(machine)!.Writes;
-        machine.Agent!.Enqueue(new ReplicaAccepted(_disk.Name));
-    }
-
     /// <param name="done">With null if it may become primary now.</param>
     public void Promote(AgentProcess process, Action<Sentence?> done)
     {
@@ -83,6 +84,11 @@ internal sealed class SimulatedDrbd
             if (Of(process.Machine) is not { Up: true, Disk: not DiskState.Unusable } copy || _cluster.Scheduler.Now > until)
             {
                 done(Sentence.Verbatim("DRBD refuses the promotion"));
+            }
+            else if (process.Replica is { Record: var record } status
+                && (record.Match(StateOf(copy)) != DataMatch.Held || record.Data?.Lost == true || status.MayBeSuperseded))
+            {
+                _cluster.Scheduler.After(Step, () => process.Work(Try)); // the agent's last look at the disk
             }
             else if (!HasFencedPeers(copy) || (copy.Disk != DiskState.UpToDate && copy.Peers.TrueForAll(peer => peer.IsConnected)))
             {
@@ -132,6 +138,8 @@ internal sealed class SimulatedDrbd
             Write(primary);
         foreach (var copy in _copies)
             Report(copy);
+        if (_steps % 10 == 0)
+            AnswerLoss();
         _steps++;
         _cluster.Scheduler.After(Step, Advance);
     }
@@ -156,25 +164,33 @@ internal sealed class SimulatedDrbd
         }
     }
 
-    /// <summary>DRBD compares the data generations, which the number of writes stands for.</summary>
+    /// <summary>DRBD compares the data generations, and overwrites the older copy.</summary>
     private void Connect(Copy copy, Peer peer, Peer back)
     {
         var syncedAt = _cluster.Scheduler.Now + _cluster.HostRandom.Between(Step, LongestResync).Ticks;
         foreach (var (own, end) in new[] { (copy, peer), (peer.Copy, back) })
         {
             (end.Disk, end.Broken, end.NoticesAt, end.SyncedAt, own.HandlerSince) = (PeerDisk.Syncing, false, null, syncedAt, null);
-            if (own.Writes < end.Copy.Writes)
-                own.Disk = DiskState.Unusable;
+            if (own.Content.IsBehind(end.Copy.Content) && !IsPrimary(own))
+                BecomeTarget(own);
         }
     }
+
+    private static void BecomeTarget(Copy copy) => (copy.Disk, copy.Content) = (DiskState.Unusable, copy.Content with { IsWhole = false });
 
     /// <summary>No copy becomes up to date while it cannot reach the primary.</summary>
     private void Synchronise(Copy copy, Peer peer)
     {
         var isStable = _copies.TrueForAll(other => other == peer.Copy || !IsPrimary(other) || other.PeerOf(peer.Copy).IsWorking);
-        if (copy.Disk != DiskState.Unusable && copy.Writes >= peer.Copy.Writes && isStable && _cluster.Scheduler.Now >= peer.SyncedAt)
-            (copy.Disk, peer.Copy.Disk, peer.Copy.Writes) = (DiskState.UpToDate, DiskState.UpToDate, copy.Writes);
-        peer.Disk = peer.Copy.Disk == DiskState.UpToDate && peer.Copy.Writes >= copy.Writes ? PeerDisk.UpToDate : PeerDisk.Syncing;
+        var isSource = copy.Content.IsWhole && !IsPrimary(peer.Copy) && (IsPrimary(copy) || !copy.Content.IsBehind(peer.Copy.Content));
+        if (isSource && isStable && _cluster.Scheduler.Now >= peer.SyncedAt)
+        {
+            (copy.Disk, peer.Copy.Disk, peer.Copy.Content) = (DiskState.UpToDate, DiskState.UpToDate, copy.Content);
+            (peer.Shared, peer.Copy.PeerOf(copy).Shared) = (copy.Content.Generation, copy.Content.Generation);
+        }
+
+        var isCurrent = peer.Copy.Disk == DiskState.UpToDate && (copy.Content == peer.Copy.Content || !(isSource || IsPrimary(copy)));
+        peer.Disk = isCurrent ? PeerDisk.UpToDate : PeerDisk.Syncing;
     }
 
     /// <summary>The fence-peer handler.</summary>
@@ -189,7 +205,7 @@ internal sealed class SimulatedDrbd
             return false;
         if (!(agent.Replica?.Granted >= copy.HandlerSince))
         {
-            agent.Enqueue(new ReplicaObserved(_disk.Name, StateOf(copy), copy.Machine.Now, AsksToWrite: true));
+            agent.Enqueue(Observation(copy, asksToWrite: true));
             return false;
         }
 
@@ -204,18 +220,32 @@ internal sealed class SimulatedDrbd
             return;
         if (primary.Writes < Acknowledged)
             throw new InvariantException($"{primary.Machine.Name} writes with {primary.Writes} of {Acknowledged} acknowledged writes");
-        (primary.Writes, LastWrite) = (++Acknowledged, _cluster.Scheduler.Now);
+        var generation = primary.Content.Generation;
+        if (primary.Peers.Exists(p => p.Disk != PeerDisk.UpToDate && (p.Shared == generation || p.Copy.Content.Generation == generation)))
+            BeginGeneration(primary);
+        (Acknowledged, LastWrite, _acknowledgedIn, _givenUp) = (++_writes, _cluster.Scheduler.Now, primary.Content.Generation, false);
+        primary.Content = primary.Content with { Writes = Acknowledged };
         foreach (var peer in primary.Peers.Where(peer => peer.IsConnected))
         {
             if (peer.Disk == PeerDisk.UpToDate)
-                peer.Copy.Writes = Acknowledged;
-            else
-                peer.Copy.Disk = DiskState.Unusable;
+                (peer.Copy.Content, peer.Shared, peer.Copy.PeerOf(primary).Shared) = (primary.Content, _acknowledgedIn, _acknowledgedIn);
+            else if (!peer.Broken)
+                BecomeTarget(peer.Copy);
+        }
+
+        if (primary.Machine == Doomed && generation != _acknowledgedIn)
+        {
+            Doomed = null;
+            primary.Machine.PowerOff();
         }
     }
 
+    private ReplicaObserved Observation(Copy copy, bool asksToWrite) =>
+        new(_disk.Name, StateOf(copy), copy.Machine.Now, asksToWrite, UnixTime: (long)_cluster.Elapsed.TotalSeconds);
+
     private ReplicaState StateOf(Copy copy) => !copy.Up ? ReplicaState.Down : new(copy.Disk, IsPrimary(copy))
     {
+        Lineage = copy.Content.Lineage,
         PeersUpToDate = copy.Peers.TrueForAll(peer => peer.Disk == PeerDisk.UpToDate),
         UpToDatePeers = [.. copy.Peers.Where(peer => peer.Disk == PeerDisk.UpToDate).Select(peer => peer.Copy.Machine.Name)],
     };
@@ -223,7 +253,7 @@ internal sealed class SimulatedDrbd
     private void Report(Copy copy)
     {
         if (_steps % 5 == 0 && copy.Machine.Agent is { Paused: false } agent)
-            agent.Enqueue(new ReplicaObserved(_disk.Name, StateOf(copy), copy.Machine.Now, AsksToWrite: false));
+            agent.Enqueue(Observation(copy, asksToWrite: false));
         var rating = (ScoreOf(copy.Machine), DiskOf(copy.Machine));
         if (rating != copy.Rating)
             copy.Machine.TellConditions();
@@ -240,8 +270,9 @@ internal sealed class SimulatedDrbd
 
         public DiskState Disk { get; set; } = DiskState.Consistent;
 
-        /// <value>How many of the acknowledged writes it has.</value>
-        public long Writes { get; set; }
+        public Content Content { get; set; } = new(Writes: 0, Generation: 1, Earlier: [], IsWhole: true);
+
+        public long Writes => Content.Writes;
 
         public List<Peer> Peers { get; } = [];
 
@@ -267,6 +298,9 @@ internal sealed class SimulatedDrbd
         public long? NoticesAt { get; set; }
 
         public long SyncedAt { get; set; }
+
+        /// <value>The last generation that both ends had.</value>
+        public ulong Shared { get; set; }
 
         public bool IsConnected => Disk is PeerDisk.Syncing or PeerDisk.UpToDate;
 

@@ -150,6 +150,15 @@ internal static class Actions
         known.Add("{clone} has no score on {node}", (s, a) => s.Cluster[a[1]].SetScore(a[0], null));
         known.Add("cut the replication link of {node}", (s, a) => s.Cluster.Drbd!.Unplugged.Add(a[0]));
         known.Add("repair the replication link of {node}", (s, a) => s.Cluster.Drbd!.Unplugged.Remove(a[0]));
+        known.Add("the agent on {node} skips the data of replica records", (s, a) => s.Cluster[a[0]].SkipsReplicaData = true);
+        known.Add("replace the DRBD disk of {node}", (s, a) => s.Cluster.Drbd!.Replace(s.Cluster[a[0]]));
+        known.Add("put the former DRBD disk of {node} back", (s, a) => s.Cluster.Drbd!.PutBack(s.Cluster[a[0]]));
+        known.Add("invalidate the copy on {node}", (s, a) => s.Cluster.Drbd!.Invalidate(s.Cluster[a[0]]));
+        known.Add("discard the copy on {node} after a split-brain", (s, a) => s.Cluster.Drbd!.Discard(s.Cluster[a[0]]));
+        known.Add("take a snapshot of the copy on {node}", (s, a) => s.Cluster.Drbd!.Snapshot(s.Cluster[a[0]]));
+        known.Add("restore the snapshot of the copy on {node}", (s, a) => s.Cluster.Drbd!.Restore(s.Cluster[a[0]]));
+        known.Add("{node} loses power at its first write alone", (s, a) => s.Cluster.Drbd!.Doomed = s.Cluster[a[0]]);
+        known.Add("an operator looks after DRBD", (s, _) => s.Cluster.Drbd!.IsLookedAfter = true);
         known.Add("accept the copy on {node}", (s, a) => s.Cluster.Drbd!.Accept(s.Cluster[a[0]]));
         known.Add("the firewall is reloaded on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].ReloadFirewall()));
         known.Add("the addresses are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveAddresses()));

@@ -31,6 +31,8 @@ internal static class Expectations
         known.Add("everything runs where it can", (s, _) => Same(null, Expectation.Unmet(s.Cluster)));
         known.Add("writes are {acknowledged}", (s, a) =>
             Same(a[0], s.Cluster.Drbd!.SinceLastWrite < TimeSpan.FromSeconds(1) ? "acknowledged" : "frozen"));
+        known.Add("{node} misses the writes since second {number}", (s, a) =>
+            Same(a[1], s.Cluster[a[0]].Agent?.Replica?.Record.Data is { Lost: true } data ? $"{data.Since}" : null));
         known.Add("every group is served", (s, _) => Served(s, TimeSpan.Zero));
         known.Add("every group is served within {time...}", (s, a) => Served(s, Words.Time(a[0])));
         known.Add("nobody proposed or moved anything for {time...}", (s, a) => Still(s, Words.Time(a[0])));

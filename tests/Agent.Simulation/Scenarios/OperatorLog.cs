@@ -76,6 +76,7 @@ internal sealed class OperatorLog
         EventKind.NodeFenced => $"node {data["target"]} is fenced",
         EventKind.FencingFailed => $"fencing of {data["target"]} failed: {data["reason"]}",
         EventKind.ReplicaStale => $"{data["resource"]} is stale on {data["nodes"]}",
+        EventKind.ReplicaLost => $"{data["resource"]} has lost its last current copy",
         EventKind.ReplicaInSync => $"{data["resource"]} is in sync",
         EventKind.StandbySet => $"going standby (by {data["by"]})",
         EventKind.StandbyCleared => $"online again (by {data["by"]})",

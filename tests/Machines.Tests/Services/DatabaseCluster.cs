@@ -54,9 +54,12 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
         echo 'create table rows (n int primary key)' | runuser -u postgres -- /usr/lib/postgresql/15/bin/postgres --single -D /mnt/pg
         umount /mnt
         drbdadm secondary data
+        sync
         """;
 
-    private readonly ConcurrentQueue<int> _acknowledged = [];
+    private readonly ConcurrentQueue<(int Row, DateTimeOffset At)> _acknowledged = [];
+    private readonly HashSet<int> _givenUp = [];
+    private readonly Dictionary<string, byte[]> _snapshots = new(StringComparer.Ordinal);
     private NpgsqlConnection? _connection;
     private int _row;
 
@@ -67,12 +70,18 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
     /// <summary>Hears from each node that has the disk mounted.</summary>
     public Client Mounts { get; private set; } = null!;
 
+    public int Acknowledged => _acknowledged.Count;
+
+    public int GivenUp => _givenUp.Count;
+
     public static string PeerOf(string node) => node == "db1" ? "db2" : "db1";
 
     public void Start()
     {
         Cluster.Prepare(node => node == "witness" ? "" : Drbd);
         Cluster.Run("db1", Database);
+        foreach (var node in (string[])["db1", "db2"])
+            _snapshots[node] = File.ReadAllBytes(Cluster.Lab.OwnDisk(Cluster.GuestOf(node)));
         Mounts = Client.OfBeacons(Cluster.Lab, (guest, _) => Cluster.NodeOf(guest));
         Cluster.Start();
         Writer = new Client(Cluster.Lab, Write, pauseMs: 200);
@@ -84,10 +93,22 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
     /// <returns>How many rows were acknowledged so far.</returns>
     public int AssertNoRowIsLost()
     {
-        var acknowledged = _acknowledged.ToList();
-        Assert.Empty(acknowledged.Except(Rows()));
+        var acknowledged = _acknowledged.Select(write => write.Row).ToList();
+        Assert.Empty(acknowledged.Except(_givenUp).Except(Rows()));
         return acknowledged.Count;
     }
+
+    /// <summary>After drbd-accept-copy: the rows that are missing now, and were acknowledged after this time, need not come back.</summary>
+    /// <returns>When each was acknowledged.</returns>
+    public List<DateTimeOffset> GiveUpRowsAfter(DateTimeOffset time)
+    {
+        var later = _acknowledged.Where(write => write.At > time).ToList();
+        var rows = Rows().ToHashSet();
+        return [.. later.Where(write => !rows.Contains(write.Row) && _givenUp.Add(write.Row)).Select(write => write.At)];
+    }
+
+    /// <summary>Puts the disk of a node that is off back to the empty database.</summary>
+    public void RestoreFirstSnapshot(string node) => File.WriteAllBytes(Cluster.Lab.OwnDisk(Cluster.GuestOf(node)), _snapshots[node]);
 
     public void Dispose()
     {
@@ -106,7 +127,7 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
             using var insert = new NpgsqlCommand("insert into rows values ($1) returning pg_read_file('/etc/hostname')", _connection);
             insert.Parameters.AddWithValue(++_row);
             var node = ((string)insert.ExecuteScalar()!).Trim();
-            _acknowledged.Enqueue(_row);
+            _acknowledged.Enqueue((_row, DateTimeOffset.UtcNow));
             return node;
         }
         catch (Exception e) when (e is NpgsqlException or TimeoutException)

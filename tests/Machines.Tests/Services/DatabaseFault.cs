@@ -18,6 +18,7 @@ internal sealed class DatabaseFault(ExampleCluster cluster, DatabaseFault.Kinds 
         Reboot,
         PowerCut,
         FullDisk,
+        PowerCutOfAll,
     }
 
     public Kinds Kind => kind;
@@ -42,6 +43,7 @@ internal sealed class DatabaseFault(ExampleCluster cluster, DatabaseFault.Kinds 
             case Kinds.ReplicationCut or Kinds.Partition: Plug(false); break;
             case Kinds.Reboot: cluster.Try(node, "systemctl start --no-block --job-mode=replace-irreversibly reboot.target"); break;
             case Kinds.PowerCut: cluster.Lab.PowerOff(Guest); break;
+            case Kinds.PowerCutOfAll: cluster.CutAllPower(); break;
             case Kinds.FullDisk: cluster.Run(node, "fallocate -l 8G /var/filler || cat /dev/zero >/var/filler2 || sync"); break;
         }
     }
@@ -70,7 +72,7 @@ internal sealed class DatabaseFault(ExampleCluster cluster, DatabaseFault.Kinds 
         }
     }
 
-    public override string ToString() => $"{kind} of {node}";
+    public override string ToString() => kind == Kinds.PowerCutOfAll ? $"{kind}" : $"{kind} of {node}";
 
     private void Signal(string signal) => cluster.Try(node, $"systemctl kill --kill-whom=main --signal={signal} {Unit}");
 

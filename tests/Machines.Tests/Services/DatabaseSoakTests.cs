@@ -1,13 +1,17 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
 using static ClusterPortal.Machines.Tests.Services.DatabaseFault;
 
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>Random faults, singly and in pairs. PORTAL_SEED selects others, and TestResults/database-soak.log shows the progress.</summary>
-public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
+/// <summary>
+/// Random faults, singly and in pairs. Every other round destroys a copy. PORTAL_SEED selects other faults, and
+/// TestResults/database-soak.log shows the progress.
+/// </summary>
+public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
 {
     private const int Faults = 30;
 
@@ -17,6 +21,9 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
     /// <summary>A hung agent's VIP answers for 14 s, and the client counts as steady for 5 s after its last answer.</summary>
     private static readonly TimeSpan Effect = TimeSpan.FromSeconds(21);
 
+    /// <summary>Between a guest's clock, in whole seconds, and this one.</summary>
+    private static readonly TimeSpan ClockError = TimeSpan.FromSeconds(3);
+
     private static readonly string Log = Path.Combine(MachineLab.Repository, "TestResults/database-soak.log");
 
     private readonly DatabaseCluster _database = new(output);
@@ -24,6 +31,14 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
         new(int.Parse(Environment.GetEnvironmentVariable("PORTAL_SEED") ?? "1", CultureInfo.InvariantCulture));
     private readonly Queue<Kinds> _kinds = [];
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+
+    private enum Victim
+    {
+        OnlyCurrentCopy,
+        StaleCopy,
+        Secondary,
+        Primary,
+    }
 
     private ExampleCluster Cluster => _database.Cluster;
 
@@ -40,17 +55,91 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
         // A secondary that is up to date by its own account, and has missed writes.
         var stale = DatabaseCluster.PeerOf(primary);
         primary = Round(primary, New(Kinds.Maintenance, stale), New(Kinds.ReplicationCut, stale), New(Kinds.PowerCut, primary));
-        for (var round = 0; _counts["faults"] < Faults; round++)
+        var diskFaults = DrawDiskFaults();
+        for (var round = 0; _counts["faults"] < Faults || diskFaults.Count > 0; round++)
         {
+            if (diskFaults.TryDequeue(out var next))
+                primary = DiskRound(primary, next.Kind, next.Victim);
             var first = Draw(primary, after: null);
             primary = round % 3 == 0 ? Round(primary, first) : Round(primary, first, Draw(primary, first));
         }
 
         var counts = string.Join(", ", _counts.Select(count => $"{count.Key}: {count.Value}"));
-        Say($"{_database.AssertNoRowIsLost()} rows acknowledged, none lost; {counts}");
+        Say($"{_database.AssertNoRowIsLost()} rows acknowledged, {_database.GivenUp} given up, none lost; {counts}");
     }
 
     public void Dispose() => _database.Dispose();
+
+    [GeneratedRegex(@"since (?<time>[0-9-]+ [0-9:]+Z)", RegexOptions.None, matchTimeoutMilliseconds: 1_000)]
+    private static partial Regex Since();
+
+    /// <summary>Each kind hits the only current copy once, and once a copy that the cluster can do without.</summary>
+    private Queue<(DiskFault.Kinds Kind, Victim Victim)> DrawDiskFaults()
+    {
+        var spare = Enum.GetValues<Victim>().Where(victim => victim != Victim.OnlyCurrentCopy).ToList();
+        return new(Enum.GetValues<DiskFault.Kinds>().OrderBy(_ => _random.Next())
+            .SelectMany((kind, i) => new[] { (kind, Victim.OnlyCurrentCopy), (kind, spare[i % spare.Count]) })
+            .OrderBy(_ => _random.Next()));
+    }
+
+    private string DiskRound(string primary, DiskFault.Kinds kind, Victim victim)
+    {
+        var (secondary, began) = (DatabaseCluster.PeerOf(primary), DateTimeOffset.UtcNow);
+        var cut = victim is Victim.OnlyCurrentCopy or Victim.StaleCopy ? New(Kinds.ReplicationCut, secondary) : null;
+        if (cut is not null)
+        {
+            _database.Writer.Restart();
+            cut.Cause();
+            Count("faults");
+            Count(cut.Kind.ToString());
+            Assert.Equal(primary, AwaitService(() => true));
+            Say($"{cut}: {primary} writes alone after {_database.Writer.LongestGap.TotalSeconds:F1} s");
+        }
+
+        var fault = new DiskFault(_database, kind, victim is Victim.OnlyCurrentCopy or Victim.Primary ? primary : secondary);
+        _database.Writer.Restart();
+        fault.Cause(isConnectedSecondary: victim == Victim.Secondary);
+        var acknowledged = _database.Acknowledged;
+        Count("faults");
+        Count(kind.ToString());
+        cut?.RepairHardware();
+        if (victim == Victim.OnlyCurrentCopy)
+        {
+            GiveUp(fault, secondary, began, acknowledged);
+        }
+        else
+        {
+            Say($"{fault} ({victim}): {AwaitService(() => true)} serves after {_database.Writer.LongestGap.TotalSeconds:F1} s");
+            fault.Reconnect();
+        }
+
+        return Settle();
+    }
+
+    /// <summary>The database must stay down although DRBD is in sync again, and the loss must be reported with its time.</summary>
+    private void GiveUp(DiskFault fault, string survivor, DateTimeOffset cutAt, int acknowledged)
+    {
+        string? warning = null;
+        Cluster.Lab.Until(() => (warning = Loss(survivor)) is not null || _database.Acknowledged > acknowledged,
+            "the loss is not reported");
+        Assert.Equal(acknowledged, _database.Acknowledged);
+        fault.Reconnect();
+        Cluster.Lab.Until(() => _database.IsInSync() || _database.Acknowledged > acknowledged, "DRBD does not resynchronise");
+        Assert.Null(AwaitService(() => false));
+        Assert.Equal((acknowledged, warning), (_database.Acknowledged, Loss(survivor)));
+        Say($"{fault} ({Victim.OnlyCurrentCopy}): down, {warning}");
+
+        Cluster.Run(survivor, $"{GuestCluster.Unit} drbd-accept-copy disks");
+        Count("losses accepted");
+        AwaitService(() => true);
+        var missing = _database.GiveUpRowsAfter(cutAt);
+        var since = DateTimeOffset.Parse(Since().Match(warning!).Groups["time"].Value, CultureInfo.InvariantCulture);
+        Assert.InRange(since, cutAt - ClockError, missing[0] + ClockError);
+        Say($"accepted the copy on {survivor}: {missing.Count} rows given up, the first acknowledged at {missing[0]:HH:mm:ss}");
+    }
+
+    private string? Loss(string node) =>
+        Cluster.Report(node)?.Warnings.FirstOrDefault(warning => warning.StartsWith(NodeWarning.ReplicaLost, StringComparison.Ordinal));
 
     private DatabaseFault New(Kinds kind, string node) => new(Cluster, kind, node);
 
@@ -62,6 +151,8 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
         var kind = _kinds.Dequeue();
         if (after is not null && kind == Kinds.Maintenance)
             return Draw(primary, after); // it needs a whole cluster to spread its revision
+        if (kind == Kinds.PowerCutOfAll)
+            return New(kind, primary);
         string[] nodes = [primary, primary, DatabaseCluster.PeerOf(primary), DatabaseCluster.PeerOf(primary), "witness"];
         var isGone = after is { Kind: Kinds.PowerCut or Kinds.HungAgent or Kinds.Partition or Kinds.Reboot };
         var possible = nodes.Where(node => !(isGone && node == after!.Node))
@@ -138,6 +229,7 @@ public sealed class DatabaseSoakTests(ITestOutputHelper output) : IDisposable
         Cluster.Lab.Until(() => Array.TrueForAll(["db1", "db2"], IsReady) && _database.IsInSync()
             && (primary = _database.Writer.Steady) is not null, "the cluster is not whole and in sync");
         Assert.False(_database.Mounts.Overlapped, "the disk was mounted on both nodes");
+        Assert.Null(Loss(primary!));
         _database.Mounts.Restart();
         Say($"whole, {primary} serves, {_database.AssertNoRowIsLost()} rows");
         return primary!;

@@ -75,6 +75,23 @@ internal sealed class ExampleCluster : IDisposable
         Lab.Until(() => Try(node, $"{Unit} restart") is not null, $"the agent on {node} does not restart");
     }
 
+    /// <summary>Gives the guest an identity.json as from another enrolment under the node's name.</summary>
+    public void CopyNewIdentity(string node, string target)
+    {
+        using var folder = new TemporaryFolder();
+        StateDirectory.Open(folder.Path).WriteIdentity(_portal.Identity(node));
+        Lab.Copy(GuestOf(node), target, folder["identity.json"]);
+    }
+
+    /// <summary>Returns when all guests have booted again, with their cables plugged in.</summary>
+    public void CutAllPower(Action? meanwhile = null)
+    {
+        Parallel.ForEach(Lab.Guests, Lab.PowerOff);
+        meanwhile?.Invoke();
+        Parallel.ForEach(Lab.Guests, Lab.PowerOn);
+        Lab.Until(() => _hosts.TrueForAll(host => Report(host.Name) is not null), "not all agents run after the power loss");
+    }
+
     public bool HasNewestRevision(string node) => Report(node)?.RevisionNumber == _revision!.Number;
 
     public void Plug(string node, string network, bool plugged) =>

@@ -15,8 +15,8 @@ internal sealed class PrimaryRole(PrimaryResource role, KindSurroundings around,
     {
         if (_copy is null)
             return ActionResult.Failed(NoClone) with { DidNothing = true };
-        if (copies.Rate(role.Of) is { Current.Count: > 0 } rating && !IsPrimary(_copy))
-            return ActionResult.Failed(rating.Stale(role.Of));
+        if (copies.Verify(role.Of).Objection(role.Of) is { } objection && !IsPrimary(_copy))
+            return ActionResult.Failed(objection);
         copies.Hold(role.Of, held: true);
         var promotion = _copy.Change("promote", longest, CancellationToken.None);
         copies.Doubt(role.Of, promotion.Interrupted);

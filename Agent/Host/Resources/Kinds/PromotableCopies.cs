@@ -30,6 +30,9 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     /// <value>Corrects the score of the named clone by its replica record.</value>
     public Func<string, int?, CopyRating> Judge { get; set; } = (_, score) => new(score, []);
 
+    /// <value>Judges the named clone by its replica record and a new reading of its disk. It may take some seconds.</value>
+    public Func<string, CopyRating> Verify { get; set; } = _ => new(Score: null, []);
+
     /// <summary>Null: the copy has set none, or something that is not a score.</summary>
     public int? Score(string clone) => Read(ScoreFile(clone)) is { } text ? Parse(text) : null;
 
