@@ -61,33 +61,38 @@ internal static class AdditionsCodec
                 or HeartbeatAdditions.Staging)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
-            switch (tag)
-            {
-                case HeartbeatAdditions.LongestGrant: read.LongestGrant = reader.Duration(); break;
-                case HeartbeatAdditions.Moves: read.Moves = MoveCodec.Read(ref reader, ref nodes, groups, end); break;
-                case HeartbeatAdditions.Fenced: read.Fenced = FenceCodec.Read(ref reader, ref nodes, end); break;
-                case HeartbeatAdditions.Polls: read.Polls = nodes.Nodes(ref reader); break;
-                case HeartbeatAdditions.Boot: read.Boot = (uint)reader.Number(uint.MaxValue); break;
-                case HeartbeatAdditions.Conditions: GroupDetailsCodec.ReadConditions(ref reader, groups, end); break;
-                case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
-                case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
-                case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
-                case HeartbeatAdditions.Release:
-                    var bits = reader.Below((Released | AcceptsRelease) + 1);
-                    (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
-                    break;
-                case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
-                case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
-                case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
-                case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
-                default: reader.Take(length); break;
-            }
-
+            ReadOne(ref reader, ref nodes, groups, tag, end, ref read);
             if (reader.Position != end)
                 reader.Refuse(HeartbeatCodec.Malformed);
         }
 
         return read;
+    }
+
+    private static void ReadOne(
+        ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups, byte tag, int end, ref Additions read)
+    {
+        switch (tag)
+        {
+            case HeartbeatAdditions.LongestGrant: read.LongestGrant = reader.Duration(); break;
+            case HeartbeatAdditions.Moves: read.Moves = MoveCodec.Read(ref reader, ref nodes, groups, end); break;
+            case HeartbeatAdditions.Fenced: read.Fenced = FenceCodec.Read(ref reader, ref nodes, end); break;
+            case HeartbeatAdditions.Polls: read.Polls = nodes.Nodes(ref reader); break;
+            case HeartbeatAdditions.Boot: read.Boot = (uint)reader.Number(uint.MaxValue); break;
+            case HeartbeatAdditions.Conditions: GroupDetailsCodec.ReadConditions(ref reader, groups, end); break;
+            case HeartbeatAdditions.Migrations: GroupDetailsCodec.ReadMigrations(ref reader, groups, end); break;
+            case HeartbeatAdditions.Replicas: read.Replicas = ReplicaCodec.Read(ref reader, end); break;
+            case HeartbeatAdditions.Probes: GroupDetailsCodec.ReadProbes(ref reader, groups, end); break;
+            case HeartbeatAdditions.Release:
+                var bits = reader.Below((Released | AcceptsRelease) + 1);
+                (read.LeaseReleased, read.AcceptsRelease) = ((bits & Released) != 0, (bits & AcceptsRelease) != 0);
+                break;
+            case HeartbeatAdditions.Restarts: GroupDetailsCodec.ReadRestarts(ref reader, groups, end); break;
+            case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
+            case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
+            case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
+            default: reader.Take(end - reader.Position); break;
+        }
     }
 }
 

@@ -59,9 +59,7 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
         var up = _nodes.Nodes(ref _reader);
         var partition = _nodes.Nodes(ref _reader);
         var pingScore = _reader.FixedShort();
-        var watchdog = (flags & HeartbeatFlags.Watchdog) != 0 ? _reader.Duration() : TimeSpan.Zero;
-        if ((flags & HeartbeatFlags.Watchdog) != 0 && watchdog == TimeSpan.Zero)
-            _reader.Refuse(HeartbeatCodec.Malformed);
+        var watchdog = (flags & HeartbeatFlags.Watchdog) != 0 ? WatchdogTimeout() : TimeSpan.Zero;
         var votes = Votes();
         var accepted = ReadView();
         var proposed = (flags & HeartbeatFlags.SameView) != 0 ? accepted : ReadView();
@@ -109,6 +107,14 @@ internal ref struct HeartbeatDecoder(ReadOnlySpan<byte> bytes, Roster roster)
             Watchdogs = additions.Watchdogs,
             UnknownNodes = _nodes.Unknown,
         };
+    }
+
+    private TimeSpan WatchdogTimeout()
+    {
+        var timeout = _reader.Duration();
+        if (timeout == TimeSpan.Zero)
+            _reader.Refuse(HeartbeatCodec.Malformed);
+        return timeout;
     }
 
     private ulong Sequence()
