@@ -25,10 +25,10 @@ internal sealed class GroupFailures(
     {
         if (groups.Find(failure.Group) is not { } group || cluster.Group(group.Name) is not { } declared)
             return;
-        var serves = group.Serves && group.Resources.Take(group.Established.Count).Any(resource => resource.Name == failure.Resource);
-        if (group.Phase is GroupPhase.Running || (serves && group.Phase is GroupPhase.Blocked))
+        var isUntouched = group.Resources.Take(group.Untouched).Any(resource => resource.Name == failure.Resource);
+        if (group.Phase is GroupPhase.Running || (isUntouched && group.Phase is GroupPhase.Blocked { Part: BlockedPart.End }))
             Apply(group, declared, failure);
-        else if (serves)
+        else if (isUntouched && group.Phase is GroupPhase.Changing)
             group.DeferFailure(failure);
     }
 

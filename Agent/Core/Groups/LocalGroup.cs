@@ -67,6 +67,9 @@ internal sealed class LocalGroup(string name)
     public int KeptCount =>
         Phase is Changing or Blocked { Part: BlockedPart.End } && Change is GroupChange.Resize resize ? resize.To : Resources.Count;
 
+    /// <summary>How many of its first resources keep running through the change, if there is one.</summary>
+    public int Untouched => Math.Min(Established.Count, Change?.OpenRestart?.From ?? int.MaxValue);
+
     /// <summary>The established resources are in service, whatever happens to those after them.</summary>
     public bool Serves => Established.Count > 0 && Change?.OpenRestart is null && Phase is not Blocked { Part: not BlockedPart.End };
 
