@@ -101,7 +101,7 @@ static int Many(Plan plan, long first, long last)
     var sum = new SoakEntry("", (ulong)first, (ulong)last);
     var failures = new ConcurrentBag<Outcome>();
     var trace = 0UL;
-    Parallel.For(first, last + 1, seed =>
+    Parallel.For(first, last + 1, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
     {
         var outcome = SeedRun.Run(plan with { Seed = (ulong)seed });
         lock (sum)
