@@ -18,7 +18,7 @@ public static class RemedyTopics
             .Select(alike => (string.Join(", ", alike), alike.Key.Replace('"', '`'))),
     ];
 
-    public static string OfWarning(string warning) => (warning ?? "").Split(' ')[0];
+    public static string OfWarning(string warning) => NodeWarning.CodeOf(warning);
 
     public static string OfVerdict(Verdict verdict)
     {

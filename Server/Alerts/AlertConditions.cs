@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
@@ -23,6 +24,7 @@ public static class AlertConditions
 
     private static bool IsFault(ClusterProblem problem, ClusterView view) => KindOf(problem) switch
     {
+        _ when problem.Data.ContainsKey("warning") => true,
         ProblemCode.WaitingForAgents or ProblemCode.NoAgent or ProblemCode.Observing
             or ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => false,
 
@@ -37,6 +39,11 @@ public static class AlertConditions
     private static string KindOf(ClusterProblem problem) =>
         problem.Code is ProblemCode.NodePartitioned or ProblemCode.NodeObserving ? ProblemCode.NodeLost : problem.Code;
 
+    /// <summary>A portal before 0.4.0 has opened the problem's alert. It goes on, so that an upgrade sends nothing.</summary>
+    private static bool IsOpenWithoutItem(ClusterProblem problem, ClusterView view) => view.Status.Alerts.Open.Any(alert =>
+        alert.Item is null && alert.Kind == problem.Code && alert.Subject == problem.Subject
+        && alert.Data.TryGetValue("warning", out var warning) && WarningDescriptors.Of(warning).ItemOf(warning) == problem.Item);
+
     private static ClusterAlert Of(ClusterProblem problem, ClusterView view, int silenceSeconds)
     {
         var (kind, warning) = (KindOf(problem), problem.Data.GetValueOrDefault("warning"));
@@ -44,6 +51,7 @@ public static class AlertConditions
         (string Name, string? Value)[] data =
         [
             ("reason", warning is null ? kind : NodeFault), ("subject", problem.Subject), ("nodes", string.Join(", ", problem.Nodes)),
+            ("item", IsOpenWithoutItem(problem, view) ? null : problem.Item),
             ("severity", problem.Severity == ProblemSeverity.Critical ? Notice.Critical : Notice.Warning),
             ("message", problem.Message), ("remedy", problem.Remedy.Message),
             ("cause", problem.Causes.Count > 0 ? string.Join(' ', causes) : null),

@@ -12,7 +12,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
     private const int MostSecondsToResolve = 5;
 
     /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
-    private Dictionary<(string Kind, string Subject), int> _looks = [];
+    private Dictionary<(string Kind, string Subject, string? Item), int> _looks = [];
 
     private StateMark _seen;
 
@@ -44,7 +44,7 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now) : [];
     }
 
-    private static (string, string) Key(ClusterAlert alert) => (alert.Kind, alert.Subject);
+    private static (string, string, string?) Key(ClusterAlert alert) => (alert.Kind, alert.Subject, alert.Item);
 
     private int SecondsFor(ClusterAlert alert, bool open) => !open ? SecondsToResolve
         : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;

@@ -17,7 +17,7 @@ internal static class AlertmanagerBody
         var body = new JsonObject
         {
             ["labels"] = Texts(("alertname", notice.Kind), ("source", "clusterportal"), ("cluster", cluster), ("subject", notice.Subject),
-                ("severity", notice.Severity), ("event", isEvent ? notice.Id : null)),
+                ("item", notice.Item), ("severity", notice.Severity), ("event", isEvent ? notice.Id : null)),
             ["annotations"] = Texts(("summary", notice.Summary), ("cause", notice.Cause), ("remedy", notice.Remedy), ("from", notice.From),
                 ("to", notice.To), ("downtimeMs", notice.DowntimeMs?.ToString(CultureInfo.InvariantCulture))),
         };

@@ -10,7 +10,7 @@ internal sealed class ProblemNotices(IAlertWording words)
     public Notice Firing(string cluster, ClusterAlert alert)
     {
         var id = FormattableString.Invariant(
-            $"{cluster}/{ClusterProblem.KeyOf(alert.Kind, alert.Subject)}/{alert.OpenedAt.ToUnixTimeSeconds()}");
+            $"{cluster}/{ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item)}/{alert.OpenedAt.ToUnixTimeSeconds()}");
         var severity = alert.Data.GetValueOrDefault("severity", IsOutage(alert) ? Notice.Critical : Notice.Warning);
 
         // The problem's message has only the code of a node's warning.
@@ -19,6 +19,7 @@ internal sealed class ProblemNotices(IAlertWording words)
         var since = alert.Data.TryGetValue("since", out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : alert.OpenedAt;
         return new(id, Notice.Firing, alert.Kind, severity, alert.Subject, summary, since)
         {
+            Item = alert.Item,
             Cause = alert.Data.GetValueOrDefault("cause"),
             Remedy = alert.Data.GetValueOrDefault("remedy"),
             Link = words.Link(cluster),

@@ -9,6 +9,7 @@ public sealed class AlertRow
 
     public required string Kind { get; init; }
 
+    /// <value>See <see cref="SubjectOf"/>.</value>
     public required string Subject { get; init; }
 
     public DateTimeOffset OpenedAt { get; init; }
@@ -20,5 +21,12 @@ public sealed class AlertRow
 
     public bool Silenced { get; init; }
 
-    internal ClusterAlert ToAlert() => new(Kind, Subject, OpenedAt, EventStore.Particulars(Data, KeyedData)) { Silenced = Silenced };
+    /// <summary>The item is part of this column, because older portals on the same database rely on the table's key.</summary>
+    internal static string SubjectOf(ClusterAlert alert) => alert.Item is { } item ? alert.Subject + "/" + item : alert.Subject;
+
+    internal ClusterAlert ToAlert()
+    {
+        var alert = new ClusterAlert(Kind, Subject, OpenedAt, EventStore.Particulars(Data, KeyedData)) { Silenced = Silenced };
+        return alert.Item is null ? alert : alert with { Subject = alert.Data["subject"] };
+    }
 }

@@ -36,17 +36,18 @@ public sealed class AlertStore(
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await DeliveryStore.LockAsync(db, cluster.Id, cancellationToken);
         var keyed = KeyedText.Of(alert.Data) is { } keys ? StoredJson.Write(keys) : null;
+        var subject = AlertRow.SubjectOf(alert);
         var change = open
             ? db.Alerts.FromSql(
                 $"""
                 INSERT INTO alerts (cluster_id, kind, subject, opened_at, data, keyed_data, silenced)
-                VALUES ({cluster.Id}, {alert.Kind}, {alert.Subject}, {now}, {StoredJson.Write(alert.Data)}, {keyed}, {alert.Silenced})
+                VALUES ({cluster.Id}, {alert.Kind}, {subject}, {now}, {StoredJson.Write(alert.Data)}, {keyed}, {alert.Silenced})
                 ON CONFLICT (cluster_id, kind, subject)
                 DO UPDATE SET silenced = false, data = excluded.data, keyed_data = excluded.keyed_data
                 WHERE alerts.silenced AND NOT excluded.silenced RETURNING *
                 """)
             : db.Alerts.FromSql(
-                $"DELETE FROM alerts WHERE cluster_id = {cluster.Id} AND kind = {alert.Kind} AND subject = {alert.Subject} RETURNING *");
+                $"DELETE FROM alerts WHERE cluster_id = {cluster.Id} AND kind = {alert.Kind} AND subject = {subject} RETURNING *");
         if (await change.AsNoTracking().ToListAsync(cancellationToken) is not [var row])
             return [];
         if (!row.Silenced)
@@ -95,6 +96,7 @@ public sealed class AlertStore(
         At = now,
         Kind = open ? EventKind.AlertOpened : EventKind.AlertResolved,
         Severity = open ? EventSeverity.Error : EventSeverity.Info,
-        Data = alert.Data.Where(d => open || d.Key is "reason" or "subject" or "fault" or "message").ToDictionary(StringComparer.Ordinal),
+        Data = alert.Data.Where(d => open || d.Key is "reason" or "subject" or "item" or "fault" or "message")
+            .ToDictionary(StringComparer.Ordinal),
     };
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace ClusterPortal.Server.Data;
 
@@ -16,6 +17,9 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
     public const string Info = "info";
     public const string Warning = "warning";
     public const string Critical = "critical";
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Item { get; init; }
 
     public DateTimeOffset? EndedAt { get; init; }
 

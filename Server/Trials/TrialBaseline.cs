@@ -105,7 +105,7 @@ internal sealed record TrialBaseline
                 .Select(g => Fault("unfit", report.Node, g.Name)),
             .. ServiceHealth.Doubtful(report, delta.Before.VirtualServices, []).Where(s => s.IsDead)
                 .Select(s => Fault("dead", report.Node, s.Service)),
-            .. report.Warnings.Select(warning => Fault(warning.Split(' ', 2)[0], report.Node)),
+            .. report.Warnings.Select(warning => Fault(NodeWarning.CodeOf(warning), report.Node)),
         ];
 
         bool IsCandidate(string group) => delta.Before.Groups.FirstOrDefault(g => g.Name == group) is { } declared

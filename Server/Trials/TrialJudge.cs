@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
@@ -114,7 +115,7 @@ internal sealed class TrialJudge
         {
             var isDown = problem.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked;
             var counts = isDown ? _running.Contains(problem.Subject)
-                : _before.Known is not null && !_known.Contains(problem.Key) && problem.SubjectKind switch
+                : _before.Known is not null && !IsKnown(problem) && problem.SubjectKind switch
                 {
                     SubjectKind.Group => _running.Contains(problem.Subject),
                     SubjectKind.Service => served.Contains(problem.Subject),
@@ -129,6 +130,10 @@ internal sealed class TrialJudge
                 isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }
     }
+
+    /// <summary>A baseline that a portal of 0.3.0 stored has keys without items.</summary>
+    private bool IsKnown(ClusterProblem problem) =>
+        _known.Contains(problem.Key) || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
 
     private bool IsBusy() => _view.Reports.Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping)
         || r.Conditions.Any(c => c.State == ConditionState.Pending));
@@ -179,11 +184,11 @@ internal sealed class TrialJudge
 
     private IEnumerable<TrialFinding> Warnings(NodeReport report) =>
         from warning in report.Warnings
-        let code = warning.Split(' ', 2)[0]
+        let code = NodeWarning.CodeOf(warning)
         where _before.Known is not null && !_known.Contains(TrialBaseline.Fault(code, report.Node))
         where code == NodeWarning.DuplicateAddress ? _altered.Count > 0
             : code == NodeWarning.PathUnusable && _before.Staging.Order is RolloutOrder.PathsFirst or RolloutOrder.Together
-                && !_view.Status.Topology.Paths.Skip(report.Warnings.Count(w => w.StartsWith(code, StringComparison.Ordinal))).Any()
+                && _view.Status.Topology.Paths.All(path => WarningDescriptors.Names(report.Warnings, code, path.Name))
         select Certain($"{report.Node} warns: {Sentence.Reported(warning)}");
 
     private Sentence NotRunning(string group) => Failure(group, _updated) is { } failure ? Failed(group, failure)

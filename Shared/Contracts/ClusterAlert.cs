@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A fault that lasts, as the portal announced it.</summary>
@@ -8,4 +10,8 @@ public sealed record ClusterAlert(string Kind, string Subject, DateTimeOffset Op
 {
     /// <value>It has not been sent, because of maintenance or a silence.</value>
     public bool Silenced { get; init; }
+
+    /// <value>The problem's item. An alert that a portal before 0.4.0 opened has none.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Item => Data.GetValueOrDefault("item");
 }

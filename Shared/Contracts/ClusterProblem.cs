@@ -6,8 +6,8 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>One difference between what the topology wants and what the nodes report.</summary>
 public sealed record ClusterProblem
 {
-    /// <value>Code and subject. It is unique within a cluster, and stays the same for as long as the problem lasts.</value>
-    public string Key => KeyOf(Code, Subject);
+    /// <value>Code, subject and item. It is unique within a cluster, and stays the same for as long as the problem lasts.</value>
+    public string Key => KeyOf(Code, Subject, Item);
 
     /// <value>One of <see cref="ProblemCode"/>, or of <see cref="NodeWarning"/>.</value>
     public required string Code { get; init; }
@@ -19,6 +19,10 @@ public sealed record ClusterProblem
 
     /// <value>Empty for the whole cluster.</value>
     public required string Subject { get; init; }
+
+    /// <value>Which of the subject's things is meant, such as a disk of a node; null: the subject itself.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Item { get; init; }
 
     /// <value>By the portal's clock: when it began if a report shows that, otherwise when the portal first saw it.</value>
     public DateTimeOffset Since { get; init; }
@@ -42,6 +46,8 @@ public sealed record ClusterProblem
     public IReadOnlyDictionary<string, KeyedMessage>? KeyedData { get => KeyedText.Of(Data); set => Data = KeyedText.Link(Data, value); }
 
     public static string KeyOf(string code, string subject) => string.IsNullOrEmpty(subject) ? code : code + ":" + subject;
+
+    public static string KeyOf(string code, string subject, string? item) => KeyOf(code, item is null ? subject : subject + "/" + item);
 }
 
 /// <summary>What to do about a problem.</summary>

@@ -1,6 +1,8 @@
 namespace ClusterPortal.Shared.Contracts;
 
-/// <summary>First words of <see cref="NodeReport.Warnings"/>. In parentheses what follows after a blank.</summary>
+/// <summary>
+/// First words of <see cref="NodeReport.Warnings"/>. In parentheses what follows after a blank. Each has a descriptor in Shared/Remedies.
+/// </summary>
 public static class NodeWarning
 {
     /// <summary>The kernel cannot run the VIP filter (nftables, families inet and arp).</summary>
@@ -106,4 +108,11 @@ public static class NodeWarning
 
     /// <summary>A warning with what it is about.</summary>
     public static string Of(string word, Sentence what) => Sentence.Text($"{word} {what}");
+
+    public static string CodeOf(string warning) => Parts(warning)[0];
+
+    /// <summary>What follows the code; empty if nothing does.</summary>
+    public static string DetailOf(string warning) => Parts(warning) is [_, var detail] ? detail : "";
+
+    private static string[] Parts(string? warning) => (warning ?? "").Split(' ', 2);
 }

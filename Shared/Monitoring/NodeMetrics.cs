@@ -25,7 +25,7 @@ public static class NodeMetrics
         Of("clusterportal_node_mode", "1 for the node's mode", r => [new(1, ("mode", Mode(r)))]),
         Of("clusterportal_node_revision", "The revision that the node runs", r => [new(r.RevisionNumber)]),
         Of("clusterportal_node_warning", "1 for each warning of the node",
-            r => r.Warnings.Select(w => new Sample(1, ("code", w.Split(' ', 2)[0])))),
+            r => r.Warnings.Select(NodeWarning.CodeOf).Distinct(StringComparer.Ordinal).Select(code => new Sample(1, ("code", code)))),
         Of("clusterportal_revisions_refused_total", "Revisions that the agent rejected", r => [Count(r, EventCounters.RevisionsRefused)]),
         Of("clusterportal_fence_device_up", "1 if the fence device answers this node",
             r => r.FenceDevices.Select(d => Sample.Of(d.Ok, ("device", d.Device)))),

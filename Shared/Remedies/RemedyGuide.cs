@@ -58,7 +58,7 @@ public static class RemedyGuide
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight],
         ProblemCode.ServerDown => [StartServer],
         ProblemCode.ServerLost => [AwaitCheck],
-        _ => [WarningRemedies.For(code)],
+        _ => [WarningDescriptors.Find(code)?.Remedy],
     };
 
     /// <summary>What the list of problems has no room for.</summary>

@@ -44,7 +44,5 @@ public static class ReportFacts
     public static bool IsUnfit(this CandidateReport candidate) =>
         candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
 
-    internal static bool Warns(this NodeReport report, string code) => report.Warnings.Any(warning => CodeOf(warning) == code);
-
-    internal static string CodeOf(string warning) => warning.Split(' ', 2)[0];
+    internal static bool Warns(this NodeReport report, string code) => report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == code);
 }

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Agent.Host.Portal;
 
@@ -20,7 +21,15 @@ public sealed class ReportSplitter
     {
         ArgumentNullException.ThrowIfNull(report);
         if (report.Warnings.Count > MostLines || report.Table.Drift.Count > MostLines)
-            report = report with { Warnings = [.. report.Warnings.Take(MostLines), NodeWarning.ReportTrimmed], Table = report.Table with { Drift = [.. report.Table.Drift.Take(MostLines)] } };
+        {
+            var worst = report.Warnings.OrderByDescending(warning => WarningDescriptors.Of(warning).Severity).Take(MostLines);
+            report = report with
+            {
+                Warnings = [.. worst, NodeWarning.ReportTrimmed],
+                Table = report.Table with { Drift = [.. report.Table.Drift.Take(MostLines)] },
+            };
+        }
+
         if (!IsLarge(report))
             return ([], report);
         return (

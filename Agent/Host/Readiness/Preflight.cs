@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Readiness;
@@ -46,7 +47,7 @@ public static class Preflight
         ArgumentNullException.ThrowIfNull(topology);
         foreach (var path in topology.Paths.Where(p => p.Kind != PathKind.Serial && p.Interface != LocalInterfaces.None))
         {
-            if (unusable.Any(warning => warning.StartsWith($"{NodeWarning.PathUnusable} {path.Name}:", StringComparison.Ordinal)))
+            if (WarningDescriptors.Names(unusable, NodeWarning.PathUnusable, path.Name))
                 return Warn(PreflightCheck.Ports, $"UDP port {path.Port} of path {path.Name} cannot be opened; the node's warning says why. ss -ulpn shows which process uses it.");
             if (peers.Count > 0 && peers.SelectMany(peer => peer.Paths).All(heard => heard.Path != path.Name || heard.State == PathState.Unknown))
                 return Warn(PreflightCheck.Ports, $"Nothing has arrived on path {path.Name} yet. If other agents run, let UDP port {path.Port} through the firewalls.");

@@ -8,14 +8,18 @@ internal sealed record Finding(string Code, ProblemSeverity Severity, SubjectKin
     /// <summary>Of a long list in a sentence.</summary>
     private const int MostNamed = 5;
 
-    public string Key => ClusterProblem.KeyOf(Code, Subject);
+    public string Key => ClusterProblem.KeyOf(Code, Subject, Item);
+
+    public string? Item { get; init; }
 
     public OperationRequest? Action { get; init; }
 
     /// <value>Null: no report shows when it began.</value>
     public DateTimeOffset? Since { get; init; }
 
-    /// <value>The keys of the problems that would explain it. Those that do not exist are dropped.</value>
+    /// <value>
+    /// The keys of the problems that would explain it. Those that do not exist are dropped. A key without an item stands for all items.
+    /// </value>
     public IEnumerable<string> Suspects { get; init; } = [];
 
     public IReadOnlyList<string> Nodes { get; init; } = [];

@@ -96,7 +96,10 @@ internal static class NodeRules
         select new Finding(ProblemCode.PathDown, Warning, SubjectKind.Path, down.Key,
             $"The heartbeat path {down.Key} is down for {Names(down)}.",
             ProblemRemedies.CheckPath)
-        { Nodes = [.. down.Distinct(StringComparer.Ordinal)] };
+        {
+            Nodes = [.. down.Distinct(StringComparer.Ordinal)],
+            Suspects = view.Reports.Select(report => ClusterProblem.KeyOf(NodeWarning.PathUnusable, report.Node, down.Key)),
+        };
 
     private static IEnumerable<Finding> FenceDevices(ClusterView view) =>
         from tests in view.Deciding.SelectMany(r => r.FenceDevices.Select(test => (r.Node, test.Device, test.Ok, test.Detail)))

@@ -5,15 +5,21 @@ namespace ClusterPortal.Shared.Status.Diagnosis;
 /// <summary>Runs the rules, links each finding to its causes, dates it, and puts the list in order.</summary>
 internal sealed class ProblemList
 {
-    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    /// <summary>By key, and those with an item also by the key without it.</summary>
+    private readonly ILookup<string, Entry> _entries;
 
     /// <summary>Causes before their effects.</summary>
     private readonly List<Entry> _linked = [];
 
+    private ProblemList(List<Entry> entries) => _entries = entries.Select(e => (e.Finding.Key, Entry: e))
+        .Concat(entries.Where(e => e.Finding.Item is not null)
+            .Select(e => (Key: ClusterProblem.KeyOf(e.Finding.Code, e.Finding.Subject), Entry: e)))
+        .ToLookup(found => found.Key, found => found.Entry, StringComparer.Ordinal);
+
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
     {
-        var list = new ProblemList();
-        var entries = Findings(view).Select(finding => new Entry(finding)).Where(e => list._entries.TryAdd(e.Finding.Key, e)).ToList();
+        var entries = Findings(view).DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
+        var list = new ProblemList(entries);
         entries.ForEach(list.Link);
 
         // A cause is as urgent as its worst effect: a lost node comes before the outage that it explains.
@@ -42,7 +48,7 @@ internal sealed class ProblemList
     /// <summary>An open alert outlives a restart of the portal, so it bounds the start of a problem that no report dates.</summary>
     private static DateTimeOffset Since(Finding finding, ILookup<string, DateTimeOffset> known, ClusterView view) =>
         known.Contains(finding.Key) ? known[finding.Key].First()
-        : view.Status.Alerts?.Open.Where(alert => alert.Kind == finding.Code && alert.Subject == finding.Subject)
+        : view.Status.Alerts?.Open.Where(alert => ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item) == finding.Key)
             .Select(alert => (DateTimeOffset?)alert.OpenedAt).Append(finding.Since).Append(view.Status.At).Min()
         ?? finding.Since ?? view.Status.At;
 
@@ -52,6 +58,7 @@ internal sealed class ProblemList
         Severity = entry.Finding.Severity,
         SubjectKind = entry.Finding.Kind,
         Subject = entry.Finding.Subject,
+        Item = entry.Finding.Item,
         Since = since,
         Message = Sentence.Text(entry.Finding.Message),
         Remedy = new(Sentence.Text(entry.Finding.Remedy), entry.Finding.Action),
@@ -66,7 +73,7 @@ internal sealed class ProblemList
         if (entry.IsVisited)
             return;
         entry.IsVisited = true;
-        foreach (var cause in entry.Finding.Suspects.Distinct(StringComparer.Ordinal).Select(_entries.GetValueOrDefault).OfType<Entry>())
+        foreach (var cause in entry.Finding.Suspects.SelectMany(key => _entries[key]).Distinct())
         {
             Link(cause);
             if (cause.Depth is not null)

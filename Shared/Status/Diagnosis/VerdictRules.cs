@@ -58,12 +58,13 @@ internal static class VerdictRules
 
     private static int Rank(ClusterView view, ClusterProblem problem) => Array.IndexOf(Precedence, problem switch
     {
+        _ when problem.Data.ContainsKey("warning") => NodeFault,
         { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked } when Unanswered(view, problem) is not null =>
             ProblemCode.AddressNowhere,
         { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>
             ProblemCode.ServerLost,
         { Code: ProblemCode.NodeLost, Causes.Count: > 0 } => ProblemCode.NotBalanced, // its cause says more
-        _ => problem.Data.ContainsKey("warning") ? NodeFault : problem.Code,
+        _ => problem.Code,
     });
 
     private static string? Unanswered(ClusterView view, ClusterProblem problem) => view.Group(problem.Subject) is { IsWanted: true } group

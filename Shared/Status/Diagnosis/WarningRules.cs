@@ -1,34 +1,35 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
-using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
-/// <summary>A node's warnings as problems, one for each node and code.</summary>
+/// <summary>A node's warnings as problems, one for each node, code and item.</summary>
 internal static class WarningRules
 {
+    /// <summary>Of several warnings about one item.</summary>
+    private const int MostDetails = 5;
+
     public static IEnumerable<Finding> Of(ClusterView view) =>
         from report in view.Reports
-        from warning in report.Warnings.DistinctBy(ReportFacts.CodeOf, StringComparer.Ordinal)
-        let code = ReportFacts.CodeOf(warning)
-        select new Finding(code, Severity(code), SubjectKind.Node, report.Node,
-            $"{report.Node} warns: {KeyedText.OrLegacy(warning)}",
-            WarningRemedies.For(code, warning, view.Status.Topology) ?? ProblemRemedies.SeeGuide(code))
+        from alike in report.Warnings.Distinct(StringComparer.Ordinal)
+            .GroupBy(warning => (Code: NodeWarning.CodeOf(warning), Item: WarningDescriptors.Of(warning).ItemOf(warning)))
+        let descriptor = WarningDescriptors.Of(alike.Key.Code)
+        let warning = alike.Take(MostDetails)
+            .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
+        select new Finding(descriptor.Code, Severity(descriptor, report), SubjectKind.Node, report.Node,
+            $"{report.Node} warns: {KeyedText.OrLegacy(warning)}", WarningDescriptors.RemedyOf(warning, view.Status.Topology))
         {
+            Item = alike.Key.Item,
             Data = [("warning", warning)],
-            Action = code == NodeWarning.CopyAdopted && report.Groups.FirstOrDefault(g => g.CopyAdopted == true) is { } adopted
-                ? new(OperationKind.Cleanup, report.Node, adopted.Group)
+            Action = descriptor.Code == NodeWarning.CopyAdopted
+                && report.Groups.Any(g => g.CopyAdopted == true && g.Group == alike.Key.Item)
+                ? new(OperationKind.Cleanup, report.Node, alike.Key.Item)
                 : null,
         };
 
-    /// <summary>The warnings that put data, clients or the next failover at risk change the verdict and open an alert.</summary>
-    private static ProblemSeverity Severity(string code) => code switch
-    {
-        NodeWarning.LeftOver or NodeWarning.DuplicateAddress or NodeWarning.UnorderedCopy or NodeWarning.ReplicaFrozen
-            or NodeWarning.ReplicaLost or NodeWarning.ReplicaSplit => Critical,
-        NodeWarning.DiskRefuses or NodeWarning.StateUnwritable or NodeWarning.ForeignAddress or NodeWarning.CopyAdopted
-            or NodeWarning.FailoverDelayed or NodeWarning.WatchdogRefused or NodeWarning.Cloned or NodeWarning.ReplicaDegraded
-            or NodeWarning.GracefulRestart or NodeWarning.Dismissed or NodeWarning.FormerNode => Warning,
-        _ => Info,
-    };
+    /// <summary>An agent gives the reason for no-ip-vs as a warning of forwarding.</summary>
+    private static ProblemSeverity Severity(WarningDescriptor descriptor, NodeReport report) =>
+        descriptor.Code == NodeWarning.Forwarding && report.Warns(NodeWarning.NoIpvs)
+            ? WarningDescriptors.Of(NodeWarning.NoIpvs).Severity
+            : descriptor.Severity;
 }

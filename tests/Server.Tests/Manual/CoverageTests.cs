@@ -18,6 +18,10 @@ public sealed class CoverageTests
         AssertSame(Constants(typeof(NodeWarning)), new ManualPage("docs/troubleshooting.md").Entries("Node warnings"));
 
     [Fact]
+    public void Every_warning_code_has_a_descriptor() =>
+        Assert.All(Constants(typeof(NodeWarning)), code => Assert.NotNull(Shared.Remedies.WarningDescriptors.Find(code)));
+
+    [Fact]
     public void Every_problem_code_is_documented() =>
         AssertSame(Constants(typeof(ProblemCode)), new ManualPage("docs/troubleshooting.md").Entries("Problem codes"));
 
@@ -25,7 +29,7 @@ public sealed class CoverageTests
     public void Every_warning_that_changes_the_verdict_is_documented()
     {
         var status = Pictures.Healthy(Samples.Topology("web"), "lb1")
-            .With("lb2", r => r with { Warnings = [.. Constants(typeof(NodeWarning))] });
+            .With("lb2", r => r with { Warnings = [.. Constants(typeof(NodeWarning)).Where(code => code != NodeWarning.NoIpvs)] });
         AssertSame(ClusterView.Of(status).Problems.Where(p => p.Subject == "lb2" && p.Severity > ProblemSeverity.Info).Select(p => p.Code),
             new ManualPage("docs/troubleshooting.md").Entries("Warnings that change the verdict"));
     }
