@@ -66,5 +66,5 @@ internal enum BlockedPart
 
 /// <summary>The first resources of a group, which have completed a start and are to stay.</summary>
 /// <param name="Count">The others are being appended or removed, or have failed to start. They count as held all the same.</param>
-/// <param name="FailedAppend">The appended resource that does not start. It is no failure of the group, which would stop what serves.</param>
+/// <param name="FailedAppend">The appended resource that does not start. A failure of the group would stop what serves.</param>
 internal readonly record struct EstablishedResources(int Count, AppendFailure? FailedAppend = null);

@@ -139,7 +139,7 @@ internal sealed class GroupProbes(StepContext step, ClusterConfig cluster, PeerT
         step.Effects.Add(effect);
     }
 
-    /// <summary>Only the target stages: the filter leaves the loopback open, so a node's own clients get a staged VIP from itself.</summary>
+    /// <summary>Only the target stages: the filter leaves the loopback open, so a staged VIP answers the node's own clients.</summary>
     private bool IsMoveTarget(LocalGroup group) => group.Eligibility.State == EligibilityState.Eligible
         && (group.Probe.Staging?.Target == cluster.Self
             || peers.AnyReports(group.Name, report => report.StagesOn == cluster.Self && report.Probe.Round == group.Probe.Round));

@@ -302,6 +302,6 @@ internal sealed class LocalGroup(string name)
     private void Require(bool allowed, [CallerMemberName] string transition = "")
     {
         if (!allowed)
-            throw new InvalidOperationException($"Group {Name} is {Phase.GetType().Name} (attempt {Attempt}), which does not allow {transition}.");
+            throw new InvalidOperationException($"{transition} is not allowed: {Name} is {Phase.GetType().Name} (attempt {Attempt}).");
     }
 }

@@ -46,7 +46,7 @@ internal static class AdditionsCodec
     }
 
     /// <summary>Reads to the end of the packet.</summary>
-    /// <param name="groups">Those of the body. Their conditions, migrations, probes and restarts are filled in.</param>
+    /// <param name="groups">Those of the body. Their conditions, migrations, probes, restarts and staging are filled in.</param>
     public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
     {
         var read = new Additions { Moves = [], Fenced = [], Replicas = [], Watchdogs = [] };

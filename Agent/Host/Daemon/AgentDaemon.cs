@@ -81,8 +81,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var records = StartedResources.FolderOf(parts.Identity.AgentId);
         var copies = new PromotableCopies(state.ToolFolder, records, () => Memory.Topology) { Started = new StartedResources(records) };
         state.Secrets.Include(copies.Started.Read());
-        _replicas = new ReplicaWatch(node, time, Events, PostToLoop, () => _conditions?.LookSoon());
-        (copies.Judge, copies.Verify) = (_replicas.Rate, _replicas.Verify);
+        _replicas = ComposeReplicaWatch(parts, copies);
         _programs = ComposePrograms(parts, copies);
         _leftOvers = new LeftOverPrograms(_programs, node, keep: parts.Watchdog is null, loggers.CreateLogger<LeftOverPrograms>())
         {
@@ -234,6 +233,13 @@ internal sealed class AgentDaemon : IAsyncDisposable
             NewVips = _newVips,
         },
         parts.Time);
+
+    private ReplicaWatch ComposeReplicaWatch(DaemonParts parts, PromotableCopies copies)
+    {
+        var watch = new ReplicaWatch(parts.Identity.Node, parts.Time, Events, PostToLoop, () => _conditions?.LookSoon());
+        (copies.Judge, copies.Verify) = (watch.Rate, watch.Verify);
+        return watch;
+    }
 
     private ProgramRunner ComposePrograms(DaemonParts parts, PromotableCopies copies) =>
         new(parts.Kernel, parts.Identity.Node, () => Memory.Topology?.Nodes.Count ?? 1, _board.Changed, parts.Time)

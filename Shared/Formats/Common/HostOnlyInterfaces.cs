@@ -2,7 +2,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Formats.Common;
 
-/// <summary>Interfaces that hold a VIP behind a load balancer or router, and join no nodes. Files show only their customary names.</summary>
+/// <summary>Interfaces that hold a VIP behind a load balancer or router, and join no nodes. Files show only their names.</summary>
 internal static class HostOnlyInterfaces
 {
     public static bool Contains(string? device) => LoopbackPaths.IsLoopback(device)
