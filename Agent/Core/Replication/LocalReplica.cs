@@ -38,7 +38,7 @@ internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, Peer
     public void Observe(ReplicaObserved observed)
     {
         if (observed.At >= _latest.At)
-            _latest = observed;
+            _latest = observed with { State = WithKnownDescent(observed.State) };
         if (observed.AsksToWrite)
             _askedAt = Instant.Max(_askedAt, observed.At);
     }
@@ -70,6 +70,16 @@ internal sealed class LocalReplica(StepContext step, ClusterConfig cluster, Peer
         if (status != _reported)
             step.Effects.Add(_reported = status);
     }
+
+    /// <summary>
+    /// DRBD remembers only a few generations. A copy that was primary with the recorded data, and is still primary, has begun the
+    /// later ones itself.
+    /// </summary>
+    private ReplicaState WithKnownDescent(ReplicaState next) =>
+        State.Primary && next is { Primary: true, Local: DiskState.UpToDate, Lineage: { IsWhole: true } lineage }
+        && register.Read() is { Data: { } data } record && record.Match(State) == DataMatch.Held && !lineage.Includes(data)
+            ? next with { Lineage = lineage with { Earlier = [.. lineage.Earlier, .. data.Generations] } }
+            : next;
 
     /// <summary>
     /// A listed copy without the data takes itself off the list. The last one cannot, so it marks the data as lost, and removes the mark
