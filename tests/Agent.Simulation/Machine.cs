@@ -117,6 +117,9 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         (Agent, _predecessor) = (null, null);
     }
 
+    /// <value>What the portal says when an agent of this machine asks it, as each one does at its start.</value>
+    public PortalRevoked? PortalAnswer { get; set; }
+
     /// <summary>What the last agent left in the kernel is removed before the node starts, but for groups whose services all run.</summary>
     public void StartAgent()
     {
@@ -134,6 +137,8 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         cluster.Trace.Write(name, $"agent starts, {(object?)_disk ?? "no state on disk"}");
         Agent = new AgentProcess(cluster, this, start);
         Agent.Find(start.LeftRunning, start.Unstopped);
+        if (PortalAnswer is { } answer)
+            Agent.Enqueue(answer);
         TellConditions();
     }
 

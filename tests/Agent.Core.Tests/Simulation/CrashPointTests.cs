@@ -24,16 +24,23 @@ public sealed class CrashPointTests(ITestOutputHelper output)
         var stories = ScenarioTests.Stories().Where(story => story.Name.StartsWith(Prefix, StringComparison.Ordinal))
             .Select(story => (story.Name, Scenario: new Scenario(story.Text))).ToList();
         var points = new ConcurrentBag<(string Name, Scenario Scenario, int Point, string Whole)>();
+        var failures = new ConcurrentBag<string>();
         Parallel.ForEach(stories, story =>
         {
-            var count = 0;
-            var whole = string.Join(", ", story.Scenario.PlayDisturbed(cluster => cluster.BeforeWork = _ => count++));
-            for (var point = 0; point < count; point++)
-                points.Add((story.Name, story.Scenario, point, whole));
+            try
+            {
+                var count = 0;
+                var whole = string.Join(", ", story.Scenario.PlayDisturbed(cluster => cluster.BeforeWork = _ => count++));
+                for (var point = 0; point < count; point++)
+                    points.Add((story.Name, story.Scenario, point, whole));
+            }
+            catch (InvariantException broken)
+            {
+                failures.Add($"{story.Name}, without a kill: {broken.Message}");
+            }
         });
 
         var chosen = points.OrderBy(point => point.Name, StringComparer.Ordinal).ThenBy(point => point.Point).Where((_, i) => i % Share == 0).ToList();
-        var failures = new ConcurrentBag<string>();
         Parallel.ForEach(chosen, point =>
         {
             if (Failure(point.Scenario, point.Point, point.Whole) is { } failure)

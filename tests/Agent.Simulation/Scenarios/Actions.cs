@@ -179,7 +179,8 @@ internal static class Actions
                 s.Cluster[a[0]].PullCables();
         });
         known.Add("the portal tells {node} that it is revoked", (s, a) => s.Tell(a[0], new PortalRevoked(RemovedIn: 0)));
-        known.Add("the portal tells {node} that it is removed", (s, a) => s.Tell(a[0], new PortalRevoked(s.Cluster.Revisions.Count)));
+        known.Add("the portal tells {node} that it is removed", (s, a) =>
+            s.Tell(a[0], s.Cluster[a[0]].PortalAnswer = new PortalRevoked(s.Cluster.Revisions.Count)));
         known.Add("the portal welcomes {node}", (s, a) => s.Tell(a[0], new PortalAccepted()));
         known.Add("the cables of {node} are back, and forward after {time...}", (s, a) => s.Cluster[a[0]].PlugCables(Words.Time(a[1])));
         known.Add("the cross-over cable loses its carrier on {node}", (s, a) => s.Cluster[a[0]].SetHeartbeatCarrier(false));

@@ -172,6 +172,8 @@ internal sealed class Stage
         Cluster.Troubles.RebootAfter = TimeSpan.FromSeconds(1);
         Revise(string.Join("; ", Cluster.Topology.Nodes.Select(node => $"{node.Name} is out of maintenance")), []);
         Cluster.Network.HealAll(); // with quorum by ping, who gets the gateway back before it hears the others starts what they run
+        foreach (var machine in Cluster.Machines)
+            machine.TakeKeys(); // a pair without a common key is partitioned too
         Run(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 2; i++)
         {
