@@ -85,7 +85,7 @@ internal sealed record TrialBaseline
                 .Select(s => s.Name).Where(name => !dead.Contains(name)).Distinct(StringComparer.Ordinal)],
             Known =
             [
-                .. view.Problems.Where(IsHarm).Select(p => p.Key),
+                .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
                 .. nodes.SelectMany(report => FaultsOf(report, delta, running)),
             ],
             Watch = TimeSpan.FromMilliseconds(

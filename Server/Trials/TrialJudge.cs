@@ -133,7 +133,8 @@ internal sealed class TrialJudge
 
     /// <summary>A baseline that a portal of 0.3.0 stored has keys without items.</summary>
     private bool IsKnown(ClusterProblem problem) =>
-        _known.Contains(problem.Key) || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
+        _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item))
+        || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
 
     private bool IsBusy() => _view.Reports.Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping)
         || r.Conditions.Any(c => c.State == ConditionState.Pending));

@@ -6,8 +6,12 @@ namespace ClusterPortal.Shared.Contracts;
 /// <summary>One difference between what the topology wants and what the nodes report.</summary>
 public sealed record ClusterProblem
 {
-    /// <value>Code, subject and item. It is unique within a cluster, and stays the same for as long as the problem lasts.</value>
-    public string Key => KeyOf(Code, Subject, Item);
+    /// <value>Code and subject. It is unique within a cluster, and stays the same for as long as the problem lasts.</value>
+    public string Key => KeyOf(Code, Subject, KeyHasItem == true ? Item : null);
+
+    /// <value>True: it arose beside another problem of this code and subject, so its key ends with its item. Otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? KeyHasItem { get; init; }
 
     /// <value>One of <see cref="ProblemCode"/>, or of <see cref="NodeWarning"/>.</value>
     public required string Code { get; init; }

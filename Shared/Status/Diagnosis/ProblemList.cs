@@ -25,8 +25,23 @@ internal sealed class ProblemList
         // A cause is as urgent as its worst effect: a lost node comes before the outage that it explains.
         foreach (var entry in Enumerable.Reverse(list._linked))
             entry.Causes.ForEach(cause => cause.Urgency = cause.Urgency > entry.Urgency ? cause.Urgency : entry.Urgency);
-        var known = (view.Status.Problems ?? []).ToLookup(problem => problem.Key, problem => problem.Since, StringComparer.Ordinal);
-        return [.. entries.OrderByDescending(e => e.Urgency).ThenBy(e => e.Depth).Select(e => Problem(e, Since(e.Finding, known, view)))];
+        var known = (view.Status.Problems ?? []).ToLookup(problem => (problem.Code, problem.Subject));
+        foreach (var alike in entries.GroupBy(entry => (entry.Finding.Code, entry.Finding.Subject)))
+            Identify([.. alike], known[alike.Key]);
+        return [.. entries.OrderByDescending(e => e.Urgency).ThenBy(e => e.Depth).Select(e => Problem(e, Since(e, view)))];
+    }
+
+    /// <summary>
+    /// Of the problems with one code and subject, one has the key without an item, which programs match on. Each keeps the key that it had.
+    /// </summary>
+    private static void Identify(List<Entry> alike, IEnumerable<ClusterProblem> known)
+    {
+        alike.ForEach(entry => entry.Known = known.FirstOrDefault(problem => problem.Item == entry.Finding.Item));
+        var plain = alike.Find(entry => entry.Finding.Item is null) ?? alike.Find(entry => entry.Known is { KeyHasItem: not true })
+            ?? alike.Find(entry => entry.Known is null);
+        alike.ForEach(entry => entry.KeyHasItem = entry != plain);
+        if (plain is not null)
+            plain.Known ??= known.FirstOrDefault(problem => problem.Item is null); // stored by a portal that knew no items
     }
 
     private static IEnumerable<Finding> Findings(ClusterView view)
@@ -46,11 +61,10 @@ internal sealed class ProblemList
     }
 
     /// <summary>An open alert outlives a restart of the portal, so it bounds the start of a problem that no report dates.</summary>
-    private static DateTimeOffset Since(Finding finding, ILookup<string, DateTimeOffset> known, ClusterView view) =>
-        known.Contains(finding.Key) ? known[finding.Key].First()
-        : view.Status.Alerts?.Open.Where(alert => ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item) == finding.Key)
-            .Select(alert => (DateTimeOffset?)alert.OpenedAt).Append(finding.Since).Append(view.Status.At).Min()
-        ?? finding.Since ?? view.Status.At;
+    private static DateTimeOffset Since(Entry entry, ClusterView view) => entry.Known?.Since
+        ?? view.Status.Alerts?.Open.Where(alert => ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item) == entry.Finding.Key)
+            .Select(alert => (DateTimeOffset?)alert.OpenedAt).Append(entry.Finding.Since).Append(view.Status.At).Min()
+        ?? entry.Finding.Since ?? view.Status.At;
 
     private static ClusterProblem Problem(Entry entry, DateTimeOffset since) => new()
     {
@@ -59,10 +73,11 @@ internal sealed class ProblemList
         SubjectKind = entry.Finding.Kind,
         Subject = entry.Finding.Subject,
         Item = entry.Finding.Item,
+        KeyHasItem = entry.KeyHasItem ? true : null,
         Since = since,
         Message = Sentence.Text(entry.Finding.Message),
         Remedy = new(Sentence.Text(entry.Finding.Remedy), entry.Finding.Action),
-        Causes = entry.Causes.ConvertAll(cause => cause.Finding.Key),
+        Causes = entry.Causes.ConvertAll(cause => cause.Key),
         Nodes = entry.Finding is { Kind: SubjectKind.Node, Subject: var node } ? [node] : entry.Finding.Nodes,
         Data = entry.Finding.Data.Where(d => d.Value is not null).ToDictionary(d => d.Name, d => d.Value!, StringComparer.Ordinal),
     };
@@ -87,6 +102,13 @@ internal sealed class ProblemList
     private sealed class Entry(Finding finding)
     {
         public Finding Finding => finding;
+
+        /// <value>The same problem in the previous status.</value>
+        public ClusterProblem? Known { get; set; }
+
+        public bool KeyHasItem { get; set; }
+
+        public string Key => ClusterProblem.KeyOf(finding.Code, finding.Subject, KeyHasItem ? finding.Item : null);
 
         public List<Entry> Causes { get; } = [];
 

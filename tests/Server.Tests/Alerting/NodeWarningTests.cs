@@ -56,6 +56,22 @@ public sealed class NodeWarningTests
             KeyOf(warning.Replace("{0}", "8", StringComparison.Ordinal)));
 
     [Fact]
+    public void The_first_problem_of_a_node_has_the_released_key_and_each_keeps_its_own()
+    {
+        var status = Healthy;
+        Assert.Equal(["unordered-copy:lb2"], Keys(MailCopy));
+        Assert.Equal(["unordered-copy:lb2/web", "unordered-copy:lb2"], Keys(WebCopy, MailCopy));
+        Assert.Equal(["unordered-copy:lb2/web"], Keys(WebCopy));
+
+        List<string> Keys(params string[] warnings)
+        {
+            var problems = ClusterView.Of(Warning(warnings) with { Problems = status.Problems }).Problems;
+            status = status with { Problems = problems };
+            return [.. problems.Select(problem => problem.Key)];
+        }
+    }
+
+    [Fact]
     public void Warnings_that_cannot_be_told_apart_are_all_in_one_problem() => Assert.Equal("newer one; two",
         Assert.Single(ClusterView.Of(Warning("newer one", "newer two", "newer one")).Problems).Data["warning"]);
 
