@@ -44,7 +44,7 @@ public sealed class DismissalTests(PortalFixture portal)
         Assert.Null(await AskAsync(identity with { PortalKey = TestAgent.PublicKey(other) }, held));
 
         using var admin = portal.Admin();
-        using var deleted = await PortalFixture.DeleteAsync(admin, $"clusters/{_topology.Name}");
+        using var deleted = await PortalFixture.DeleteAsync(admin, $"/api/v1/clusters/{_topology.Name}");
         Assert.Equal(HttpStatusCode.NoContent, deleted.StatusCode);
         Assert.Null(await AskAsync(identity, held));
     }
@@ -66,7 +66,7 @@ public sealed class DismissalTests(PortalFixture portal)
     private async Task RevokeAsync()
     {
         using var admin = portal.Admin();
-        using var answer = await admin.DeleteAsync($"clusters/{_topology.Name}/agents/lb1");
+        using var answer = await admin.DeleteAsync($"/api/v1/clusters/{_topology.Name}/agents/lb1");
         Assert.Equal(HttpStatusCode.NoContent, answer.StatusCode);
     }
 }
