@@ -18,10 +18,17 @@ public sealed class AlertConditionTests
     [Theory]
     [InlineData(null, "group-down vip")]
     [InlineData("no-candidate", "group-down vip")]
-    [InlineData("fencing", "group-blocked vip")]
+    [InlineData("fencing", "group-down vip")]
     [InlineData("cleanup", "group-blocked vip")]
     public void A_group_that_runs_nowhere_is_down_or_waits_for_an_operator(string? waitingFor, string fault) => Assert.Equal([fault],
         Faults(Healthy.With("lb1", r => r with { Groups = [], Placement = [new() { Group = "vip", WaitingFor = waitingFor }] })));
+
+    [Fact]
+    public void Fencing_that_has_failed_waits_for_an_operator()
+    {
+        PlacementReport plan = new() { Group = "vip", WaitingFor = "fencing", Remedies = [new("confirm-fenced", "lb2")] };
+        Assert.Equal(["group-blocked vip"], Faults(Healthy.With("lb1", r => r with { Groups = [], Placement = [plan] })));
+    }
 
     [Fact]
     public void Groups_that_a_predecessor_still_runs_are_not_down() =>
