@@ -49,6 +49,8 @@ public sealed class Prediction
         // Only now, because a service does not start while a node is missing, although it goes on running.
         var off = topology.Nodes.Where(n => !IsOn(n)).ToList();
         off.ForEach(n => _cluster[n.Name]!.PowerOff());
+        foreach (var node in _cluster.Nodes.Where(node => HasNoLink(ReportOf(node.Name))))
+            node.Take(new LinksChanged([new HostLink("", Carrier: false, Heartbeats: true, Clients: true)]));
         _cutsNow.ForEach(_cluster.Cut);
         if (off.Count + _cutsNow.Count > 0)
             _cluster.Settle();
@@ -188,6 +190,10 @@ public sealed class Prediction
         foreach (var node in _cluster.Nodes)
             node.Take(KnownConditions.Of(ReportOf(node.Name)?.Conditions ?? [], _topology, topology));
     }
+
+    /// <summary>The lone node of a pair waits for its links without a time limit, so it takes nothing over.</summary>
+    private static bool HasNoLink(NodeReport? report) =>
+        report?.Placement.Any(plan => plan is { WaitingFor: WaitReasons.Link, WaitRemainingMs: null }) == true;
 
     private void TellPings(ClusterTopology topology, IReadOnlyList<PingLoss> lost)
     {
