@@ -36,6 +36,8 @@ public sealed partial class AgentProcess : IEventSink
         }));
     }
 
+    public void RemoveParked() => _addresses.RemoveParked();
+
     public void AddressesRemoved() => _addresses.Inspect();
 
     public void RoutesRemoved() => _programs.InspectRoutes();

@@ -165,6 +165,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         if (!Healthy || Leaving || Agent!.HandOver() is not { } handover)
             return;
         var old = Agent;
+        old.RemoveParked(); // as the next process does with every VIP that it does not inherit
         old.Kill();
         Agent = null;
         cluster.Trace.Add(12, index);

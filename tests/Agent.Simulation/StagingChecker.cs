@@ -45,7 +45,9 @@ internal sealed class StagingChecker
     private void Stages(AgentProcess process, string group)
     {
         var (node, (round, staged)) = (process.Machine.Name, _agents.GetValueOrDefault((process.Incarnation, group)));
-        if (staged >= _planned.GetValueOrDefault((group, node)) && Target(process, group) != node)
+        if (Target(process, group) == node)
+            return; // it coordinates, and has planned that itself
+        if (staged >= _planned.GetValueOrDefault((group, node)))
             throw new InvariantException($"{node} adds the VIPs of {group}, which is not moving there (invariant 7)");
         _agents[(process.Incarnation, group)] = (round, staged + 1);
     }

@@ -10,7 +10,8 @@ internal sealed partial class Storm
         var peer = _cluster.Nodes.Single(node => node != gone);
         var settles = _cluster.Initdead + (_cluster.LongestDeadtime * 3);
         _tale.Say($"power off {gone}");
-        Then(UpTo(40), $"revise on {peer} alone: remove {gone}");
+        // Fencing may have booted it meanwhile.
+        Then(UpTo(40), $"power off {gone}", $"revise on {peer} alone: remove {gone}");
         _tale.Wait(settles);
         if (_random.OneIn(3))
             Then(0, "the portal adds a key", "the portal has the new key used", "the portal retires the old keys");
