@@ -335,6 +335,8 @@ public sealed partial class ClusterNode
         _grants.ApplyView(_views.Accepted, _acceptedBy);
         LeaveWhenExcluded();
         FollowDismissal();
+        foreach (var group in _listening.Overtaken)
+            _groups.Control.Stop(group, StopReason.Failed);
         var watchdogsChanged = _watchdogs.Update();
         Persist(wanted: _absent.Update(_views.Accepted.Members) || watchdogsChanged);
         RenewLease();
@@ -399,7 +401,9 @@ public sealed partial class ClusterNode
 
     /// <summary>The end of the lease, unless peers may count this node as fenced.</summary>
     private Instant StartsUntil =>
-        _hadLease && !_evicted && !_self.Dismissed && !_fencer.MayCountAsOff(_views.Accepted.Members) ? LeaseEnd : Instant.Past;
+        _hadLease && !_evicted && !_self.Dismissed && !_listening.HoldsOrders && !_fencer.MayCountAsOff(_views.Accepted.Members)
+            ? LeaseEnd
+            : Instant.Past;
 
     /// <summary>False while an order cannot be obeyed yet.</summary>
     private bool Obey()

@@ -19,6 +19,16 @@ internal sealed class Listening(
     /// <summary>A node that has left the cluster fences none of its former peers.</summary>
     public bool HasLeft => self.Dismissed || cluster.Declared(cluster.Self) is null;
 
+    /// <summary>
+    /// Its links went before it noticed that its peer is silent. The peer may take over, so an order from before must not be obeyed yet.
+    /// </summary>
+    public bool HoldsOrders =>
+        !quorum.Exclusive && views.Accepted.Members.Count > 1 && (links.CutOff || After(links.ReturnedAt) > step.Now);
+
+    /// <summary>The starts and restarts that would otherwise end after the links have returned, and before heartbeats pass.</summary>
+    public IEnumerable<LocalGroup> Overtaken => quorum.Exclusive || views.Accepted.Members.Count < 2 || !links.CutOff ? []
+        : groups.All.Where(group => group is { Phase: GroupPhase.Changing, Serves: false, NeedsLease: true } && !groups.IsUnmanaged(group));
+
     /// <summary>Why the peers' silence proves nothing yet; null: it does.</summary>
     /// <param name="group">It also waits after the return of what that group needs of the host, such as its network's route.</param>
     public Wait? Pending(string? group = null)
