@@ -37,7 +37,8 @@ internal sealed class StagingChecker
             if (round == entry.Probe.Round)
                 continue;
             _agents[(process.Incarnation, entry.Group)] = (entry.Probe.Round, staged);
-            if (Target(process, entry.Group) is { } target)
+            // A pair that has lost its ping group still hands groups over, but its status shows no plan.
+            if ((Target(process, entry.Group) ?? NamedBy(process, entry)) is { } target)
                 _planned[(entry.Group, target)] = _planned.GetValueOrDefault((entry.Group, target)) + 1;
         }
     }
@@ -51,6 +52,9 @@ internal sealed class StagingChecker
             throw new InvariantException($"{node} adds the VIPs of {group}, which is not moving there (invariant 7)");
         _agents[(process.Incarnation, group)] = (round, staged + 1);
     }
+
+    private static string? NamedBy(AgentProcess process, GroupEntry entry) =>
+        entry.StagesOn is { } node ? process.Core.Roster.Names(NodeSet.Of(node)).Single() : null;
 
     private static string? Target(AgentProcess process, string group) =>
         process.Core.Report(process.Machine.Now).Placement.FirstOrDefault(plan => plan.Group == group)?.Target;
