@@ -5,6 +5,7 @@ using ClusterPortal.Agent.Core.Membership;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Coordination;
 
@@ -25,9 +26,10 @@ internal sealed class Listening(
     public bool HoldsOrders =>
         !quorum.Exclusive && views.Accepted.Members.Count > 1 && (links.CutOff || After(links.ReturnedAt) > step.Now);
 
-    /// <summary>The starts and restarts that would otherwise end after the links have returned, and before heartbeats pass.</summary>
+    /// <summary>The changes that could end after the links have returned. A VIP's lost carrier would wait for that end too.</summary>
     public IEnumerable<LocalGroup> Overtaken => quorum.Exclusive || views.Accepted.Members.Count < 2 || !links.CutOff ? []
-        : groups.All.Where(group => group is { Phase: GroupPhase.Changing, Serves: false, NeedsLease: true } && !groups.IsUnmanaged(group));
+        : groups.All.Where(group => group is { Phase: GroupPhase.Changing, NeedsLease: true } && !groups.IsUnmanaged(group)
+            && (!group.Serves || group.Resources.Any(resource => resource is IpResource { TrackCarrier: not false })));
 
     /// <summary>Why the peers' silence proves nothing yet; null: it does.</summary>
     /// <param name="group">It also waits after the return of what that group needs of the host, such as its network's route.</param>
