@@ -32,7 +32,7 @@ public static class RemedyTopics
     {
         "blind" or "behind" or ProblemCode.ClusterSilent or ProblemCode.RevisionBehind => "agent-away",
         "group-nowhere" or ProblemCode.AddressNowhere or ProblemCode.CloneIncomplete => "group-down",
-        ProblemCode.ServiceDead or ProblemCode.ServerLost => "server-down",
+        ProblemCode.ServiceDead or ProblemCode.ServerLost or ProblemCode.ServersUnreachable => "server-down",
         "split" or ProblemCode.NodePartitioned => "node-lost",
         ProblemCode.GroupTwice or ProblemCode.QuorumTwice => "address-twice",
         ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",

@@ -89,8 +89,10 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     /// <summary>The same on every director. A server that is new is shown as it is once it answers.</summary>
     private static IReadOnlyList<IpvsOperation> Table(ClusterStatus status, ClusterTopology before, ClusterTopology after)
     {
-        var down = status.Nodes.SelectMany(n => n.Report?.Checks ?? []).Where(c => c.State == CheckState.Down).Select(c => (c.Service, c.RealServer)).ToHashSet();
-        bool IsUp(VirtualService service, RealServer server) => !down.Contains((service.Name, IpvsCompiler.ServerName(service, server)));
+        var view = ClusterView.Of(status);
+        var health = before.VirtualServices.Concat(after.VirtualServices).Select(service => service.Name).Distinct(StringComparer.Ordinal)
+            .ToDictionary(name => name, view.HealthOf, StringComparer.Ordinal);
+        bool IsUp(VirtualService service, RealServer server) => health[service.Name].IsUp(service, server);
         var now = IpvsCompiler.Compile(before, before.Groups.Select(g => g.Name), IsUp);
         return IpvsDiff.Compute(now, IpvsCompiler.Compile(after, after.Groups.Select(g => g.Name), IsUp), now.Services.Select(s => s.Service.Key).ToHashSet());
     }
@@ -111,7 +113,7 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
             .Select(r => MigratesTo(r) is { } target ? Migrate((VmResource)r, target) : r.StopStep());
         var starts = Shown(Changed(holds))
             .Select(r => MigratesTo(r) is null ? r.StartStep() : new ManualStep($"resume {r.Name}", ["virsh", "resume", r.Name]));
-        var table = IsDirector(after, node) || IsDirector(before, node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
+        var table = after.MayDirect(node) || before.MayDirect(node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
         return [.. Planned(stops), .. table, .. Planned(starts)];
     }
 
@@ -153,9 +155,6 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
         var all = steps.ToList();
         return all.Count <= MostSteps ? all : [.. all.Take(MostSteps), new("…", Sentence.Text($"and {all.Count - MostSteps} more operations"))];
     }
-
-    private static bool IsDirector(ClusterTopology topology, string node) =>
-        topology.Nodes.FirstOrDefault(n => n.Name == node) is { } declared && (declared.Roles.Contains(NodeRole.Director) || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director)));
 
     private string RoleOf(string node)
     {

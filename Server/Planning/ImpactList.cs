@@ -55,8 +55,6 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
     /// <summary>Clients know a virtual service by its address and port, or its mark, and not by its name.</summary>
     private IEnumerable<Impact> OfServices()
     {
-        var down = view.Deciding.SelectMany(r => r.Checks).Where(c => c.State == CheckState.Down)
-            .Select(c => (c.Service, c.RealServer)).ToHashSet();
         var (vips, served) =
             (Vips(view.Status.Topology.Groups.SelectMany(g => g.Resources)), Vips(delta.Before.Groups.SelectMany(InService)));
         var later = Directed(delta.After).ToLookup(held => IpvsCompiler.Key(held.Service));
@@ -65,19 +63,25 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
             var (next, nextGroup) = later[IpvsCompiler.Key(service)].FirstOrDefault();
             var what = service.Address is { } address ? Served.Vip(IPAddress.Parse(address)) : Served.Group(group);
             var impact = next is null ? Stop(service, group, $"{Subject(ImpactKind.Service, service.Name)} stops.")
-                : !HasServer(next, service.Name)
-                    ? Stop(service, group,
-                        $"{Subject(ImpactKind.Service, service.Name)} stops, because no real server is left to take new connections.")
                 : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what);
+            var health = view.HealthOf(service.Name);
+            var afterwards = impact is { Effect: ImpactEffect.Move, To: { } to } ? view.HealthOn(to, service.Name) : health;
+            // A fallback is not the service. But where clients have nothing else, they would miss it.
+            if (next is not null && !(health.Taking(service).Any() ? afterwards.Taking(next).Any() : Answers(next, afterwards)))
+            {
+                impact = Stop(service, group,
+                    $"{Subject(ImpactKind.Service, service.Name)} stops, because no real server is left to take new connections.");
+            }
+
             var isHeld = vips.Contains(what) ? served.Contains(what) : view.OwnerOf(group) is not null;
-            if (impact is not null && isHeld && HasServer(service, service.Name))
+            if (impact is not null && isHeld && Answers(service, health))
                 yield return impact;
         }
-
-        bool HasServer(VirtualService service, string checkedAs) =>
-            IpvsCompiler.Compile(service, (s, server) => !down.Contains((checkedAs, IpvsCompiler.ServerName(s, server))))
-                .Destinations.Any(destination => destination.Weight > 0);
     }
+
+    /// <summary>A real server or the fallback takes new connections.</summary>
+    private static bool Answers(VirtualService service, ServerHealth health) =>
+        IpvsCompiler.Compile(service, health.IsUp).Destinations.Any(destination => destination.Weight > 0);
 
     private static HashSet<Served> Vips(IEnumerable<Resource> resources) =>
         [.. resources.OfType<IpResource>().Select(vip => Served.Vip(IPAddress.Parse(vip.Address)))];

@@ -1,5 +1,5 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Trials;
@@ -9,11 +9,6 @@ namespace ClusterPortal.Server.Trials;
 /// </summary>
 internal static class ServiceHealth
 {
-    /// <summary>The real servers that take new connections while they pass their check.</summary>
-    public static IEnumerable<RealServer> Candidates(VirtualService service) =>
-        service.RealServers.Where(server => server is { Weight: > 0, Drain: false }
-            && (server.Check ?? service.Check).Type != CheckType.Off);
-
     /// <summary>
     /// The services that this node checks and of which no candidate is up. Dead: all have failed. Else some have no result yet.
     /// </summary>
@@ -26,9 +21,8 @@ internal static class ServiceHealth
         var checks = report.Checks.Where(c => suspects.Contains(c.Service)).ToLookup(c => c.Service, StringComparer.Ordinal);
         foreach (var service in services.Where(s => checks.Contains(s.Name)))
         {
-            var results = checks[service.Name].ToLookup(c => c.RealServer, c => c.State, StringComparer.Ordinal);
-            var states = Candidates(service).Select(server => (server.Check ?? service.Check).Type == CheckType.On
-                ? CheckState.Up : results[IpvsCompiler.ServerName(service, server)].FirstOrDefault()).ToList();
+            var health = new ServerHealth(checks[service.Name]);
+            var states = ServerHealth.Candidates(service).Select(server => health.StateOf(service, server)).ToList();
             if (states.Count > 0 && !states.Contains(CheckState.Up))
                 yield return (service.Name, states.TrueForAll(state => state == CheckState.Down));
         }

@@ -81,7 +81,7 @@ internal sealed record TrialBaseline
             Quorate = [.. nodes.Where(r => r.Membership.Quorate).Select(r => r.Node)],
             Running = running.ConvertAll(g => g.Name),
             Ran = [.. running.SelectMany(delta.Predecessors).Where(ran.Contains).Distinct(StringComparer.Ordinal)],
-            Served = [.. running.SelectMany(g => IpvsCompiler.ServicesOf(after, g)).Where(s => ServiceHealth.Candidates(s).Any())
+            Served = [.. running.SelectMany(g => IpvsCompiler.ServicesOf(after, g)).Where(s => ServerHealth.Candidates(s).Any())
                 .Select(s => s.Name).Where(name => !dead.Contains(name)).Distinct(StringComparer.Ordinal)],
             Known =
             [

@@ -13,14 +13,10 @@ internal static class LastServers
         if (topology.VirtualServices.Count == 0)
             yield break;
         var nodes = new ServerNodes(topology);
-        var down = ClusterView.Of(status).Deciding.SelectMany(report => report.Checks)
-            .Where(c => c.State == CheckState.Down).Select(c => (c.Service, c.RealServer)).ToHashSet();
+        var view = ClusterView.Of(status);
         foreach (var service in topology.VirtualServices.Where(s => !topology.Groups.Any(g => g.Name == s.Group && g.Disabled)))
         {
-            var hosts = service.RealServers
-                .Where(r => r is { Weight: > 0, Drain: false })
-                .Where(r => down.Count == 0 || !down.Contains((service.Name, IpvsCompiler.ServerName(service, r))))
-                .Select(nodes.Of);
+            var hosts = view.HealthOf(service.Name).Taking(service).Select(nodes.Of);
             if (hosts.FirstOrDefault() is { } node && hosts.All(other => other == node))
                 yield return (node, service.Name);
         }

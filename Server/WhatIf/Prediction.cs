@@ -216,11 +216,12 @@ public sealed class Prediction
         var services = new List<PredictedService>();
         var hit = lost.Where(l => l.Contains('/', StringComparison.Ordinal)).Select(l => l.Split('/', 2)[0])
             .ToHashSet(StringComparer.Ordinal);
-        var down = _status.Nodes.SelectMany(n => n.Report?.Checks ?? []).Where(c => c.State == CheckState.Down)
-            .Select(c => $"{c.Service}/{c.RealServer}").Concat(lost).ToHashSet(StringComparer.Ordinal);
+        var (view, gone) = (ClusterView.Of(_status), lost.ToHashSet(StringComparer.Ordinal));
         foreach (var service in after.VirtualServices.Where(s => hit.Contains(s.Name)))
         {
-            var table = IpvsCompiler.Compile(service, (s, r) => !down.Contains($"{s.Name}/{IpvsCompiler.ServerName(s, r)}"));
+            var health = view.HealthOf(service.Name);
+            var table = IpvsCompiler.Compile(service,
+                (s, r) => health.IsUp(s, r) && !gone.Contains($"{s.Name}/{IpvsCompiler.ServerName(s, r)}"));
             var fallback = service.Fallback is { } stand ? IpvsCompiler.FallbackKey(service, stand) : (IpvsDestinationKey?)null;
             var taking = table.Destinations.Where(d => d.Weight > 0).ToList();
             services.Add(new(service.Name, [.. taking.Where(d => d.Key != fallback).Select(d => IpvsCompiler.Endpoint(d.Key))], taking.Any(d => d.Key == fallback) ? IpvsCompiler.Endpoint(fallback!.Value) : null));

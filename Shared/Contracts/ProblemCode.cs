@@ -39,6 +39,7 @@ public static class ProblemCode
     public const string ServiceDead = "service-dead";
     public const string ServerDown = "server-down";
     public const string ServerLost = "server-lost";
+    public const string ServersUnreachable = "servers-unreachable";
     public const string TableDrift = "table-drift";
     public const string NotBalanced = "not-balanced";
 

@@ -81,6 +81,9 @@ internal static class ProblemRemedies
 
     public static Sentence RaiseWeight => $"End a drain, raise a weight, or add a real server.";
 
+    public static Sentence ReachServers(string node) =>
+        $"Check the route from {node} to the real servers, and their firewalls. Until then they get no connections through it.";
+
     public static Sentence RecoverRevision => $"Upgrade the agent on one of these nodes, and the portal recovers the revision.";
 
     public static Sentence Release => $"Release the group to let the cluster place it again.";

@@ -57,6 +57,7 @@ public static class RemedyGuide
         ProblemCode.ConditionFailed => [FixCondition(Node)],
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight],
         ProblemCode.ServerDown => [StartServer],
+        ProblemCode.ServersUnreachable => [ReachServers(Node)],
         ProblemCode.ServerLost => [AwaitCheck],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };

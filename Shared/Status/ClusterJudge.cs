@@ -34,7 +34,8 @@ public static class ClusterJudge
         var scores = group.Preferences.ToDictionary(p => p.Node, p => p.Score, StringComparer.Ordinal);
         return topology.Nodes
             .Where(n => !group.PreferredOnly || scores.ContainsKey(n.Name))
-            .Where(n => scores.GetValueOrDefault(n.Name) >= 0 && n.Roles.Contains(NodeRole.Director))
+            .Where(n => scores.GetValueOrDefault(n.Name) >= 0 && topology.MayDirect(n.Name))
+            .Where(n => topology.Quorum.Policy != QuorumPolicy.Witness || topology.Quorum.Witness != n.Name)
             .OrderByDescending(n => scores.GetValueOrDefault(n.Name))
             .ThenByDescending(n => n.Priority)
             .FirstOrDefault()?.Name;

@@ -20,6 +20,8 @@ public sealed class ClusterView
     private readonly Dictionary<string, GroupView> _groups;
     private readonly ILookup<string, string> _holders;
     private IReadOnlyList<ServiceView>? _services;
+    private ILookup<string, (string Node, CheckReport Check)>? _checks;
+    private ILookup<string, ServiceView>? _directed;
     private IReadOnlyList<ClusterProblem>? _problems;
     private Verdict? _verdict;
 
@@ -128,11 +130,32 @@ public sealed class ClusterView
     /// <summary>The VIPs that a node answers for.</summary>
     public IEnumerable<string> AddressesOn(string node) => ReportOf(node)?.HeldAddresses() ?? [];
 
+    /// <summary>
+    /// A virtual service's real servers, by the checks of the directors that get its clients. A standby's do not count, unless no
+    /// director with checks gets them.
+    /// </summary>
+    public ServerHealth HealthOf(string service)
+    {
+        var directed = (_directed ??= Services.ToLookup(s => s.Declared.Name, StringComparer.Ordinal))[service].FirstOrDefault();
+        List<string?> active = [directed?.Director?.Node, .. directed?.Declared.Address is { } address ? HoldersOf(address) : []];
+        var checks = ChecksOf(service).Where(found => active.Contains(found.Node, StringComparer.Ordinal)).ToList();
+        return new((checks.Count > 0 ? checks : ChecksOf(service).Where(found => Deciding.Any(r => r.Node == found.Node)))
+            .Select(found => found.Check));
+    }
+
+    /// <summary>The same by the checks of one director, such as the standby that would take over.</summary>
+    public ServerHealth HealthOn(string node, string service) =>
+        new(ChecksOf(service).Where(found => found.Node == node).Select(found => found.Check));
+
     /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
     internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>
         at is { } moment && moment != default && moment <= report.At && _current.TryGetValue(report.Node, out var node)
             ? Freshness.Before(node, report.At - moment)
             : null;
+
+    private IEnumerable<(string Node, CheckReport Check)> ChecksOf(string service) =>
+        (_checks ??= Reports.SelectMany(r => r.Checks, (r, check) => (r.Node, Check: check))
+            .ToLookup(found => found.Check.Service, StringComparer.Ordinal))[service];
 
     private List<ServiceView> JoinServices()
     {

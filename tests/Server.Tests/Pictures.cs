@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests;
@@ -28,6 +29,32 @@ public static class Pictures
     /// <summary>The same with the sample topology's VIP.</summary>
     public static NodeReport Serving(this NodeReport report) =>
         report with { Addresses = [new() { Address = "192.0.2.100", Set = true, GateOpen = true }] };
+
+    /// <summary>The same with the checks and the table of a director for which these real servers are down.</summary>
+    public static NodeReport Directing(this NodeReport report, VirtualService service, params string[] down)
+    {
+        var fallback = service.Fallback is { } stand ? IpvsCompiler.FallbackKey(service, stand) : (IpvsDestinationKey?)null;
+        var entry = IpvsCompiler.Compile(service, (_, server) => IsUp(IpvsCompiler.ServerName(service, server)));
+        ServiceReport row = new()
+        {
+            Name = service.Name,
+            Protocol = "TCP",
+            Local = $"{service.Address}:{service.Port}",
+            Scheduler = service.Scheduler,
+            Destinations = [.. entry.Destinations.Select(d => new DestinationReport
+            {
+                Remote = IpvsCompiler.Endpoint(d.Key), Forward = "Route", Weight = d.Weight, Fallback = d.Key == fallback,
+            })],
+        };
+        return report with
+        {
+            Table = new() { Kind = TableKind.Kernel, Services = [row] },
+            Checks = [.. service.RealServers.Select(server => IpvsCompiler.ServerName(service, server)).Select(name =>
+                new CheckReport { Service = service.Name, RealServer = name, State = IsUp(name) ? CheckState.Up : CheckState.Down })],
+        };
+
+        bool IsUp(string name) => !down.Contains(name, StringComparer.Ordinal);
+    }
 
     public static NodeReport Report(ClusterTopology topology, string node, string owner, long revision = 1, long sequence = 1)
     {

@@ -7,10 +7,9 @@ internal static class Candidacy
 {
     /// <summary>Whether the topology ever lets the node run the group: only then does it check conditions and run notify hooks.</summary>
     public static bool IsCandidate(ClusterTopology topology, Group group, string name) =>
-        topology.Nodes.FirstOrDefault(n => n.Name == name) is { } node && Allows(group, name)
+        topology.Nodes.Any(n => n.Name == name) && Allows(group, name)
         && !(topology.Quorum.Policy == QuorumPolicy.Witness && topology.Quorum.Witness == name)
-        && (node.Roles.Contains(NodeRole.Director) || !NeedsDirector(group)
-            || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director)));
+        && (!NeedsDirector(group) || topology.MayDirect(name));
 
     public static bool NeedsDirector(Group group) => group.Resources.Any(r => r is IpResource or DirectorResource);
 

@@ -51,10 +51,8 @@ public sealed class VipFilterControl(IVipFilter filter, ILease lease, IEventSink
     public static IReadOnlyList<IpResource> VipsOf(ClusterTopology topology, string node)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        if (topology.Nodes.FirstOrDefault(n => n.Name == node) is not { } self)
-            return [];
-        var othersDirect = !self.Roles.Contains(NodeRole.Director) && topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director));
-        return othersDirect ? [] : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)];
+        return !topology.MayDirect(node) ? []
+            : [.. topology.Groups.SelectMany(g => g.Resources.OfType<IpResource>()).Where(vip => !vip.OnEveryMember)];
     }
 
     public bool IsOpen(IPAddress address) => _open.Contains(address);

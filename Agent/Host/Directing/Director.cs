@@ -124,7 +124,7 @@ public sealed partial class Director : IAsyncDisposable
     {
         var before = Services;
         _topology = topology;
-        Active = IsDirector(topology);
+        Active = topology.MayDirect(_node);
         _declared = topology.Nodes.Any(n => n.Name == _node) ? new DeclaredServices(topology) : DeclaredServices.None;
         _needsTable = Active && topology.Groups.Any(g => g.Resources.OfType<DirectorResource>().Any());
         _transitions.Follow(Services);
@@ -222,10 +222,6 @@ public sealed partial class Director : IAsyncDisposable
     });
 
     private static TimeSpan Deadtime(ClusterTopology topology) => TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs);
-
-    private bool IsDirector(ClusterTopology topology) =>
-        topology.Nodes.FirstOrDefault(n => n.Name == _node) is { } self
-        && (self.Roles.Contains(NodeRole.Director) || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director)));
 
     /// <summary>What a node is in the way of packets depends on its addresses.</summary>
     private void SeeAddresses()

@@ -21,7 +21,7 @@ public static class Preflight
                 : Warn(PreflightCheck.Time, $"The clock is not synchronised, so events of several nodes may appear in the wrong order. Start chrony or systemd-timesyncd. Failover does not depend on it."),
             OfKernel(machine),
         };
-        if (topology?.Nodes.FirstOrDefault(n => n.Name == node) is { } declared && (declared.Roles.Contains(NodeRole.Director) || !topology.Nodes.Any(n => n.Roles.Contains(NodeRole.Director))) && topology.VirtualServices.Count > 0)
+        if (topology is not null && topology.MayDirect(node) && topology.VirtualServices.Count > 0)
         {
             findings.Add(machine.HasIpvs
                 ? Good(PreflightCheck.Modules, $"ip_vs is available")

@@ -31,11 +31,8 @@ internal sealed class StatusView
 
     public JsonArray Groups() => new([.. _view.Groups.Select(GroupRow)]);
 
-    public JsonArray Services()
-    {
-        var checks = _view.Deciding.SelectMany(r => r.Checks).ToLookup(c => c.Service, StringComparer.Ordinal);
-        return new([.. _status.Topology.VirtualServices.Select(service => ServiceRow(service, checks[service.Name]))]);
-    }
+    public JsonArray Services() =>
+        new([.. _status.Topology.VirtualServices.Select(service => ServiceRow(service, _view.HealthOf(service.Name)))]);
 
     public JsonArray RealServers()
     {
@@ -120,16 +117,16 @@ internal sealed class StatusView
         };
     }
 
-    private static JsonObject ServiceRow(VirtualService service, IEnumerable<CheckReport> checks)
+    private static JsonObject ServiceRow(VirtualService service, ServerHealth health)
     {
-        var servers = checks.GroupBy(c => c.RealServer, StringComparer.Ordinal).ToList();
+        var states = service.RealServers.Select(server => health.StateOf(IpvsCompiler.ServerName(service, server))).ToList();
         return new JsonObject
         {
             ["name"] = service.Name,
             ["address"] = service.Address,
             ["port"] = service.Port,
             ["servers"] = service.RealServers.Count,
-            ["up"] = servers.Count == 0 ? null : servers.Count(s => s.All(c => c.State is CheckState.Up or CheckState.Failing)),
+            ["up"] = states.TrueForAll(s => s == CheckState.Unknown) ? null : states.Count(s => s is CheckState.Up or CheckState.Failing),
             ["drained"] = service.RealServers.Count(r => r.Drain),
         };
     }

@@ -45,8 +45,9 @@ public static class ServiceRows
             .ToList();
         var nodes = status.Topology.Nodes.SelectMany(node => node.Addresses, (node, at) => (at.Address, node.Name))
             .ToLookup(node => node.Address, node => node.Name, StringComparer.Ordinal);
+        var active = view.Services.ToLookup(s => s.Declared.Name, s => s.Director?.Node, StringComparer.Ordinal);
         var rows = status.Topology.VirtualServices
-            .Select(s => Declared(s, directors, seesAll, nodes))
+            .Select(s => Declared(s, active[s.Name].FirstOrDefault(), directors, seesAll, nodes))
             .Select(row => seesAll && HasNoDirector(view, row) ? row with { Servers = [.. row.Servers.Select(WithoutDirector)] } : row)
             .ToList();
         foreach (var node in status.Nodes.Where(n => view.IsReporting(n.Name)))
@@ -54,10 +55,12 @@ public static class ServiceRows
         return rows;
     }
 
-    /// <summary>From whoever holds the service's address; else from whoever has it in a table, the newest report first.</summary>
-    private static ServiceRow Declared(VirtualService service, List<DirectorWord> directors, bool seesAll, ILookup<string, string> nodes)
+    /// <summary>From the director that gets its clients; else from whoever has it in a table, the newest report first.</summary>
+    private static ServiceRow Declared(
+        VirtualService service, string? active, List<DirectorWord> directors, bool seesAll, ILookup<string, string> nodes)
     {
-        var director = directors.Find(d => d.Answers(service)) ?? directors.Find(d => d.Service(service) is not null);
+        var director = directors.Find(d => d.Node.Name == active) ?? directors.Find(d => d.Answers(service))
+            ?? directors.Find(d => d.Service(service) is not null);
         var fresh = director?.Fresh ?? seesAll;
         var others = directors.FindAll(d => d != director && d.Fresh && d.Answers(service) && d.Service(service) is not null);
         var report = director?.Service(service) is not { } first ? null

@@ -70,6 +70,10 @@ internal static class DirectorRules
             select new Finding(ProblemCode.TablesDiffer, Warning, SubjectKind.Service, service.Name,
                 $"Only some directors of {service.Name} use {Some(disputed)}, so a change of directors can reset connections.",
                 ProblemRemedies.AlignTables)
-            { Nodes = active, Suspects = disputed.SelectMany(server => Keys(server, ProblemCode.ServerDown)) };
+            {
+                Nodes = active,
+                Suspects = disputed.SelectMany(server => Keys(server, ProblemCode.ServerDown))
+                    .Concat(active.SelectMany(node => Keys(node, ProblemCode.ServersUnreachable))),
+            };
     }
 }

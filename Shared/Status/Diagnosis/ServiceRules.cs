@@ -11,19 +11,46 @@ internal static class ServiceRules
 {
     public static IEnumerable<Finding> Of(ClusterView view) =>
     [
-        .. DownServers(view),
+        .. FailedChecks(view),
         .. view.Reports.SelectMany(report => LostServers(view, report)),
         .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
         .. view.Reports.SelectMany(Table),
     ];
 
+    /// <summary>A server that works for the director with the clients is not down, whatever a standby finds.</summary>
+    private static IEnumerable<Finding> FailedChecks(ClusterView view)
+    {
+        var failed = view.Deciding.SelectMany(r => r.Checks.Where(c => c.State == CheckState.Down).Select(c => (Report: r, Check: c)))
+            .GroupBy(found => found.Check.Service, StringComparer.Ordinal)
+            .Select(service => (Health: view.HealthOf(service.Key), Checks: service))
+            .SelectMany(service => service.Checks,
+                (service, found) => (State: service.Health.StateOf(found.Check.RealServer), Found: found))
+            .ToLookup(one => one.State, one => one.Found);
+        return
+        [
+            .. DownServers(view, failed[CheckState.Down].Concat(failed[CheckState.Unknown])),
+            // One that the active director finds failing is about to be down there too.
+            .. failed[CheckState.Up].GroupBy(found => found.Report.Node, StringComparer.Ordinal)
+                .Select(node => Unreachable(view, [.. node])),
+        ];
+    }
+
+    private static Finding Unreachable(ClusterView view, List<(NodeReport Report, CheckReport Check)> failed)
+    {
+        var (report, first) = failed[0];
+        var servers = Some(failed.Select(found => found.Check.RealServer));
+        return new(ProblemCode.ServersUnreachable, Warning, SubjectKind.Node, report.Node,
+            $"{report.Node} cannot use {servers}, which another director can: {KeyedText.OrLegacy(first.Detail)}",
+            ProblemRemedies.ReachServers(report.Node))
+        { Since = failed.Min(found => view.OnPortalClock(report, found.Check.Since)), Data = [("service", first.Service)] };
+    }
+
     /// <summary>
     /// One problem for a server, however many services use it. One that is drained everywhere may be stopped on purpose.
     /// </summary>
-    private static IEnumerable<Finding> DownServers(ClusterView view)
+    private static IEnumerable<Finding> DownServers(ClusterView view, IEnumerable<(NodeReport Report, CheckReport Check)> failed)
     {
-        var down = view.Deciding.SelectMany(r => r.Checks.Where(c => c.State == CheckState.Down).Select(c => (Report: r, Check: c)))
-            .GroupBy(found => found.Check.RealServer, StringComparer.Ordinal).ToList();
+        var down = failed.GroupBy(found => found.Check.RealServer, StringComparer.Ordinal).ToList();
         if (down.Count == 0)
             yield break;
         var (topology, hosts) = (view.Status.Topology, new ServerNodes(view.Status.Topology));
@@ -60,12 +87,19 @@ internal static class ServiceRules
         if (service.Outage(view.Status.Cluster.Revision) is not { } reason)
             return null;
         var (name, node) = (service.Declared.Name, service.Director!.Node);
-        var drained = reason == ServiceView.NoWeight ? service.Declared.RealServers.FirstOrDefault(server => server.Drain) : null;
+        var drained = reason is ServiceView.NoWeight or ServiceView.OnFallback
+            ? service.Declared.RealServers.FirstOrDefault(server => server.Drain && view.HealthOf(name).IsUp(service.Declared, server))
+            : null;
+        var fallback = reason == ServiceView.OnFallback ? service.Row!.Destinations.First(d => d.Fallback).Remote : null;
         (Sentence Message, Sentence Remedy) text = reason switch
         {
             ServiceView.ChecksFail =>
                 ($"All real servers of {name} fail their health check, so its clients get no answer.",
                     ProblemRemedies.StartAnyServer),
+            ServiceView.OnFallback =>
+                ($"No real server of {name} takes connections, so its clients get the fallback {fallback}.",
+                    drained is null && ServerHealth.Candidates(service.Declared).Any() ? ProblemRemedies.StartAnyServer
+                        : ProblemRemedies.RaiseWeight),
             ServiceView.NoWeight when service.Row!.Refused is not [_, ..] =>
                 ($"No real server of {name} accepts new connections.", ProblemRemedies.RaiseWeight),
             _ => ($"{name} is missing from the IPVS table of {node}, or incomplete there.", ProblemRemedies.CheckEvents(node)),
@@ -73,10 +107,11 @@ internal static class ServiceRules
         return new(ProblemCode.ServiceDead, Critical, SubjectKind.Service, name, text.Message, text.Remedy)
         {
             Nodes = [node],
-            Data = [("reason", reason)],
+            Data = [("reason", reason), ("fallback", fallback)],
             Action = drained is null ? null
                 : new(OperationKind.Undrain, Service: name, RealServer: IpvsCompiler.ServerName(service.Declared, drained)),
-            Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown)),
+            Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown))
+                .Concat(Keys(node, ProblemCode.ServersUnreachable)),
         };
     }
 

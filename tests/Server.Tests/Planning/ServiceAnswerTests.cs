@@ -1,0 +1,99 @@
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Planning;
+
+/// <summary>Status, plans and predictions judge a virtual service by the director that gets its clients.</summary>
+public sealed class ServiceAnswerTests
+{
+    private const string Web1 = "192.0.2.21:80";
+    private const string Web2 = "192.0.2.22:80";
+
+    private static readonly ClusterTopology Sample = Samples.Topology("c");
+    private static readonly VirtualService Http = Sample.VirtualServices[0];
+    private static readonly VirtualService Sorry = Http with { Fallback = new() { Address = "127.0.0.1" } };
+
+    [Fact]
+    public void What_only_a_standby_cannot_reach_is_the_standbys_problem()
+    {
+        var problem = Assert.Single(ClusterView.Of(Status(Http, owner: [], standby: [Web1, Web2])).Problems);
+        Assert.Equal(("servers-unreachable", "lb2", ProblemSeverity.Warning), (problem.Code, problem.Subject, problem.Severity));
+        Assert.Equal(["server-down:" + Web1], ClusterView.Of(Status(Http, owner: [Web1], standby: [Web1])).Problems.Select(p => p.Key));
+        Assert.Equal(["server-down:" + Web1], ClusterView.Of(Status(Http, owner: [Web1], standby: [])).Problems.Select(p => p.Key));
+    }
+
+    [Fact]
+    public void A_plan_announces_the_stop_of_a_service_that_only_the_standby_cannot_reach()
+    {
+        var status = Status(Http, owner: [], standby: [Web1, Web2]);
+        Assert.Equal("http stop", Effects(status, status.Topology with { VirtualServices = [] }));
+        Assert.Equal("http stop", Effects(status, With(Weightless(Http))));
+    }
+
+    [Fact]
+    public void A_move_to_a_director_that_reaches_no_real_server_stops_the_service()
+    {
+        OperationRequest standby = new(OperationKind.Standby, "lb1");
+        Assert.Equal("http stop, 192.0.2.100 move", Effects(Status(Http, owner: [], standby: [Web1, Web2]), Sample, standby));
+        Assert.Equal("192.0.2.100 move, http move", Effects(Status(Http, owner: [], standby: [Web1]), Sample, standby));
+    }
+
+    [Fact]
+    public void Neither_a_standby_nor_a_silent_node_makes_a_real_server_the_last_one()
+    {
+        var status = Status(Http, owner: [], standby: [Web1]);
+        Assert.Empty(LastServers.Of(status, Sample));
+        Assert.Equal([("web2", "http")], LastServers.Of(Status(Http, owner: [Web1], standby: []), Sample));
+
+        var silent = status.WithNode("lb2", node => node with { Connected = false, ReportedAt = Pictures.Now.AddHours(-1) });
+        var answer = new Prediction(silent, Sample).Answer(new WhatIfQuestion { ServersLost = ["http/" + Web2] }, draft: null);
+        Assert.Equal([Web1], Assert.Single(answer.Services).Left);
+    }
+
+    [Fact]
+    public void A_fallback_is_not_the_service()
+    {
+        var view = ClusterView.Of(Status(Sorry, owner: [Web1, Web2], standby: [Web1, Web2]));
+        var dead = Assert.Single(view.Problems, problem => problem.Severity == ProblemSeverity.Critical);
+        Assert.Equal("No real server of http takes connections, so its clients get the fallback 127.0.0.1:80.", dead.Message);
+        Assert.Equal(["server-down:" + Web1, "server-down:" + Web2], dead.Causes);
+        Assert.Equal(("bad", "service-dead"), (view.Verdict.Grade, view.Verdict.Word));
+    }
+
+    [Fact]
+    public void A_plan_that_leaves_only_the_fallback_or_removes_it_stops_the_service()
+    {
+        Assert.Equal("http stop", Effects(Status(Sorry, owner: [], standby: []), With(Weightless(Sorry))));
+        Assert.Equal("http stop", Effects(Status(Sorry, owner: [Web1, Web2], standby: []), With(Http)));
+        Assert.Equal("", Effects(Status(Sorry, owner: [Web1, Web2], standby: []), With(Weightless(Sorry))));
+    }
+
+    [Fact]
+    public void A_fallback_that_is_a_working_real_server_or_the_only_server_declared_is_no_outage()
+    {
+        var shared = Http with { Fallback = new() { Address = "192.0.2.21" } };
+        Assert.Equal("warn", ClusterView.Of(Status(shared, owner: [Web2], standby: [Web2])).Verdict.Grade);
+        Assert.Equal("bad", ClusterView.Of(Status(shared, owner: [Web1, Web2], standby: [Web1, Web2])).Verdict.Grade);
+        Assert.Equal("good", ClusterView.Of(Status(Sorry with { RealServers = [] }, owner: [], standby: [])).Verdict.Grade);
+    }
+
+    [Fact]
+    public void Any_node_can_be_preferred_if_none_is_a_director() => Assert.Equal("lb1", ClusterJudge.Preferred(
+        Sample with { Nodes = [.. Sample.Nodes.Select(node => node with { Roles = [NodeRole.Member] })] }, Sample.Groups[0]));
+
+    private static VirtualService Weightless(VirtualService service) =>
+        service with { RealServers = [.. service.RealServers.Select(server => server with { Weight = 0 })] };
+
+    private static ClusterTopology With(VirtualService service) => Sample with { VirtualServices = [service] };
+
+    /// <param name="owner">The real servers that fail the checks of lb1.</param>
+    /// <param name="standby">Those that fail the checks of lb2.</param>
+    private static ClusterStatus Status(VirtualService service, string[] owner, string[] standby) => Pictures.Healthy(With(service), "lb1")
+        .With("lb1", report => report.Serving().Directing(service, owner)).With("lb2", report => report.Directing(service, standby));
+
+    private static string Effects(ClusterStatus status, ClusterTopology draft, OperationRequest? action = null) => string.Join(", ",
+        new Forecast(status, new(status.Topology, draft), action, new()).Predict().Outlook.Impacts.Select(i => $"{i.Subject} {i.Effect}"));
+}
