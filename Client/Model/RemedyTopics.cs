@@ -43,6 +43,8 @@ public static class RemedyTopics
         ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced => ProblemCode.RoutingDown,
         ProblemCode.TablesDiffer => ProblemCode.FewerDirectors,
         ProblemCode.AttachUnknown or ProblemCode.ProbePortClosed => ProblemCode.NotAttached,
+        ProblemCode.ResourceImpaired => ProblemCode.GroupFailed,
+        ProblemCode.CertificateExpired => ProblemCode.ServerDown,
         _ => code,
     };
 

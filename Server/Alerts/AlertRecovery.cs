@@ -38,7 +38,7 @@ public static class AlertRecovery
             ProblemCode.ServiceDead => view.Services.All(s => s.Declared.Name != subject || s.Director is not null),
             ProblemCode.AddressNowhere or ProblemCode.GroupIncomplete or ProblemCode.CloneIncomplete or ProblemCode.GroupPinned =>
                 group is not { IsWanted: true, Owners: [] },
-            ProblemCode.GroupFailed or ProblemCode.ConditionFailed or ProblemCode.PingLost =>
+            ProblemCode.GroupFailed or ProblemCode.ConditionFailed or ProblemCode.PingLost or ProblemCode.PingGroupDown =>
                 NodesOf(alert, view).All(node => view.Deciding.Any(r => r.Node == node)),
             _ => (isGone || view.IsReporting(subject)) && NodesOf(alert, view).All(view.IsReporting),
         };

@@ -187,7 +187,7 @@ internal sealed class TrialJudge
         from warning in report.Warnings
         let code = NodeWarning.CodeOf(warning)
         where _before.Known is not null && !_known.Contains(TrialBaseline.Fault(code, report.Node))
-        where code == NodeWarning.DuplicateAddress ? _altered.Count > 0
+        where code is NodeWarning.DuplicateAddress or NodeWarning.RouteShadowed ? _altered.Count > 0
             : code == NodeWarning.PathUnusable && _before.Staging.Order is RolloutOrder.PathsFirst or RolloutOrder.Together
                 && _view.Status.Topology.Paths.All(path => WarningDescriptors.Names(report.Warnings, code, path.Name))
         select Certain($"{report.Node} warns: {Sentence.Reported(warning)}");

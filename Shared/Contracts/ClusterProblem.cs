@@ -51,7 +51,8 @@ public sealed record ClusterProblem
 
     public static string KeyOf(string code, string subject) => string.IsNullOrEmpty(subject) ? code : code + ":" + subject;
 
-    public static string KeyOf(string code, string subject, string? item) => KeyOf(code, item is null ? subject : subject + "/" + item);
+    public static string KeyOf(string code, string subject, string? item) =>
+        KeyOf(code, item is null ? subject : subject is "" ? item : subject + "/" + item);
 }
 
 /// <summary>What to do about a problem.</summary>

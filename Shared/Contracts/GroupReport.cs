@@ -49,6 +49,10 @@ public sealed record ResourceReport
 
     public GroupState State { get; init; }
 
+    /// <value>True: it counts as started, but its monitor has found the fault in <see cref="Detail"/>. Otherwise null.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Impaired { get; init; }
+
     /// <value>What systemd, the script, the agent or the kernel says, e.g. <c>active (running)</c>.</value>
     public string Detail { get; init; } = "";
 

@@ -100,6 +100,12 @@ public static class NodeWarning
     /// <summary>(the kernel's words)</summary>
     public const string WatchdogRefused = "watchdog-refused";
 
+    /// <summary>(interface: its VIPs) The node holds them on an interface that carries nothing.</summary>
+    public const string NoCarrier = "no-carrier";
+
+    /// <summary>(network: interface and route) A VIP's prefix is shorter than that of the host's own address.</summary>
+    public const string RouteShadowed = "route-shadowed";
+
     /// <summary>(file, line and remedy)</summary>
     public const string BadSetting = "bad-setting";
 

@@ -18,9 +18,11 @@ public static class ProblemCode
     public const string NodeStandby = "node-standby";
     public const string NodeMaintenance = "node-maintenance";
     public const string NoAgent = "no-agent";
+    public const string HostUnready = "host-unready";
     public const string AgentAway = "agent-away";
     public const string RevisionBehind = "revision-behind";
     public const string PingLost = "ping-lost";
+    public const string PingGroupDown = "ping-group-down";
     public const string PathDown = "path-down";
     public const string FenceDeviceDown = "fence-device-down";
 
@@ -29,6 +31,7 @@ public static class ProblemCode
     public const string GroupTwice = "group-twice";
     public const string GroupFailed = "group-failed";
     public const string GroupIncomplete = "group-incomplete";
+    public const string ResourceImpaired = "resource-impaired";
     public const string GroupPinned = "group-pinned";
     public const string CloneIncomplete = "clone-incomplete";
     public const string AddressNowhere = "address-nowhere";
@@ -39,8 +42,10 @@ public static class ProblemCode
     public const string ServiceDead = "service-dead";
     public const string ServerDown = "server-down";
     public const string ServerLost = "server-lost";
+    public const string CertificateExpired = "certificate-expired";
     public const string ServersUnreachable = "servers-unreachable";
     public const string TableDrift = "table-drift";
+    public const string TableRefused = "table-refused";
     public const string NotBalanced = "not-balanced";
 
     public const string RoutingDown = "routing-down";

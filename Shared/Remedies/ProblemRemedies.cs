@@ -114,6 +114,18 @@ internal static class ProblemRemedies
 
     public static Sentence StopCopy(string group, string node) => $"Stop the copy of {group} on {node} by hand.";
 
+    public static Sentence RepairResource => $"Fix the cause, or move the group. The cluster does not restart a resource for this.";
+
+    public static Sentence CheckPingGroup =>
+        $"Check the ping group's hosts and the way to them, or correct its addresses in the topology.";
+
+    public static Sentence PrepareHost => $"Correct that on the node. The agent looks again within a minute.";
+
+    public static Sentence FixRefusal =>
+        $"Correct the service in the topology, or load the kernel module that it needs. The agent keeps trying.";
+
+    public static Sentence RenewCertificate => $"Renew the certificate on the real server.";
+
     public static Sentence TakeOver => $"Take over from the previous software.";
 
     public static Sentence Wait => $"Wait: the cluster goes on by itself.";

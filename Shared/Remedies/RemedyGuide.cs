@@ -58,6 +58,11 @@ public static class RemedyGuide
         ProblemCode.ServiceDead => [StartAnyServer, RaiseWeight],
         ProblemCode.ServerDown => [StartServer],
         ProblemCode.ServersUnreachable => [ReachServers(Node)],
+        ProblemCode.ResourceImpaired => [RepairResource],
+        ProblemCode.PingGroupDown => [CheckPingGroup],
+        ProblemCode.HostUnready => [PrepareHost],
+        ProblemCode.TableRefused => [FixRefusal],
+        ProblemCode.CertificateExpired => [RenewCertificate],
         ProblemCode.ServerLost => [AwaitCheck],
         _ => [WarningDescriptors.Find(code)?.Remedy],
     };

@@ -80,6 +80,10 @@ public static class WarningDescriptors
         new(NodeWarning.WatchdogRefused, Warning, WholeNode,
             $"Check that the device exists (\"modprobe softdog\" provides one) and that no other program, such as systemd or sbd, "
             + $"has it open."),
+        new(NodeWarning.NoCarrier, Critical, BeforeColon,
+            $"Check the cable and the switch port, or move the group. With \"trackCarrier: false\" it does not move by itself."),
+        new(NodeWarning.RouteShadowed, Warning, BeforeColon,
+            $"Correct the \"prefixLength\" of the VIP."),
         new(NodeWarning.BadSetting, Warning, WholeDetail,
             $"Correct the line in \"agent.conf\", then run \"clusterportal-agent restart\"."),
         new(NodeWarning.ReportTrimmed, Warning, WholeNode, $"Fix the warnings and drift entries that are shown. The others then appear."),

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status.Diagnosis;
 using ClusterPortal.Shared.Topology;
 
@@ -113,6 +114,10 @@ public sealed class ClusterView
 
     /// <summary>A reporting node exchanges heartbeats with it.</summary>
     public bool IsSeenByPeers(string node) => Reports.Any(r => r.Peers.Any(peer => peer.Node == node && peer.Up));
+
+    /// <summary>It is silent to the portal and to its peers, and a member only until a long lease expires.</summary>
+    public bool IsUnresponsive(string node) =>
+        !IsReporting(node) && Deciding.Any(r => WarningDescriptors.Names(r.Warnings, NodeWarning.FailoverDelayed, node));
 
     /// <summary>Null: the topology has no such group.</summary>
     public GroupView? Group(string name) => _groups.GetValueOrDefault(name);

@@ -202,6 +202,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
             CanBeProbed = vip => _delivery.CanBeProbed(vip),
+            Networks = new VipNetworks(parts.Kernel, () => _keeper.Held,
+                () => Memory.Topology is { } topology ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : []),
             Foreign = new ForeignAddresses(parts.Kernel, _keeper,
                 () => Memory.Topology is { } topology && !_inheritance.IsPending
                     ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : [],

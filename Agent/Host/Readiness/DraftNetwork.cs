@@ -45,11 +45,7 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
         foreach (var (at, place) in vips)
         {
             var (name, network) = (place.Address!.Interface, place.Address.Network());
-            var best = routes.Where(r => r.Destination.PrefixLength <= network.PrefixLength && r.Destination.Contains(network.BaseAddress))
-                .MaxBy(r => r.Destination.PrefixLength);
-            // A route to the same network stays ahead of the VIP's, which has a high metric.
-            if (best is not null && best.Destination.PrefixLength < network.PrefixLength
-                && (best.Gateway is not null || best.Interface != name))
+            if (VipNetworks.ShadowedBy(network, name, routes) is { } best)
             {
                 yield return new(at + "/prefixLength", DraftFinding.RouteShadowed,
                     Sentence.Text($"{network} would count as directly connected to {name}, and no longer follow the route {best}"),

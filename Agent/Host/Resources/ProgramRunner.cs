@@ -246,7 +246,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
                 return;
             }
 
-            Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail);
+            Say(group, resource, runs ? GroupState.Started : GroupState.Failed, word.Detail, word.IsImpaired);
             if (monitoring.Well && !runs)
                 failed(new GroupFailure(group, resource.Name, word.Detail) { NeedsAnotherNode = word.Unreachable });
             MonitorLater(monitoring with { Well = runs, TransitionSince = null });
@@ -281,12 +281,21 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
 
     private Worker Of(string group) => _workers.GetOrAdd(group, name => new Worker("group " + name));
 
-    private void Say(string group, Resource resource, GroupState state, Sentence? said = null)
+    private void Say(string group, Resource resource, GroupState state, Sentence? said = null, bool impaired = false)
     {
         var (now, detail) = (time.GetUtcNow(), Sentence.TextOrNull(said) ?? "");
         var before = _reports.GetValueOrDefault(resource.Name);
         var same = before?.State == state && before.Detail == detail;
-        _reports[resource.Name] = new ResourceReport { Resource = resource.Name, Group = group, State = state, Detail = detail, Since = before?.State == state ? before.Since : now, At = now };
+        _reports[resource.Name] = new ResourceReport
+        {
+            Resource = resource.Name,
+            Group = group,
+            State = state,
+            Impaired = impaired ? true : null,
+            Detail = detail,
+            Since = before?.State == state ? before.Since : now,
+            At = now,
+        };
         _failures.Note(_reports[resource.Name]);
         if (before?.State != state)
             LogState(Log, resource.Name, group, Name(state), detail.Length == 0 ? "" : ": " + detail);

@@ -36,10 +36,13 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     private IReadOnlyList<string> _warnings = [];
 
     /// <summary>Words for the report, e.g. <c>duplicate-address 10.0.0.50: 02:00:00:00:00:07</c>. Readable from any thread.</summary>
-    public IReadOnlyList<string> Warnings => [.. Volatile.Read(ref _warnings), .. Foreign?.Warnings ?? []];
+    public IReadOnlyList<string> Warnings => [.. Volatile.Read(ref _warnings), .. Foreign?.Warnings ?? [], .. Networks?.Warnings ?? []];
 
     /// <summary>The duplicates on this host itself, which no probe finds.</summary>
     internal ForeignAddresses? Foreign { get; init; }
+
+    /// <summary>Shares this thread, because it looks at the same addresses.</summary>
+    internal VipNetworks? Networks { get; init; }
 
     internal Func<InterfaceAddress, bool> CanBeProbed { get; init; } = _ => true;
 
@@ -48,6 +51,8 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
         _worker.Post(Ask);
         if (Foreign is { } foreign)
             _worker.PostAt(LeaseClock.Now + Confirmation, () => Look(foreign));
+        if (Networks is { } networks)
+            _worker.Post(() => Look(networks));
     }
 
     public void Dispose() => _worker.Dispose();
@@ -56,6 +61,12 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     {
         foreign.Look();
         _worker.PostAt(LeaseClock.Now + (foreign.NeedsConfirmation ? Confirmation : Interval), () => Look(foreign));
+    }
+
+    private void Look(VipNetworks networks)
+    {
+        networks.Look();
+        _worker.PostAt(LeaseClock.Now + Confirmation, () => Look(networks));
     }
 
     private void Ask()

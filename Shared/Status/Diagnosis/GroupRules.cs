@@ -15,10 +15,16 @@ internal static class GroupRules
         var failing = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing).Select(c => (r, c)))
             .Where(found => found.c.Kind != ConditionReport.RoutingKind)
             .ToLookup(found => found.c.Group, StringComparer.Ordinal);
+        var impaired = view.Reports.SelectMany(r => r.Resources.Where(resource => resource.Impaired == true), (r, one) => (r.Node, one))
+            .ToLookup(found => found.one.Group, StringComparer.Ordinal);
         foreach (var group in view.Groups)
         {
             List<Finding> faults = group.Enabled.Disabled ? []
-                : [.. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group)];
+                :
+                [
+                    .. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group),
+                    .. Impaired(group, impaired[group.Name]),
+                ];
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
                 && outage is null or { Code: ProblemCode.AddressNowhere }
@@ -115,6 +121,14 @@ internal static class GroupRules
                 ("waiting", error is null ? @group.Plan?.WaitingFor ?? WaitReasons.Start : null),
             ],
         };
+
+    private static IEnumerable<Finding> Impaired(GroupView group, IEnumerable<(string Node, ResourceReport Report)> impaired) =>
+        from alike in impaired.GroupBy(found => found.Report.Resource, StringComparer.Ordinal)
+        let nodes = alike.Select(found => found.Node).ToList()
+        let detail = KeyedText.OrLegacy(alike.First().Report.Detail)
+        select new Finding(ProblemCode.ResourceImpaired, Warning, SubjectKind.Group, @group.Name,
+            $"Resource {alike.Key} of {@group.Name} runs on {Names(nodes)}, but may not serve: {detail}", ProblemRemedies.RepairResource)
+        { Item = alike.Key, Nodes = nodes };
 
     private static Sentence Detail(GroupReport report, string error) => report is { FailedResource: { } resource, Failures: { } count }
         ? (Sentence)$"{KeyedText.OrLegacy(error)} (resource {resource}, failures: {count})"

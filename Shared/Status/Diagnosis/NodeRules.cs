@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -19,6 +20,8 @@ internal static class NodeRules
             .. nodes.SelectMany(node => Absent(view, node, partition) is { } absent ? [absent] : Unavailable(view, node, excluded)),
             .. Paths(view),
             .. FenceDevices(view),
+            .. PingGroups(view, excluded),
+            .. view.Reports.SelectMany(Host),
         ];
     }
 
@@ -30,7 +33,7 @@ internal static class NodeRules
     {
         var report = view.ReportOf(node);
         if (report is null || Coordination.HasWithdrawn(report))
-            return report is null && partition.Contains(node) ? null : Lost(view, node);
+            return report is null && partition.Contains(node) && !view.IsUnresponsive(node) ? null : Lost(view, node);
         if (report.IsObserving())
         {
             return partition.Contains(node) ? null : new(ProblemCode.NodeObserving, Warning, SubjectKind.Node, node,
@@ -47,7 +50,8 @@ internal static class NodeRules
 
     private static Finding Lost(ClusterView view, string node) =>
         new(ProblemCode.NodeLost, Warning, SubjectKind.Node, node,
-            $"{node} is lost: it is not a member of the cluster.",
+            view.IsUnresponsive(node) ? (Sentence)$"{node} is lost: it sends neither heartbeats nor reports."
+                : $"{node} is lost: it is not a member of the cluster.",
             ProblemRemedies.CheckNode(node))
         { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.StateUnwritable) };
 
@@ -89,8 +93,10 @@ internal static class NodeRules
     /// <summary>Only between live peers: every path to a dead node is down, also while its lease is waited out.</summary>
     private static IEnumerable<Finding> Paths(ClusterView view) =>
         from down in view.Reports.SelectMany(report => report.Peers
-                .Where(peer => peer.Up && !(peer.LastHeardMs >= view.Status.Topology.Timing.DeadtimeMs)).SelectMany(peer => peer.Paths)
-                .Where(path => path.State is PathState.Down or PathState.ReceiveOnly).Select(path => (path.Path, report.Node)))
+                .Where(peer => peer.Up && !(peer.LastHeardMs >= view.Status.Topology.Timing.DeadtimeMs))
+                .SelectMany(peer => peer.Paths.Where(path => path.State is PathState.Down or PathState.ReceiveOnly
+                    || (path.State == PathState.Unknown && Joins(view, path.Path, report.Node, peer.Node))))
+                .Select(path => (path.Path, report.Node)))
             .GroupBy(found => found.Path, found => found.Node, StringComparer.Ordinal)
         where view.Status.Topology.Paths.Any(declared => declared.Name == down.Key)
         select new Finding(ProblemCode.PathDown, Warning, SubjectKind.Path, down.Key,
@@ -100,6 +106,42 @@ internal static class NodeRules
             Nodes = [.. down.Distinct(StringComparer.Ordinal)],
             Suspects = view.Reports.Select(report => ClusterProblem.KeyOf(NodeWarning.PathUnusable, report.Node, down.Key)),
         };
+
+    /// <summary>
+    /// The path should work between them, although nothing has ever arrived. Only between directors: topologies of earlier releases
+    /// could not say that a voter is not on a cross-over link. Which two of several nodes a serial line joins is not declared.
+    /// </summary>
+    private static bool Joins(ClusterView view, string name, params string[] pair)
+    {
+        var topology = view.Status.Topology;
+        if (topology.Paths.FirstOrDefault(declared => declared.Name == name) is not { } path)
+            return false;
+        var users = topology.Nodes.Where(node => LocalInterfaces.Uses(node, path) && topology.MayDirect(node.Name)
+            && (path.Kind != PathKind.Unicast || node.Addresses.Any(address => address.Path == name))).ToList();
+        return (path.Kind != PathKind.Serial || users.Count == 2) && Array.TrueForAll(pair, node =>
+            users.Exists(user => user.Name == node) && view.ReportOf(node)?.RevisionNumber == view.Status.Cluster.Revision);
+    }
+
+    /// <summary>A loss that moves nothing, because no node is better off.</summary>
+    private static IEnumerable<Finding> PingGroups(ClusterView view, HashSet<(string Node, string Reason)> excluded) =>
+        from silent in view.Deciding.Where(r => !excluded.Contains((r.Node, "ping-lost")))
+            .SelectMany(r => r.Pings.Where(ping => !ping.Reachable), (r, ping) => (r.Node, ping.Group))
+            .GroupBy(found => found.Group, found => found.Node, StringComparer.Ordinal)
+        where view.Status.Topology.PingGroups.Any(declared => declared.Name == silent.Key)
+        select new Finding(ProblemCode.PingGroupDown, Warning, SubjectKind.Cluster, "",
+            $"The ping group {silent.Key} does not answer {Names(silent)}.", ProblemRemedies.CheckPingGroup)
+        { Item = silent.Key, Nodes = [.. silent] };
+
+    /// <summary>
+    /// A missing ip_vs is a warning of the node. A rival daemon may be a container's or serve other addresses; what it does to this
+    /// cluster shows as duplicate-address or table-drift.
+    /// </summary>
+    private static IEnumerable<Finding> Host(NodeReport report) =>
+        from check in report.Preflight
+        where check is { Grade: "bad", Check: not (PreflightCheck.Modules or PreflightCheck.Daemons) }
+        select new Finding(ProblemCode.HostUnready, Warning, SubjectKind.Node, report.Node,
+            $"A check of the host {report.Node} has failed: {KeyedText.OrLegacy(check.Detail)}", ProblemRemedies.PrepareHost)
+        { Item = check.Check };
 
     private static IEnumerable<Finding> FenceDevices(ClusterView view) =>
         from tests in view.Deciding.SelectMany(r => r.FenceDevices.Select(test => (r.Node, test.Device, test.Ok, test.Detail)))

@@ -20,7 +20,8 @@ internal static class OutageRules
         var plan = group.Plan ?? (view.HasQuorum ? null : new PlacementReport { Group = group.Name, WaitingFor = WaitReasons.Quorum });
         if (group.Owners.Count > 0 && plan?.WaitingFor != WaitReasons.NoCandidate)
             return Unanswered(view, group, own);
-        var unseen = view.Members.Where(member => view.ReportOf(member) is not { } report || report.IsObserving()).ToList();
+        var unseen = view.Members.Where(member => view.ReportOf(member) is not { } report || report.IsObserving())
+            .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
         return mayRunUnseen ? null : Down(view, group, plan, own);
@@ -76,9 +77,12 @@ internal static class OutageRules
             Nodes = plan?.WaitingOn is { } on && !WaitsForGroup(plan) ? [on] : [],
             Data = [("waiting", plan?.WaitingFor ?? WaitReasons.Start), ("on", plan?.WaitingOn), ("cause", plan?.Cause)],
             Action = action,
-            Suspects = [.. faults, .. Suspects(view, group, plan)],
+            Suspects = [.. faults, .. Suspects(view, group, plan), .. Delays(view)],
         };
     }
+
+    private static IEnumerable<string> Delays(ClusterView view) => view.Members.Where(view.IsUnresponsive).SelectMany(node =>
+        view.Deciding.Select(r => ClusterProblem.KeyOf(NodeWarning.FailoverDelayed, r.Node, node)).Concat(Absence(node)));
 
     private static bool WaitsForGroup(PlacementReport plan) =>
         plan.WaitingFor is WaitReasons.Dependency or WaitReasons.Dependents or WaitReasons.Apart;

@@ -55,7 +55,7 @@ internal static class PortalRules
                 yield return new(ProblemCode.NoAgent, Warning, SubjectKind.Node, node.Name,
                     $"No agent is enrolled on {node.Name}.", ProblemRemedies.InstallAgent);
             }
-            else if (!view.IsReporting(node.Name) && members.Contains(node.Name))
+            else if (!view.IsReporting(node.Name) && members.Contains(node.Name) && !view.IsUnresponsive(node.Name))
             {
                 yield return new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
                     $"{node.Name} is a member of the cluster, but its agent does not report to the portal.",

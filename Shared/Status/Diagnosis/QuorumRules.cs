@@ -46,7 +46,10 @@ internal static class QuorumRules
             return new(ProblemCode.NoQuorum, Critical, SubjectKind.Cluster, "",
                 $"No reporting node has quorum, because none reaches the ping group {ping}.",
                 ProblemRemedies.RestorePingGroup(ping))
-            { Data = [("votes", Number(votes)), ("needed", Number(needed)), ("reason", PingUnreachable), ("pingGroup", ping)] };
+            {
+                Data = [("votes", Number(votes)), ("needed", Number(needed)), ("reason", PingUnreachable), ("pingGroup", ping)],
+                Suspects = [ClusterProblem.KeyOf(ProblemCode.PingGroupDown, "", ping)],
+            };
         }
 
         var remedy = removed ? ProblemRemedies.RestoreVoters

@@ -15,6 +15,8 @@ internal static class ServiceRules
         .. view.Reports.SelectMany(report => LostServers(view, report)),
         .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
         .. view.Reports.SelectMany(Table),
+        .. Refusals(view),
+        .. Certificates(view),
     ];
 
     /// <summary>A server that works for the director with the clients is not down, whatever a standby finds.</summary>
@@ -111,9 +113,26 @@ internal static class ServiceRules
             Action = drained is null ? null
                 : new(OperationKind.Undrain, Service: name, RealServer: IpvsCompiler.ServerName(service.Declared, drained)),
             Suspects = service.Checks.Where(c => c.State == CheckState.Down).SelectMany(c => Keys(c.RealServer, ProblemCode.ServerDown))
-                .Concat(Keys(node, ProblemCode.ServersUnreachable)),
+                .Concat(Keys(node, ProblemCode.ServersUnreachable)).Concat(Keys(name, ProblemCode.TableRefused)),
         };
     }
+
+    private static IEnumerable<Finding> Refusals(ClusterView view) =>
+        from alike in view.Reports.SelectMany(r => r.Table.Services.Where(row => row.Refused.Count > 0), (r, row) => (r.Node, Row: row))
+            .GroupBy(found => found.Row.Name ?? found.Row.Local, StringComparer.Ordinal)
+        let nodes = alike.Select(found => found.Node).ToList()
+        select new Finding(ProblemCode.TableRefused, Warning, SubjectKind.Service, alike.Key,
+            $"The kernel of {Names(nodes)} refuses a part of {alike.Key}: {KeyedText.OrLegacy(alike.First().Row.Refused[0])}",
+            ProblemRemedies.FixRefusal)
+        { Nodes = nodes };
+
+    private static IEnumerable<Finding> Certificates(ClusterView view) =>
+        from report in view.Deciding
+        from check in report.Checks
+        where check.CertificateEnds < view.Status.At && check.State == CheckState.Up
+        select new Finding(ProblemCode.CertificateExpired, Warning, SubjectKind.RealServer, check.RealServer,
+            $"The certificate of real server {check.RealServer} has expired, so clients may refuse it.", ProblemRemedies.RenewCertificate)
+        { Nodes = [report.Node], Since = check.CertificateEnds, Data = [("service", check.Service)] };
 
     private static IEnumerable<Finding> Table(NodeReport report)
     {

@@ -66,6 +66,9 @@ public sealed class ChangeProblemTests
         var problem = view.Problems.First(p => p.Code == NodeWarning.FailoverDelayed);
         Assert.Equal(ProblemSeverity.Warning, problem.Severity);
         Assert.Matches(@"host1 is unresponsive, .* waits for another 18[678] s\.$", problem.Message);
+        var outage = Assert.Single(view.Problems, p => p.Code == ProblemCode.GroupDown);
+        Assert.Contains(problem.Key, outage.Causes, StringComparer.Ordinal);
+        Assert.Contains("node-lost:host1", outage.Causes, StringComparer.Ordinal);
     }
 
     private static ClusterView After(string lines)

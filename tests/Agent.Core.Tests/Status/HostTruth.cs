@@ -107,7 +107,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             NodeWarning.Dismissed => IsOut(machine!) || problem.Message.Contains("the portal has revoked", StringComparison.Ordinal),
 
             // The simulator has these only as inputs of the core.
-            ProblemCode.GroupPinned or ProblemCode.PingLost or NodeWarning.CopyAdopted => true,
+            ProblemCode.GroupPinned or ProblemCode.PingLost or ProblemCode.PingGroupDown or NodeWarning.CopyAdopted => true,
             _ => false,
         };
     }

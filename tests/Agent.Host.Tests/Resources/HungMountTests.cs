@@ -27,7 +27,7 @@ public sealed class HungMountTests : IDisposable
         Tool.Signal(server, "STOP");
         for (var i = 0; i < 3; i++)
             Assert.Contains("does not answer", share.Ask(Short, Long, default)!.Detail.ToString(), StringComparison.Ordinal);
-        Assert.Equal(ResourceCondition.Running, share.Ask(Short, Long, default)!.Condition);
+        Assert.True(share.Ask(Short, Long, default) is { Condition: ResourceCondition.Running, IsImpaired: true });
         var strict = new MountedFilesystem(Declared("lower", "share") with { MustAnswer = true });
         Assert.Equal(ResourceCondition.Unknown, strict.Ask(Short, Long, default)!.Condition);
         Assert.InRange(Processes("stat", "share").Count, 0, 1);

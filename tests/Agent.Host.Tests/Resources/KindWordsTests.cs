@@ -61,6 +61,13 @@ public class KindWordsTests
     [InlineData(255, ResourceCondition.Unknown)]
     public void An_OCF_agent_is_told_by_its_exit_code(int code, ResourceCondition expected) => Assert.Equal(expected, OcfAgent.Read(End(code)).Condition);
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(190, true)]
+    [InlineData(191, true)]
+    public void A_degraded_OCF_resource_is_impaired(int code, bool isImpaired) =>
+        Assert.Equal(isImpaired, OcfAgent.Read(End(code)).IsImpaired);
+
     [Fact]
     public void An_OCF_agents_own_reason_is_told() =>
         Assert.Equal("6 (misconfigured): no such device",

@@ -65,6 +65,18 @@ public sealed class TrialJudgeTests
     }
 
     [Fact]
+    public void A_new_VIP_whose_prefix_shadows_a_route_ends_the_rollout()
+    {
+        var group = Before.Topology.Groups[0];
+        IpResource typo = new() { Name = "typo", Address = "192.0.2.101", PrefixLength = 8 };
+        var after = Before.Topology with { Groups = [group with { Resources = [.. group.Resources, typo] }] };
+        var warned = Before.With("lb1", r => r with { Warnings = ["route-shadowed 192.0.0.0/8: counts as directly connected"] });
+
+        Assert.Equal(FindingKind.Certain, Judge(TrialBaseline.Of(Before, Before.Topology, after, revision: 2), warned, "lb1")?.Kind);
+        Assert.Null(Judge(TrialBaseline.Of(warned, Before.Topology, after, revision: 2), warned, "lb1"));
+    }
+
+    [Fact]
     public void Nodes_that_do_not_have_it_yet_are_not_judged() =>
         Assert.Null(Harm(Before.WithNode("web2", n => n with { Connected = false })));
 

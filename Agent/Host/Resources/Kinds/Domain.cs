@@ -113,6 +113,6 @@ internal sealed class Domain
         { Ok: false } end => new(ResourceWord.Unknown(Refusal(end)!)),
         var end when end.Output.Contains(MigrationMark, StringComparison.Ordinal) =>
             new(ResourceWord.Unknown($"a paused copy is left from an unfinished migration")) { Defunct = true },
-        _ => new(ResourceWord.Running($"{"paused"}")),
+        _ => new(ResourceWord.Impaired($"{"paused"}")),
     };
 }

@@ -113,7 +113,7 @@ internal sealed class MountedFilesystem(FilesystemResource resource) : IResource
         if (trouble is null)
             return ResourceWord.Running($"mounted on {mount.Directory}");
         // A restart kills the users of a mount whose server may only be rebooting, so it has to be asked for.
-        return resource.MustAnswer is true ? trouble : trouble with { Condition = ResourceCondition.Running };
+        return resource.MustAnswer is true ? trouble : ResourceWord.Impaired(trouble.Detail);
     }
 
     /// <summary>Resolving the path would touch the file system.</summary>

@@ -51,7 +51,8 @@ internal static class OcfAgent
         Sentence detail = code is 0 || said.Length == 0 ? (Sentence)$"{code} ({meaning})" : $"{code} ({meaning}): {said}";
         return code switch
         {
-            0 or 8 or 190 or 191 => ResourceWord.Running(detail),
+            0 or 8 => ResourceWord.Running(detail),
+            190 or 191 => ResourceWord.Impaired(detail),
             7 => ResourceWord.Stopped(detail),
             2 or 5 => ResourceWord.NotInstalled(detail),
             _ => ResourceWord.Unknown(detail),

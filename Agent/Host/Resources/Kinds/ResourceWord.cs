@@ -33,6 +33,11 @@ public sealed record ResourceWord(ResourceCondition Condition, Sentence Detail)
     /// <value>A server that it depends on does not answer this node. A restart here would only wait for that server.</value>
     public bool Unreachable { get; init; }
 
+    /// <value>It counts as running, so nothing restarts, but it may not serve.</value>
+    public bool IsImpaired { get; private init; }
+
+    public static ResourceWord Impaired(Sentence detail) => Running(detail) with { IsImpaired = true };
+
     public static ResourceWord NotInstalled(Sentence detail) => Unknown(detail) with { CannotRun = true };
 
     public static ResourceWord Running(Sentence detail) => new(ResourceCondition.Running, detail);

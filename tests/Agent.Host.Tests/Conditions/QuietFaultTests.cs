@@ -1,0 +1,58 @@
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.Conditions;
+
+/// <summary>Real agents, and faults that move nothing or are over when somebody looks.</summary>
+public sealed class QuietFaultTests : IDisposable
+{
+    private static readonly IpResource Vip =
+        new() { Name = "vip", Address = AgentCluster.Vip.ToString(), PrefixLength = 24, Interface = "eth0" };
+
+    private readonly SeparateHosts _hosts = new(3);
+    private ClusterTopology? _topology;
+
+    [RootFact]
+    public void An_owner_without_a_carrier_says_so_although_it_does_not_track_it()
+    {
+        _hosts.Run(1, "ip link add uplink type veth peer name far; ip link set uplink up; ip link set far up");
+        Start(Vip with { Address = "198.51.100.1", Interface = "uplink", TrackCarrier = false });
+        Assert.Null(Problem(1, "no-carrier:a/uplink"));
+
+        _hosts.Run(1, "ip link set far down");
+        _hosts.Until(() => Problem(1, "no-carrier:a/uplink")?.Severity == ProblemSeverity.Critical, "the lost carrier is no problem");
+        _hosts.Run(1, "ip link set far up");
+        _hosts.Until(() => Problem(1, "no-carrier:a/uplink") is null, "the problem outlasts the fault");
+    }
+
+    [RootFact]
+    public void A_prefix_that_takes_clients_from_the_default_route_is_a_problem_but_a_network_of_its_own_is_not()
+    {
+        _hosts.Run(1, "ip route replace default via 10.88.0.4");
+        Start(Vip);
+        var group = _topology!.Groups[0];
+        IpResource[] added = [Vip with { Name = "own", Address = "198.51.100.1" }, Vip with { Name = "typo", Address = "10.88.0.51" }];
+
+        _hosts.Revise(1, _topology with { Groups = [group with { Resources = [Vip, added[0], added[1] with { PrefixLength = 8 }] }] });
+        _hosts.Until(() => Problem(1, "route-shadowed:a/10.0.0.0/8") is not null, "the prefix is no problem");
+        Assert.Single(_hosts.Report(1).Warnings, warning => NodeWarning.CodeOf(warning) == "route-shadowed");
+
+        _hosts.Revise(1, _topology with { Groups = [group with { Resources = [Vip, .. added] }] });
+        _hosts.Until(() => _hosts.TryReport(1)?.Addresses.Count(vip => vip.Set) == 3 && Problem(1, "route-shadowed:a/10.0.0.0/8") is null,
+            "the problem outlasts the fault");
+    }
+
+    public void Dispose() => _hosts.Dispose();
+
+    private void Start(IpResource vip, params NodeCondition[] conditions)
+    {
+        var trio = SeparateHosts.Trio(new Group { Name = "web", Resources = [vip], Conditions = conditions });
+        _topology = trio with { Timing = trio.Timing with { DeadtimeMs = 30_000 } }; // a busy machine is no failure
+        _hosts.StartAll(_topology);
+        _hosts.Until(() => _hosts.TryReport(1)?.Groups is [{ State: GroupState.Started }], "the group does not start");
+    }
+
+    private ClusterProblem? Problem(int host, string key) =>
+        ProblemText.View(_topology!, _hosts.Report(host), PeerReports.None).Problems.FirstOrDefault(problem => problem.Key == key);
+}
