@@ -219,7 +219,8 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
     private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
         Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
 
-    private static bool NeedsCleanup(ClusterStatus now, string node, string group) => GroupOn(now, node, group)?.NeedsCleanup() == true;
+    private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
+        now.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.NeedsCleanup(group) == true;
 
     /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
     private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch

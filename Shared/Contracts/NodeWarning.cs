@@ -106,6 +106,9 @@ public static class NodeWarning
     /// <summary>(network: interface and route) A VIP's prefix is shorter than that of the host's own address.</summary>
     public const string RouteShadowed = "route-shadowed";
 
+    /// <summary>(group/condition or group/resource: how often and why it has failed)</summary>
+    public const string Flapping = "flapping";
+
     /// <summary>(file, line and remedy)</summary>
     public const string BadSetting = "bad-setting";
 

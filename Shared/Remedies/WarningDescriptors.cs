@@ -84,6 +84,8 @@ public static class WarningDescriptors
             $"Check the cable and the switch port, or move the group. With \"trackCarrier: false\" it does not move by itself."),
         new(NodeWarning.RouteShadowed, Warning, BeforeColon,
             $"Correct the \"prefixLength\" of the VIP."),
+        new(NodeWarning.Flapping, Warning, BeforeColon,
+            $"Find out why it keeps failing. The warning ends 5 minutes after the last failure, or when you clear the group's fail count."),
         new(NodeWarning.BadSetting, Warning, WholeDetail,
             $"Correct the line in \"agent.conf\", then run \"clusterportal-agent restart\"."),
         new(NodeWarning.ReportTrimmed, Warning, WholeNode, $"Fix the warnings and drift entries that are shown. The others then appear."),

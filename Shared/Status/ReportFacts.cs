@@ -44,5 +44,16 @@ public static class ReportFacts
     public static bool IsUnfit(this CandidateReport candidate) =>
         candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
 
+    /// <summary>The node has something that a cleanup of the group clears. A failed stop blocks a group without a fail count.</summary>
+    public static bool NeedsCleanup(this NodeReport report, string group)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return report.Groups.Any(g => g.Group == group
+                && g is { FailCount: > 0 } or { State: GroupState.Blocked } or { CopyAdopted: true })
+            || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
+    }
+
+    internal static string GroupOfFlap(string warning) => NodeWarning.DetailOf(warning).Split('/', 2)[0];
+
     internal static bool Warns(this NodeReport report, string code) => report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == code);
 }

@@ -61,7 +61,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
         var peers = command.Target is null ? Survey(own) : PeerReports.None;
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
 
-        bool HasFailed(NodeReport report) => report.Groups.Any(g => g.Group == command.Group && g.NeedsCleanup());
+        bool HasFailed(NodeReport report) => report.NeedsCleanup(command.Group ?? "");
     }
 
     /// <summary>Refused while any member that answers still hears the node.</summary>

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Readiness;
@@ -11,7 +12,8 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
-internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, TimeProvider time)
+internal sealed class NodeCommands(
+    AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, TimeProvider time)
 {
     private volatile Drill _drill = Drill.None;
 
@@ -26,7 +28,11 @@ internal sealed class NodeCommands(AgentMemory memory, LoopLifecycle loop, Repor
 
     public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service);
 
-    public CommandResult Cleanup(AgentCommand command) => Act(command, new CleanupRequested(command.Group ?? ""));
+    public CommandResult Cleanup(AgentCommand command)
+    {
+        flaps.Forget(command.Group ?? "");
+        return Act(command, new CleanupRequested(command.Group ?? ""));
+    }
 
     public CommandResult RestartGroup(AgentCommand command) => Act(command, new RestartRequested(command.Group ?? ""));
 

@@ -45,6 +45,7 @@ internal sealed class NodeWarnings(
                 warnings.Add(NodeWarning.Of(NodeWarning.Drill, $"{string.Join(", ", peers)}"));
         }
 
+        warnings.AddRange(events.Flaps.Warnings());
         warnings.AddRange(Disk.Warnings);
         if (events.DiskRefuses)
             warnings.Add(NodeWarning.DiskRefuses);

@@ -46,6 +46,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
         Clock = clock;
         _time = time;
         _log = log;
+        Flaps = new FlapWatch(time);
         _thread = new Thread(Write) { Name = "events", IsBackground = true };
     }
 
@@ -53,6 +54,8 @@ public sealed partial class EventLog : IEventSink, IDisposable
 
     /// <value>Removes secrets from an event before it is stored. It runs on the log's own thread.</value>
     public Func<NodeEvent, NodeEvent> Clean { get; init; } = static one => one;
+
+    public FlapWatch Flaps { get; }
 
     /// <summary>Begins to write; what was said before waited.</summary>
     /// <param name="inherited">What the process before this one had not written.</param>
@@ -102,6 +105,7 @@ public sealed partial class EventLog : IEventSink, IDisposable
     {
         if (EventCounters.Of(kind) is { } counter)
             Interlocked.Increment(ref _counts[counter].Value);
+        Flaps.Note(kind, data);
         var one = new NodeEvent { Sequence = 0, Order = Clock.Next(), At = _time.GetUtcNow(), Kind = kind, Severity = severity, Data = data };
         lock (_queue)
         {

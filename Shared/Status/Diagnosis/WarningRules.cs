@@ -21,10 +21,13 @@ internal static class WarningRules
         {
             Item = alike.Key.Item,
             Data = [("warning", warning)],
-            Action = descriptor.Code == NodeWarning.CopyAdopted
-                && report.Groups.Any(g => g.CopyAdopted == true && g.Group == alike.Key.Item)
-                ? new(OperationKind.Cleanup, report.Node, alike.Key.Item)
-                : null,
+            Action = descriptor.Code switch
+            {
+                NodeWarning.CopyAdopted when report.NeedsCleanup(alike.Key.Item ?? "") =>
+                    new(OperationKind.Cleanup, report.Node, alike.Key.Item),
+                NodeWarning.Flapping => new(OperationKind.Cleanup, report.Node, ReportFacts.GroupOfFlap(warning)),
+                _ => null,
+            },
         };
 
     /// <summary>An agent gives the reason for no-ip-vs as a warning of forwarding.</summary>

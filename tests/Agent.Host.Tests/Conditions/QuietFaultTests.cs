@@ -43,6 +43,23 @@ public sealed class QuietFaultTests : IDisposable
             "the problem outlasts the fault");
     }
 
+    [RootFact]
+    public void A_condition_that_flaps_is_a_problem_while_it_passes_until_a_cleanup_on_any_node()
+    {
+        Start(Vip, new FileCondition { Name = "app", Path = _hosts.Here + "/broken", IntervalMs = 100 });
+        for (var i = 0; i < 3; i++)
+        {
+            File.WriteAllText(_hosts.Own(2, "broken"), "1");
+            _hosts.Until(() => _hosts.TryReport(2)?.Conditions is [{ State: ConditionState.Failing }], "the condition does not fail");
+            File.Delete(_hosts.Own(2, "broken"));
+            _hosts.Until(() => _hosts.TryReport(2)?.Conditions is [{ State: ConditionState.Passing }], "the condition does not pass");
+        }
+
+        Assert.Equal(ProblemSeverity.Warning, Problem(2, "flapping:b/web/app")?.Severity);
+        _hosts.Until(() => _hosts.Ask(1, new ControlRequest("cleanup", "web")).Length > 0 && Problem(2, "flapping:b/web/app") is null,
+            "a cleanup does not end the problem");
+    }
+
     public void Dispose() => _hosts.Dispose();
 
     private void Start(IpResource vip, params NodeCondition[] conditions)
