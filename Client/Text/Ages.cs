@@ -32,6 +32,10 @@ public static class Ages
     /// <summary>Milliseconds with one decimal.</summary>
     public static string Ms(double value) => value.ToString("0.0", CultureInfo.InvariantCulture);
 
+    /// <summary>With its unit: milliseconds below a second, otherwise seconds.</summary>
+    public static string Downtime(this IStringLocalizer localizer, double ms) =>
+        ms < 1_000 ? localizer.Say("Ms", ("n", Ms(ms))) : localizer.Say("Downtime_Seconds", ("n", Ms(ms / 1_000)));
+
     /// <summary>Grouped by thin blanks, as in both languages' technical writing.</summary>
     public static string Count(long value) => value.ToString("#,0", Grouping);
 

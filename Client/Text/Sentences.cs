@@ -61,7 +61,9 @@ public static class Sentences
             (_, not null, null) => "Move_Went",
             _ => "Move_Done",
         };
-        return localizer.Say(key, ("what", what), ("from", story.From), ("to", story.To), ("ago", localizer.Ago(story.StartedAt, now)));
+        var tookMs = key is "Move_Done" or "Move_Came" ? story.Phases.LastOrDefault(phase => phase.Phase == "take-over")?.AtMs : null;
+        var at = story.StartedAt.AddMilliseconds(tookMs ?? 0);
+        return localizer.Say(key, ("what", what), ("from", story.From), ("to", story.To), ("ago", localizer.Ago(at, now)));
     }
 
     /// <summary>What an operation does, as a heading.</summary>

@@ -28,6 +28,47 @@ public sealed class FailoverStoriesTests
     }
 
     [Fact]
+    public void A_gap_long_after_a_move_is_not_its_downtime()
+    {
+        Runs("lb1", at: 0);
+        PowerLoss();
+        _events.RemoveAll(e => e.Node == "client");
+        Say("client", 1_200_000, EventKind.ClientGapStarted, ("target", "http://192.0.2.100/"));
+        Say("client", 1_200_282, EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "282"));
+
+        var story = Assert.Single(Tell(1_300_000), s => s.Cause == "node-dead");
+        Assert.Null(story.ClientGapMs);
+        Assert.Empty(story.Lanes.Where(lane => lane.Kind == "clients").SelectMany(lane => lane.Spans));
+    }
+
+    [Fact]
+    public void A_first_start_has_no_downtime()
+    {
+        Say("lb1", 900, EventKind.OrderGiven, ("group", "vip"), ("target", "lb1"), ("reason", "start"), ("cause", OrderCause.FirstStart));
+        Runs("lb1", at: 1_000);
+        Say("client", 1_100, EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "493.5"));
+
+        Assert.Null(Assert.Single(Tell(20_000)).ClientGapMs);
+    }
+
+    [Theory]
+    [InlineData("http://192.0.2.100/", 2_400d)]
+    [InlineData("http://www.example.org/", 2_400d)]
+    [InlineData("http://192.0.2.200:8080/", null)]
+    public void A_gap_at_the_VIP_of_another_group_is_not_the_downtime(string target, double? downtime)
+    {
+        Runs("lb1", at: 0);
+        PowerLoss();
+        _events.RemoveAll(e => e.Kind == EventKind.ClientGapEnded);
+        Say("client", 11_400, EventKind.ClientGapEnded, ("target", target), ("gapMs", "2400"));
+        var sample = Samples.Topology("c");
+        Group mail = new() { Name = "mail", Resources = [new IpResource { Name = "mx", Address = "192.0.2.200" }] };
+
+        var stories = FailoverStories.Tell(_events, sample with { Groups = [.. sample.Groups, mail] }, 20_000 * Ms);
+        Assert.Equal(downtime, Assert.Single(stories, s => s is { Group: "vip", Cause: "node-dead" }).ClientGapMs);
+    }
+
+    [Fact]
     public void A_failure_that_a_dying_node_reports_does_not_hide_its_death()
     {
         Runs("lb1", at: 0);

@@ -10,6 +10,9 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
     /// <summary>A gap that began this long before the first sign belongs to it: clients ask more often than nodes speak.</summary>
     private const double EarlierMs = 5_000;
 
+    /// <summary>A probe notices a loss only after its timeout, and its clock is not a node's.</summary>
+    private const double LaterMs = 2_000;
+
     public ClusterEvent First => History[Trouble.At];
 
     public required Presence Presence { get; init; }
@@ -24,10 +27,12 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
 
     public string? OrderedTo => Since.LastOrDefault(e => e.Is(EventKind.OrderGiven, "group", Group.Name) && e.Said("reason") == "start")?.Said("target");
 
-    /// <value>The first gap of a client that ended after the starting.</value>
-    public ClusterEvent? GapEnded => SinceBegin.FirstOrDefault(e => e.Kind == EventKind.ClientGapEnded && (e.Number("gapMs") is not { } gap || Ms(e) - gap > -EarlierMs));
+    /// <value>The first gap of a client that ended after the starting, and began before the group had started.</value>
+    public ClusterEvent? GapEnded => SinceBegin.FirstOrDefault(e => e.Kind == EventKind.ClientGapEnded
+        && IsOwnGap(e, Ms(e) - (e.Number("gapMs") ?? 0)));
 
-    public ClusterEvent? GapStarted => Slice(Move.Floor, End).LastOrDefault(e => e.Kind == EventKind.ClientGapStarted && Ms(e) > -EarlierMs);
+    public ClusterEvent? GapStarted =>
+        Slice(Move.Floor, End).LastOrDefault(e => e.Kind == EventKind.ClientGapStarted && IsOwnGap(e, Ms(e)));
 
     /// <summary>A silence began when the node was last heard, which the first sign of it tells; anything else with its sign.</summary>
     public double SilentBeforeMs { get; } = Trouble.Cause == "node-dead" ? History[Trouble.At].Number("sinceMs") ?? 0 : 0;
@@ -63,6 +68,12 @@ internal sealed record Scene(Group Group, Move Move, Trouble Trouble, IReadOnlyL
         static bool Names(List<ClusterEvent> events, string address) =>
             events.Exists(e => BareAddress.Of(e.Said("address") ?? "") == address);
     }
+
+    /// <summary>Nothing was served before a first start, and a probe of another group's VIP says nothing about this one.</summary>
+    private bool IsOwnGap(ClusterEvent gap, double beganMs) => Trouble.Cause != OrderCause.FirstStart
+        && beganMs > -EarlierMs && !(Move.Started is { } started && beganMs > Ms(History[started]) + LaterMs)
+        && !(Uri.TryCreate(gap.Said("target"), UriKind.Absolute, out var target) && Topology.Groups.Any(other => other.Name != Group.Name
+            && other.Resources.OfType<IpResource>().Any(vip => BareAddress.Of(vip.Address) == target.IdnHost)));
 
     private IEnumerable<ClusterEvent> Slice(int from, int to)
     {
