@@ -75,9 +75,27 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
 
             var isHeld = vips.Contains(what) ? served.Contains(what) : view.OwnerOf(group) is not null;
             if (impact is not null && isHeld && Answers(service, health))
-                yield return impact;
+                yield return impact.Effect == ImpactEffect.Move ? WithConnections(impact, nextGroup) : impact;
         }
     }
+
+    /// <summary>A downtime of milliseconds is not all that clients notice of a move.</summary>
+    private Impact WithConnections(Impact move, string nextGroup)
+    {
+        if (view.ReportOf(move.From ?? "")?.Table.Services.FirstOrDefault(row => row.Name == move.Subject) is not { } row)
+            return move;
+        var isFaulty = new[] { move.From, move.To }.SelectMany(node => view.ReportOf(node ?? "")?.Warnings ?? [])
+            .Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Sync);
+        var open = row.Destinations.Sum(destination => (long)destination.ActiveConnections);
+        var fate = !HasSync(delta.Before, move.Group) || !HasSync(delta.After, nextGroup)
+            ? (Sentence)$"Its connections (now {open}) are reset, because the group has no syncDaemon."
+            : isFaulty ? (Sentence)$"Its connections (now {open}) may be reset, because their synchronisation does not work."
+            : $"Its connections (now {open}) are kept.";
+        return move with { Message = Sentence.Text(Sentence.Join([Sentence.Reported(move.Message), fate])) };
+    }
+
+    private static bool HasSync(ClusterTopology topology, string? group) =>
+        topology.Groups.Any(g => g.Name == group && g.Resources.Any(resource => resource is DirectorResource { SyncDaemon: not null }));
 
     /// <summary>A real server or the fallback takes new connections.</summary>
     private static bool Answers(VirtualService service, ServerHealth health) =>

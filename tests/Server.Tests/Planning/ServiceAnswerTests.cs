@@ -41,6 +41,27 @@ public sealed class ServiceAnswerTests
         Assert.Equal("192.0.2.100 move, http move", Effects(Status(Http, owner: [], standby: [Web1]), Sample, standby));
     }
 
+    [Theory]
+    [InlineData(false, false, "are reset, because the group has no syncDaemon")]
+    [InlineData(true, false, "are kept")]
+    [InlineData(true, true, "may be reset, because their synchronisation does not work")]
+    public void The_plan_of_a_move_says_what_becomes_of_the_connections(bool hasSync, bool isFaulty, string fate)
+    {
+        var group = Sample.Groups[0];
+        DirectorResource director = new() { Name = "table", SyncDaemon = hasSync ? new() { Interface = "eth0" } : null };
+        var topology = Sample with { Groups = [group with { Resources = [group.Resources[0], director] }] };
+        var status = (Status(Http, owner: [], standby: []) with { Topology = topology })
+            .With("lb2", report => report with { Warnings = isFaulty ? ["sync it differs"] : [] })
+            .With("lb1", report => report with { Table = report.Table with { Services = [.. report.Table.Services.Select(Busy)] } });
+
+        var impacts = new Forecast(status, new(topology, topology), new(OperationKind.Standby, "lb1"), new()).Predict().Outlook.Impacts;
+        Assert.EndsWith($"of downtime. Its connections (now 14) {fate}.", impacts.Single(i => i.Subject == "http").Message,
+            StringComparison.Ordinal);
+
+        static ServiceReport Busy(ServiceReport row) =>
+            row with { Destinations = [.. row.Destinations.Select(server => server with { ActiveConnections = 7 })] };
+    }
+
     [Fact]
     public void Neither_a_standby_nor_a_silent_node_makes_a_real_server_the_last_one()
     {
