@@ -2,13 +2,22 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Model;
 
-/// <summary>Orders problems for a list that indents effects: each effect stands below the last of its causes.</summary>
+/// <summary>
+/// Orders problems for a list that indents effects. Outages come first; every other effect stands below the last of its causes.
+/// </summary>
 public static class ProblemRows
 {
     /// <param name="problems">Causes before their effects.</param>
-    public static IEnumerable<ClusterProblem> Of(IReadOnlyList<ClusterProblem> problems)
+    public static IEnumerable<ClusterProblem> Of(IReadOnlyList<ClusterProblem> problems) =>
+        BelowCauses(problems).OrderByDescending(IsOutage);
+
+    public static bool IsIndented(ClusterProblem problem) => problem is { Causes.Count: > 0 } && !IsOutage(problem);
+
+    private static bool IsOutage(ClusterProblem problem) =>
+        problem is { Severity: ProblemSeverity.Critical, SubjectKind: SubjectKind.Group or SubjectKind.Service };
+
+    private static IEnumerable<ClusterProblem> BelowCauses(IReadOnlyList<ClusterProblem> problems)
     {
-        ArgumentNullException.ThrowIfNull(problems);
         var missing = problems.ToDictionary(problem => problem.Key, problem => problem.Causes.Count, StringComparer.Ordinal);
         var effects = problems.SelectMany(problem => problem.Causes.Select(cause => (Cause: cause, Effect: problem)))
             .ToLookup(link => link.Cause, link => link.Effect, StringComparer.Ordinal);

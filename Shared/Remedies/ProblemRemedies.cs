@@ -102,6 +102,9 @@ internal static class ProblemRemedies
 
     public static Sentence SeeGuide(string code) => $"See {code} in the troubleshooting guide.";
 
+    public static Sentence ReviveAgent(string node) =>
+        $"Run \"clusterportal-agent status\" on {node}, and restart the agent's service if it does not answer.";
+
     public static Sentence StartAgent(string nodes) => $"Install or start the agent on {nodes}.";
 
     public static Sentence StartAnyServer => $"Start the service on a real server, or correct the check.";

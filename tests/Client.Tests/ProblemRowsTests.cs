@@ -14,6 +14,15 @@ public sealed class ProblemRowsTests
         Assert.Equal(["a", "of-a", "b", "of-b", "of-both"], ProblemRows.Of(problems).Select(problem => problem.Key));
     }
 
+    [Fact]
+    public void An_outage_comes_first_and_is_not_indented()
+    {
+        var outage = Problem("down", "of-a") with { Severity = ProblemSeverity.Critical, SubjectKind = SubjectKind.Group };
+
+        Assert.Equal([("down", false), ("a", false), ("of-a", true)],
+            ProblemRows.Of([Problem("a"), Problem("of-a", "a"), outage]).Select(problem => (problem.Key, ProblemRows.IsIndented(problem))));
+    }
+
     private static ClusterProblem Problem(string code, params string[] causes) => new()
     {
         Code = code,

@@ -22,6 +22,9 @@ internal sealed record Finding(string Code, ProblemSeverity Severity, SubjectKin
     /// </value>
     public IEnumerable<string> Suspects { get; init; } = [];
 
+    /// <value>If it has a cause, its own remedy would not help: it gets that of the first cause.</value>
+    public bool EndsWithCause { get; init; }
+
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
     public (string Name, string? Value)[] Data { get; init; } = [];

@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
@@ -41,14 +42,38 @@ internal static class NodeRules
                 ProblemRemedies.EndObserving(node));
         }
 
+        var others = Some(partition.Where(other => other != node));
+        var lack = report.Conditions.FirstOrDefault(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing });
         return (view.HasQuorum ? report.Membership.Quorate : partition.Contains(node)) ? null
             : new(ProblemCode.NodePartitioned, Critical, SubjectKind.Node, node,
-                $"{node} is up, but is partitioned from {Some(partition.Where(other => other != node))} and has no quorum.",
+                lack is null ? (Sentence)$"{node} is up, but is partitioned from {others} and has no quorum."
+                    : $"{node} is up, but is partitioned from {others} and has no quorum. It reports: {KeyedText.OrLegacy(lack.Detail)}",
                 ProblemRemedies.RestoreHeartbeats)
             { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
     }
 
-    private static Finding Lost(ClusterView view, string node) =>
+    private static Finding Lost(ClusterView view, string node) => !view.IsReporting(node) && MachineAnswers(view, node)
+        ? Silent(view, node) with
+        {
+            Message = $"{node} is lost: its machine answers health checks, but its agent sends no heartbeats.",
+            Remedy = ProblemRemedies.ReviveAgent(node),
+        }
+        : Silent(view, node);
+
+    /// <summary>A real server on it has passed a check since its death. An open connection to the portal proves nothing.</summary>
+    private static bool MachineAnswers(ClusterView view, string node)
+    {
+        var (topology, hosts) = (view.Status.Topology, new ServerNodes(view.Status.Topology));
+        var servers = topology.VirtualServices.SelectMany(service => service.RealServers
+                .Where(server => hosts.Of(server) == node && (server.Check ?? service.Check).Type != CheckType.On)
+                .Select(server => (service.Name, IpvsCompiler.ServerName(service, server))))
+            .ToHashSet();
+        return view.Deciding.Any(report => report.Peers.FirstOrDefault(peer => peer.Node == node) is { Up: false, LastHeardMs: { } silence }
+            && report.Checks.Any(check => check.State == CheckState.Up && servers.Contains((check.Service, check.RealServer))
+                && (report.At - check.At)?.TotalMilliseconds < silence - topology.Timing.DeadtimeMs));
+    }
+
+    private static Finding Silent(ClusterView view, string node) =>
         new(ProblemCode.NodeLost, Warning, SubjectKind.Node, node,
             view.IsUnresponsive(node) ? (Sentence)$"{node} is lost: it sends neither heartbeats nor reports."
                 : $"{node} is lost: it is not a member of the cluster.",

@@ -76,7 +76,7 @@ internal sealed class ProblemList
         KeyHasItem = entry.KeyHasItem ? true : null,
         Since = since,
         Message = Sentence.Text(entry.Finding.Message),
-        Remedy = new(Sentence.Text(entry.Finding.Remedy), entry.Finding.Action),
+        Remedy = new(Sentence.Text(entry.Remedial.Remedy), entry.Remedial.Action),
         Causes = entry.Causes.ConvertAll(cause => cause.Key),
         Nodes = entry.Finding is { Kind: SubjectKind.Node, Subject: var node } ? [node] : entry.Finding.Nodes,
         Data = entry.Finding.Data.Where(d => d.Value is not null).ToDictionary(d => d.Name, d => d.Value!, StringComparer.Ordinal),
@@ -111,6 +111,9 @@ internal sealed class ProblemList
         public string Key => ClusterProblem.KeyOf(finding.Code, finding.Subject, KeyHasItem ? finding.Item : null);
 
         public List<Entry> Causes { get; } = [];
+
+        /// <value>The finding whose remedy ends this one.</value>
+        public Finding Remedial => finding.EndsWithCause && Causes is [var cause, ..] ? cause.Remedial : finding;
 
         public ProblemSeverity Urgency { get; set; } = finding.Severity;
 

@@ -73,6 +73,7 @@ internal static class ServiceRules
                 Data = [("service", first.Service)],
                 Action = new(OperationKind.RunCheck, Service: first.Service, RealServer: server.Key),
                 Suspects = declared[server.Key].Take(1).Select(hosts.Of).OfType<string>().SelectMany(Absence),
+                EndsWithCause = true,
             };
         }
     }
