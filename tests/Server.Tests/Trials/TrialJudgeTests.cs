@@ -2,6 +2,7 @@ using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Trials;
 
