@@ -44,12 +44,11 @@ public static class ReportFacts
     public static bool IsUnfit(this CandidateReport candidate) =>
         candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
 
-    /// <summary>The node has something that a cleanup of the group clears. A failed stop blocks a group without a fail count.</summary>
+    /// <summary>The node has something that a cleanup of the group clears.</summary>
     public static bool NeedsCleanup(this NodeReport report, string group)
     {
         ArgumentNullException.ThrowIfNull(report);
-        return report.Groups.Any(g => g.Group == group
-                && g is { FailCount: > 0 } or { State: GroupState.Blocked } or { CopyAdopted: true })
+        return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }
 
