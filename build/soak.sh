@@ -15,10 +15,11 @@ soak() {
     tests) soak_tests "$@" ;;
     fuzz) soak_fuzz "$@" ;;
     changes) soak_changes "$@" ;;
+    truth) soak_truth "$@" ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
     *) fail "usage: ./portal soak tests | simulate | mutants | changes | rollouts | pacemaker | machines | guests | clients |" \
-      "keepalived | starts | fuzz; \"./portal help\" has their arguments." ;;
+      "keepalived | truth | starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 
@@ -71,6 +72,19 @@ soak_keepalived() { # pairs, first seed
   [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || { publish_agent; build_tests Agent.Host.Tests; }
   KEEPALIVED_PAIRS=${1:-8} KEEPALIVED_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
     --filter KeepalivedBehaviourTests --logger 'console;verbosity=detailed' </dev/null
+}
+
+# Faults that no status rule knows, with real agents. A client decides whether the status was true.
+soak_truth() { # faults, seed
+  [[ ${1:-1} =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$1\" is not a number of faults."
+  [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
+  is_root || fail "Network namespaces of several hosts need root."
+  check_sdk
+  install_packages "nftables|drops packets|have nft" "busybox|the web server behind the VIP|have busybox"
+  cd "$root"
+  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || { publish_agent; build_tests Agent.Host.Tests; }
+  TRUTH_FAULTS=${1:-200} TRUTH_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
+    --filter TruthTests --logger 'console;verbosity=detailed' </dev/null
 }
 
 # Feeds the importers and exporters with files that AFL++ mutates, guided by coverage. Later runs go on from the inputs found so far.

@@ -37,6 +37,14 @@ public static class Grades
         _ => null,
     };
 
+    public static string Of(ServedStatus served) => served switch
+    {
+        { State: ServedState.NotServed } => "bad",
+        { State: ServedState.Served, FailsFor.Count: > 0 } => "warn",
+        { State: ServedState.Served } => "good",
+        _ => "plain",
+    };
+
     public static string Of(PathState state) => state switch
     {
         PathState.Up => "good",

@@ -30,6 +30,7 @@ public static class AlertConditions
 
         // The portal refuses agents whose revision it does not know, so that is the cause of their silence.
         ProblemCode.ClusterSilent => view.Status.UnknownRevisions.Count == 0 && view.Status.Nodes.Any(n => n.Enrolled),
+        ProblemCode.NotServed => !ServedView.IsExplained(view, problem),
         ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.Group(problem.Subject)!.IsWanted,
         ProblemCode.NodeLost or ProblemCode.AgentAway => view.Status.Nodes.Any(n => n.Enrolled && n.Name == problem.Subject),
         _ => true,

@@ -35,6 +35,7 @@ public static class AlertRecovery
             ProblemCode.PathDown => status.Topology.Paths.All(p => p.Name != subject) || PathWorks(alert, view),
             ProblemCode.NoQuorum or ProblemCode.PreviousQuorumRule => view.HasQuorum,
             ProblemCode.ServerDown => ServerAnswers(subject, view),
+            ProblemCode.NotServed => IsServedAgain(subject, view),
             ProblemCode.ServiceDead => view.Services.All(s => s.Declared.Name != subject || s.Director is not null),
             ProblemCode.AddressNowhere or ProblemCode.GroupIncomplete or ProblemCode.CloneIncomplete or ProblemCode.GroupPinned =>
                 group is not { IsWanted: true, Owners: [] },
@@ -47,6 +48,15 @@ public static class AlertRecovery
     /// <summary>Those that were concerned, and still belong to the cluster.</summary>
     private static IEnumerable<string> NodesOf(ClusterAlert alert, ClusterView view) =>
         alert.Data.GetValueOrDefault("nodes", "").Split(", ").Where(node => view.Status.Nodes.Any(n => n.Enrolled && n.Name == node));
+
+    /// <summary>
+    /// It answers, or its tests have changed or ended. Observers that go silent or lose their own link show no recovery.
+    /// </summary>
+    private static bool IsServedAgain(string subject, ClusterView view) =>
+        view.Served.All.Where(one => (one.Service ?? one.Group) == subject).All(one => one.State == ServedState.Served)
+        || (view.Status.Nodes.All(node => !node.Enrolled || view.IsReporting(node.Name))
+            && !view.Reports.SelectMany(report => report.Observations ?? []).Any(seen => (seen.Service ?? seen.Group) == subject
+                && seen is { Worked: true, State: not (ObservationState.Answered or ObservationState.Local) }));
 
     /// <summary>A check has passed, or no service checks it any more.</summary>
     private static bool ServerAnswers(string server, ClusterView view) =>

@@ -35,5 +35,6 @@ internal sealed class ProblemNotices(IAlertWording words)
     }
 
     private static bool IsOutage(ClusterAlert alert) =>
-        alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.AddressNowhere or ProblemCode.ServiceDead;
+        alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.AddressNowhere or ProblemCode.ServiceDead
+            or ProblemCode.NotServed;
 }

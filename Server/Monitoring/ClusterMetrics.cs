@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Monitoring;
 
@@ -21,6 +22,12 @@ public static class ClusterMetrics
         new("clusterportal_agents_on_revision", "Agents that have applied the newest revision", c => [new(c.Summary.AgentsOnRevision)]),
         new("clusterportal_vip_owner", "1 for the node that answers for the address",
             c => c.Summary.Addresses.Where(a => a.Node is not null).Select(a => new Sample(1, ("vip", a.Address), ("node", a.Node!)))),
+        new("clusterportal_vip_served", "1 for what the VIP's observers see: served, not-served or unverified",
+            c => c.View.Served.All.Where(s => s.Service is null)
+                .Select(s => new Sample(1, ("vip", s.Address!), ("state", ServedView.Word(s.State))))),
+        new("clusterportal_service_served", "1 for what the virtual service's observers see: served, not-served or unverified",
+            c => c.View.Served.All.Where(s => s.Service is not null).DistinctBy(s => s.Service, StringComparer.Ordinal)
+                .Select(s => new Sample(1, ("service", s.Service!), ("state", ServedView.Word(s.State))))),
         new(NodeMetrics.GroupEnabled.Name, NodeMetrics.GroupEnabled.Help, c => NodeMetrics.GroupEnabled.Read(c.Status.Topology)),
         OfNodes("clusterportal_node_up", "1 if the node is in a partition with quorum", IsUp),
         OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => c.View.IsReporting(n.Name) ? 1 : 0),

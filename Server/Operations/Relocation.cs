@@ -12,11 +12,13 @@ internal sealed class Relocation
     private readonly ClusterView _before;
     private readonly HashSet<string> _groups;
     private readonly long _newestEvent;
+    private readonly FreshAnswers _answers;
 
     public Relocation(ClusterView before, IEnumerable<string> groups)
     {
         (_before, _groups) = (before, groups.ToHashSet(StringComparer.Ordinal));
         _newestEvent = before.Status.RecentEvents.Select(e => e.Id).DefaultIfEmpty().Max();
+        _answers = new(before);
         var ties = before.Groups.SelectMany(g => g.Declared.Constraints.SelectMany(c => new[] { (g.Name, c.Group), (c.Group, g.Name) }))
             .ToLookup(tie => tie.Item1, tie => tie.Item2, StringComparer.Ordinal);
         for (var open = new Queue<string>(_groups); open.TryDequeue(out var group);)
@@ -45,7 +47,8 @@ internal sealed class Relocation
         if (Destination is var (name, node) && view.Group(name) is var moved && (moved is null || !Serves(view, moved, node)))
             return moved is null ? $"{name} does not run on {node} yet" : Because($"{name} does not run on {node} yet", moved, node);
         return Unserved(view).Where(group => !HasNoNode(group))
-            .Select(group => Because($"{group.Name} does not serve again yet", group, group.Plan?.Target)).FirstOrDefault();
+            .Select(group => Because($"{group.Name} does not serve again yet", group, group.Plan?.Target)).FirstOrDefault()
+            ?? _answers.WaitsFor(view, Followed(view));
     }
 
     /// <summary>The error of a start that has failed on the destination, or on the last node that was left; null: none has.</summary>

@@ -61,6 +61,7 @@ internal sealed class TrialJudge
             .. nodes.Select(node => judge.OfMembership(node, isCutOff)),
             .. !isLast ? judge.OfOldGroups() : Without(before, view, released).Count == 0 ? judge.OfProblems() : [],
             .. judge._updated.SelectMany(judge.OfNode),
+            .. judge.OfClientTests(),
         ];
         var found = findings.OfType<TrialFinding>().ToList();
         var gravest = found.MaxBy(finding => finding.Kind);
@@ -135,6 +136,13 @@ internal sealed class TrialJudge
     private bool IsKnown(ClusterProblem problem) =>
         _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item))
         || _known.Contains(ClusterProblem.KeyOf(problem.Code, problem.Subject));
+
+    /// <summary>A test that has worked and now misses its answers soon passes again, or becomes the problem <c>not-served</c>.</summary>
+    private IEnumerable<TrialFinding> OfClientTests() =>
+        from report in _view.Reports
+        from seen in report.Observations ?? []
+        where seen is { State: ObservationState.Pending, Worked: true, Addresses: [_, ..] } && _running.Contains(seen.Group)
+        select new TrialFinding(FindingKind.Pending, $"{seen.Service ?? seen.Addresses[0]} has stopped answering {report.Node}");
 
     private bool IsBusy() => _view.Reports.Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping)
         || r.Conditions.Any(c => c.State == ConditionState.Pending));

@@ -23,6 +23,9 @@ public sealed record ClusterStatus
     /// <value>How many more problems there are; null: none.</value>
     public int? ProblemsOmitted { get; init; }
 
+    /// <value>As of <see cref="At"/>, for each VIP and virtual service that should run; null in snapshots before 0.4.0.</value>
+    public IReadOnlyList<ServedStatus>? Served { get; init; }
+
     /// <value>The newest revision's hash; null in snapshots of the first release.</value>
     public string? RevisionHash { get; init; }
 
@@ -109,5 +112,5 @@ public sealed record AddressOwner(string Address, string? Node);
 
 /// <summary>How things stand, as a word the dashboard has a sentence for, with its particulars.</summary>
 /// <param name="Grade">good, warn, bad or unknown.</param>
-/// <param name="Word">healthy, healthy-bare, on-standby, node-lost, no-agent, split, degraded, no-quorum, address-nowhere, address-twice, service-dead, waiting-for-agents, blind, table-drift.</param>
+/// <param name="Word">healthy, healthy-bare, on-standby, node-lost, no-agent, split, degraded, no-quorum, address-nowhere, address-twice, service-dead, not-served, waiting-for-agents, blind, table-drift.</param>
 public sealed record Verdict(string Grade, string Word, IReadOnlyDictionary<string, string> Data);

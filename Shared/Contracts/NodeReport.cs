@@ -44,6 +44,9 @@ public sealed record NodeReport
 
     public IReadOnlyList<PingReport> Pings { get; init; } = [];
 
+    /// <value>What this node sees when it tests the VIPs as a client; null: an agent before 0.4.0.</value>
+    public IReadOnlyList<VipObservation>? Observations { get; init; }
+
     /// <value>Null: the node may hold no routed VIP.</value>
     public RoutingReport? Routing { get; init; }
 

@@ -39,6 +39,9 @@ public static class ProblemCode
     public const string ConditionFailed = "condition-failed";
     public const string NoStandby = "no-standby";
 
+    public const string NotServed = "not-served";
+    public const string PartlyServed = "partly-served";
+
     public const string ServiceDead = "service-dead";
     public const string ServerDown = "server-down";
     public const string ServerLost = "server-lost";

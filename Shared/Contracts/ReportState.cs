@@ -27,6 +27,7 @@ public static class ReportState
             Addresses = b.Addresses,
             Checks = b.Checks,
             Pings = b.Pings,
+            Observations = b.Observations,
             Routing = b.Routing,
             Cloud = b.Cloud,
             Resources = b.Resources,
@@ -49,6 +50,7 @@ public static class ReportState
         // While a node is lost, the verdict asks which real servers were checked since.
         && (b.Peers.All(static p => p.Up) || All(a.Checks, b.Checks, static (x, y) => x.At == y.At))
         && All(a.Pings, b.Pings, static (x, y) => y == x with { RoundTripMs = y.RoundTripMs })
+        && (a.Observations is null) == (b.Observations is null) && All(a.Observations ?? [], b.Observations ?? [], Same)
         && All(a.Resources, b.Resources, static (x, y) => y == x with { At = y.At })
         && All(a.ResourceFailures, b.ResourceFailures)
         && All(a.ResourceTimes, b.ResourceTimes)
@@ -70,6 +72,9 @@ public static class ReportState
             Removed = b.Removed,
             LeaseRemainingMs = b.LeaseRemainingMs,
         };
+
+    private static bool Same(VipObservation a, VipObservation b) =>
+        All(a.Addresses, b.Addresses) && b == a with { Addresses = b.Addresses, AnsweredAt = b.AnsweredAt };
 
     private static bool Same(RoutingReport? a, RoutingReport? b) => a?.Answers == b?.Answers
         && All(a?.Peerings, b?.Peerings) && All(a?.UnknownPeerings, b?.UnknownPeerings) && All(a?.Unannounced, b?.Unannounced);

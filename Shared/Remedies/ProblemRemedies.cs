@@ -29,6 +29,12 @@ internal static class ProblemRemedies
 
     public static Sentence CheckNode(string node) => $"Check that {node} and its agent are running. The node rejoins by itself.";
 
+    public static Sentence CheckObserver(string nodes) => $"Check the firewalls, routes and switch ports between {nodes} and the VIP.";
+
+    public static Sentence CheckOwner(string node) =>
+        $"Check the service, firewall, routes and switch port of {node}, or move the group. If ping is blocked on purpose, set "
+        + $"\"clientCheck\".";
+
     public static Sentence CheckPath => $"Check that path's cable, switch and interface, and allow its port in the firewall.";
 
     public static Sentence CheckPeering => $"Check the link to the router, the BGP settings at both ends, and TCP 179 in the firewall.";
@@ -70,6 +76,8 @@ internal static class ProblemRemedies
 
     public static Sentence FixAppended =>
         $"Fix the cause, correct the resource or roll the change back. Until then the group may fail to start after a failover.";
+
+    public static Sentence FixCauses => $"Fix the problems that keep the group from running.";
 
     public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
 

@@ -49,6 +49,8 @@ public static class RemedyGuide
         ProblemCode.GroupBlocked =>
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
+        ProblemCode.NotServed => [CheckOwner(Node)],
+        ProblemCode.PartlyServed => [CheckObserver(Node)],
         ProblemCode.GroupFailed => [CleanUp(Group, Node)],
         ProblemCode.GroupIncomplete => [FixAppended],
         ProblemCode.CloneIncomplete => [Wait],

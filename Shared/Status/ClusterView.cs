@@ -25,6 +25,7 @@ public sealed class ClusterView
     private ILookup<string, ServiceView>? _directed;
     private IReadOnlyList<ClusterProblem>? _problems;
     private Verdict? _verdict;
+    private ServedView? _served;
 
     private ClusterView(ClusterStatus status, DateTimeOffset now)
     {
@@ -77,6 +78,9 @@ public sealed class ClusterView
     /// <value>Those that a wanted group directs, in the order of the topology.</value>
     public IReadOnlyList<ServiceView> Services => _services ??= JoinServices();
 
+    /// <value>What the nodes see when they test the VIPs and services as clients.</value>
+    public ServedView Served => _served ??= new(this);
+
     /// <value>The most severe first, and each cause before its effects.</value>
     public IReadOnlyList<ClusterProblem> Problems => _problems ??= ProblemList.Of(this);
 
@@ -100,6 +104,7 @@ public sealed class ClusterView
         var judged = status with
         {
             Verdict = view.Verdict,
+            Served = view.Served.All,
             Problems = [.. view.Problems.Take(MostProblems)],
             ProblemsOmitted = view.Problems.Count > MostProblems ? view.Problems.Count - MostProblems : null,
         };

@@ -19,6 +19,12 @@ public static class EnabledResources
         var enabled = group.Resources.TakeWhile(resource => resource.Disabled != true).Count();
         if (enabled == group.Resources.Count || group.Disabled)
             return group;
-        return enabled == 0 ? group with { Disabled = true } : group with { Resources = [.. group.Resources.Take(enabled)] };
+        return enabled == 0 ? group with { Disabled = true } : group with
+        {
+            Resources = [.. group.Resources.Take(enabled)],
+
+            // What it asks for may be among the resources that are stopped on purpose.
+            ClientCheck = group.ClientCheck is { Type: CheckType.Off } off ? off : null,
+        };
     }
 }

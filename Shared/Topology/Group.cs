@@ -50,6 +50,9 @@ public sealed record Group
     /// <value>A TCP port on which only the owner answers, for the health probe of a cloud's load balancer.</value>
     public int? ProbePort { get; init; }
 
+    /// <value>What the other nodes ask of its first VIP, besides ARP and ping. The type off ends all its client tests.</value>
+    public HealthCheck? ClientCheck { get; init; }
+
     /// <summary>All of it are clones: it runs on every member that may, and is never moved.</summary>
     [JsonIgnore]
     public bool OnEveryMember => Resources.Count > 0 && Resources.All(resource => resource.OnEveryMember);

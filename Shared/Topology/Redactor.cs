@@ -69,6 +69,7 @@ public sealed class Redactor
             ResourceFailures = report.ResourceFailures?.Changed((r, _) => Holds(r.Detail) ? r with { Detail = Clean(r.Detail) } : r),
             Checks = report.Checks.Changed((c, _) =>
                 Holds(c.Detail) || Holds(c.Said) ? c with { Detail = Clean(c.Detail), Said = Clean(c.Said) } : c),
+            Observations = report.Observations?.Changed((o, _) => Holds(o.Detail) ? o with { Detail = Clean(o.Detail) } : o),
             Conditions = report.Conditions.Changed((c, _) => Holds(c.Detail) ? c with { Detail = Clean(c.Detail) } : c),
             FenceDevices = report.FenceDevices.Changed((f, _) => Holds(f.Detail) ? f with { Detail = Clean(f.Detail) } : f),
             Preflight = report.Preflight.Changed((p, _) => Holds(p.Detail) ? p with { Detail = Clean(p.Detail) } : p),

@@ -80,6 +80,7 @@ public sealed class SecretPlaces
     {
         Resources = group.Resources.Changed((resource, i) => In(resource, new Place($"{at.Pointer}/resources/{i}", Owner(resource)))),
         Conditions = group.Conditions?.Changed((condition, i) => In(condition, at.Entry($"conditions/{i}", "condition " + condition.Name))),
+        ClientCheck = InClientCheck(group.ClientCheck, at),
         Notify = group.Notify?.Changed((hook, i) => hook with
         {
             Command = Arguments(hook.Command, at.Entry($"notify/{i}", "notify " + Look(hook), $"notify {hook.On}"), "command"),
@@ -97,13 +98,15 @@ public sealed class SecretPlaces
 
     private VirtualService In(VirtualService service, int index)
     {
-        if (service.FallbackCommand is null && !MayHold(service.Check) && !service.RealServers.Any(server => MayHold(server.Check)))
+        if (service.FallbackCommand is null && !MayHold(service.Check) && !MayHold(service.ClientCheck)
+            && !service.RealServers.Any(server => MayHold(server.Check)))
             return service;
         var at = new Place($"/virtualServices/{index}", "service " + Short(service.Name));
         return service with
         {
             FallbackCommand = service.FallbackCommand is { } command ? Arguments(command, at, "fallbackCommand") : null,
             Check = In(service.Check, at.Entry("check", "check")),
+            ClientCheck = InClientCheck(service.ClientCheck, at),
             RealServers = service.RealServers.Changed((server, i) =>
             {
                 var address = $"{server.Address} {server.Port}";
@@ -112,6 +115,9 @@ public sealed class SecretPlaces
             }),
         };
     }
+
+    private HealthCheck? InClientCheck(HealthCheck? check, Place owner) =>
+        MayHold(check) ? In(check!, owner.Entry("clientCheck", "client check")) : check;
 
     private static bool MayHold(HealthCheck? check) =>
         check is not (null or { Password: null, Secret: null, Request: null, Command.Count: 0 });

@@ -54,6 +54,9 @@ public sealed record VirtualService
 
     public HealthCheck Check { get; set; } = new();
 
+    /// <value>What the other nodes ask of the service itself, through its VIP; null: nothing.</value>
+    public HealthCheck? ClientCheck { get; init; }
+
     public IReadOnlyList<RealServer> RealServers { get; set; } = [];
 }
 

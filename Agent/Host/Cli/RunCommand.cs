@@ -14,6 +14,7 @@ using ClusterPortal.Agent.Host.Settings;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Linux.Reach;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;
@@ -96,6 +97,7 @@ internal static partial class RunCommand
             Resolves = NameWatch.SystemResolves,
             SeesPredecessors = true,
             ProbesVips = settings.ProbesVips,
+            VipClient = () => new LinuxVipClient(),
             Time = time,
             PortalIsAway = () => link is not { Connected: true },
         });

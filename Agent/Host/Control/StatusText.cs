@@ -32,6 +32,8 @@ internal static class StatusText
         var view = topology is null ? null : ProblemText.View(topology, report, peers);
         foreach (var (name, value) in PlacementText.Of(report, peers, view).Concat(view is null ? [] : ProblemText.Of(view)))
             Line(text, name, value);
+        foreach (var (name, value) in view is null ? [] : ServedText.Of(view))
+            Line(text, name, value);
         foreach (var address in report.Addresses)
             Line(text, "address", $"{address.Address} on {address.Interface ?? "?"}: {(address.Set ? "set" : "not set")}, gate {(address.GateOpen ? "open" : "closed")}");
         foreach (var check in report.Checks.OrderBy(check => check.State == CheckState.Up).Take(MostChecks))

@@ -16,6 +16,7 @@ using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Host.Support;
+using ClusterPortal.Agent.Host.Verification;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -49,6 +50,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly MachineWatch _machine;
     private readonly Director _director;
     private readonly PingWatch _pings;
+    private readonly VipVerifier? _verifier;
     private readonly ReplicaWatch _replicas;
     private readonly ConditionWatch _conditions;
     private readonly NotifyRunner _hooks;
@@ -91,6 +93,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
         _machine = ComposeMachineWatch(parts);
         _pings = new PingWatch(parts.Ping, Events, PostToLoop);
+        _verifier = ComposeVerifier(parts);
         _conditions = ComposeConditions(parts, copies);
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
@@ -155,6 +158,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _observer.Dispose();
         _loop.Dispose();
         _pings.Dispose();
+        _verifier?.Dispose();
         _replicas.Dispose();
         _newVips.Dispose();
         _delivery.Dispose();
@@ -180,6 +184,9 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var names = parts.Resolves is { } resolves ? new NameWatch(resolves) : null;
         return new(parts.Identity.Node, parts.Kernel, names, () => Memory.Topology, _board.Changed) { Watchdog = parts.Watchdog?.Device };
     }
+
+    private VipVerifier? ComposeVerifier(DaemonParts parts) => parts.VipClient is not { } open ? null
+        : new(parts.Identity.Node, open(), new(parts.State, _disk), parts.Time, _board.Changed, parts.Loggers.CreateLogger<VipVerifier>());
 
     private Observer ComposeObserver(DaemonParts parts) =>
         new(parts, Memory, _inheritance, _director, _programs, Events) { Accepted = _newVips.Accepted, Ownership = _keeper.Ownership };
@@ -227,7 +234,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private StatusReporter ComposeStatus(DaemonParts parts, NodeCommands commands) => new(
         parts.IncarnationText, Memory, _loop, _board, _counters,
-        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events, _delivery),
+        new StatusSources(_director, _pings, _programs, _conditions, _fencing.Watch, _machine, _observer, Events, _delivery, _verifier),
         new NodeWarnings(parts.State, Memory, Events, _loop, commands, _director, _gate, _duplicates, _leftOvers, parts.SettingsProblems)
         {
             Disk = _diskWatch,
@@ -309,7 +316,11 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _replicas.Follow(topology);
         _machine.LookNow();
         if (_loop.Current is not null)
+        {
             _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
+            _verifier?.Follow(topology);
+        }
+
         _board.Changed();
     }
 }

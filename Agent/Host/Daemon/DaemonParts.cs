@@ -28,6 +28,9 @@ public sealed record DaemonParts(StateDirectory State, AgentIdentity Identity, u
     /// <value>A new VIP is probed before its first start.</value>
     public bool ProbesVips { get; init; } = true;
 
+    /// <value>Opens what tests the VIPs through the network; null: this node is no observer.</value>
+    public Func<IVipClient>? VipClient { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <value>While the portal is there, revisions come from it alone.</value>

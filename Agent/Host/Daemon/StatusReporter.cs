@@ -9,6 +9,7 @@ using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Verification;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -17,7 +18,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The parts outside the loop that each contribute a section to the status report.</summary>
 internal sealed record StatusSources(
     Director Director, PingWatch Pings, ProgramRunner Programs, ConditionWatch Conditions, FenceWatch FenceDevices, MachineWatch Machine,
-    Observer Observer, EventLog Events, VipDelivery Delivery);
+    Observer Observer, EventLog Events, VipDelivery Delivery, VipVerifier? Verifier);
 
 /// <summary>Completes the loop's latest report to this node's status. Safe from any thread.</summary>
 internal sealed class StatusReporter(
@@ -60,6 +61,7 @@ internal sealed class StatusReporter(
             Table = sources.Director.Report,
             Checks = sources.Director.Checks,
             Pings = sources.Pings.Reports,
+            Observations = sources.Verifier?.Reports ?? [],
             Resources = sources.Programs.Reports,
             ResourceFailures = sources.Programs.Failures,
             ResourceTimes = sources.Programs.Times.All,

@@ -65,6 +65,8 @@ public sealed class StateDirectory
 
     private string VipsFile => In("vips.json");
 
+    private string WorkedTestsFile => In("served.json");
+
     private string StandbyFile => In("standby");
 
     /// <exception cref="AgentException">It cannot be made or is open to others.</exception>
@@ -100,6 +102,11 @@ public sealed class StateDirectory
     public string[]? ReadAcceptedVips() => Told(AtomicFile.ReadJson(VipsFile, StateJson.Default.StringArray));
 
     public void WriteAcceptedVips(string[] addresses) => AtomicFile.WriteJson(VipsFile, addresses, StateJson.Default.StringArray);
+
+    /// <summary>A damaged file is no warning: it only makes tests unverified until they succeed again.</summary>
+    public string[]? ReadWorkedTests() => AtomicFile.ReadJson(WorkedTestsFile, StateJson.Default.StringArray).Value;
+
+    public void WriteWorkedTests(string[] tests) => AtomicFile.WriteJson(WorkedTestsFile, tests, StateJson.Default.StringArray);
 
     public bool ReadStandby() => File.Exists(StandbyFile);
 

@@ -56,6 +56,7 @@ internal sealed class StatusView
             Listing.Nodes.Lines(Nodes()),
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
+            Section("Clients:", [.. _view.Served.All.OrderBy(ServedView.Rank).Select(ServedLine)], MostRows),
             Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
             Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _view.Reports)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
@@ -77,6 +78,9 @@ internal sealed class StatusView
         title, .. lines.Take(mostLines).Select(line => "  " + line),
         .. lines.Count > mostLines ? [$"  and {lines.Count - mostLines} more: clusterportal status -o yaml"] : Array.Empty<string>(),
     ];
+
+    private static string ServedLine(ServedStatus served) =>
+        $"{served.Service ?? served.Address} {ServedView.Word(served.State)}: {served.Message}";
 
     private JsonObject NodeRow(NodeStatus node)
     {

@@ -18,7 +18,8 @@ internal sealed class ProblemList
 
     public static IReadOnlyList<ClusterProblem> Of(ClusterView view)
     {
-        var entries = Findings(view).DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
+        var entries = ServedRules.After(view, [.. Findings(view)])
+            .DistinctBy(finding => finding.Key, StringComparer.Ordinal).Select(f => new Entry(f)).ToList();
         var list = new ProblemList(entries);
         entries.ForEach(list.Link);
 

@@ -16,10 +16,11 @@ internal static class VerdictRules
         ProblemCode.RevisionUnknown, ProblemCode.WaitingForAgents, ProblemCode.ClusterSilent, ProblemCode.Observing,
         ProblemCode.AddressTwice, ProblemCode.GroupTwice, ProblemCode.NoQuorum, ProblemCode.AddressNowhere, ProblemCode.ServerLost,
         ProblemCode.NodeLost, NodeFault, ProblemCode.NoCoordinator, ProblemCode.ServiceDead, ProblemCode.GroupBlocked,
-        ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NodePartitioned, ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
+        ProblemCode.GroupDown, ProblemCode.QuorumTwice, ProblemCode.NotServed, ProblemCode.NodePartitioned,
+        ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
         ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
-        ProblemCode.CloneIncomplete,
+        ProblemCode.CloneIncomplete, ProblemCode.PartlyServed,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.TablesDiffer,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
         ProblemCode.ServersUnreachable, ProblemCode.HostUnready,
@@ -66,6 +67,7 @@ internal static class VerdictRules
         { Code: ProblemCode.ConditionFailed } when problem.Nodes.Any(view.Group(problem.Data["group"])!.Owners.Contains) =>
             ProblemCode.ServerLost,
         { Code: ProblemCode.NodeLost, Causes.Count: > 0 } => ProblemCode.NotBalanced, // its cause says more
+        { Code: ProblemCode.NotServed } when ServedView.IsExplained(view, problem) => ProblemCode.NotBalanced,
         _ => problem.Code,
     });
 
@@ -97,6 +99,8 @@ internal static class VerdictRules
             ProblemCode.ServiceDead when data["reason"] == ServiceView.ChecksFail => (problem.Code, [("service", subject)]),
             ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
             ProblemCode.NodePartitioned => ("split", [nodes]),
+            ProblemCode.NotServed =>
+                (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),
             ProblemCode.ServerLost or ProblemCode.ServerDown => Degraded(problem.Code, ("what", Some(alike))),
             ProblemCode.ConditionFailed => Degraded("condition", ("what", data["condition"]), ("group", data["group"]), nodes),

@@ -1,0 +1,18 @@
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Host.Control;
+
+/// <summary>The lines of <c>status</c> that say what clients get, worst first.</summary>
+internal static class ServedText
+{
+    private const int MostLines = 20;
+
+    public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
+    {
+        var all = view.Served.All;
+        foreach (var one in all.OrderBy(ServedView.Rank).Take(MostLines))
+            yield return ("clients", $"{one.Service ?? one.Address} {ServedView.Word(one.State)}: {one.Message}");
+        if (all.Count > MostLines)
+            yield return ("clients", $"and {all.Count - MostLines} more");
+    }
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Verification;
+
+/// <summary>A client check on this node. It is a health check whose server is the VIP.</summary>
+internal sealed class RunningCheck
+{
+    /// <param name="earlier">The VIP's checks in the previous revision. An unchanged one keeps its history.</param>
+    public RunningCheck(ClientCheck declared, ClusterTopology topology, string node, IEnumerable<RunningCheck> earlier)
+    {
+        var service = declared.Service ?? new VirtualService { Name = declared.Group.Name, Address = declared.Address,
+            Port = declared.Port };
+
+        // A longer wait would delay the alarm.
+        var check = declared.Check with { TimeoutMs = Math.Min(declared.Check.TimeoutMs, topology.Timing.DeadtimeMs + 1_000) };
+        Target = new CheckTarget(service, new RealServer { Address = declared.Address, Port = declared.Port, Check = check });
+        Service = declared.Service?.Name;
+        var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(declared.Check, ContractJson.Default.HealthCheck));
+        var key = $"{declared.Address} check {Service} {Target.Protocol} {declared.Port} {Convert.ToHexString(hash, 0, 4)}";
+        Record = earlier.FirstOrDefault(old => old.Record.Key == key)?.Record ?? new(key, ClientTest.Check);
+        Obstacle = ObstacleOn(topology.Nodes.FirstOrDefault(one => one.Name == node)?.Roles ?? [], declared, topology);
+    }
+
+    public CheckTarget Target { get; }
+
+    /// <value>Null: it is the group's.</value>
+    public string? Service { get; }
+
+    public TestRecord Record { get; }
+
+    /// <value>Why this node's connection would not take a client's way; null: it would.</value>
+    public Sentence? Obstacle { get; }
+
+    public int UnderWay { get; set; }
+
+    private static Sentence? ObstacleOn(IReadOnlyList<NodeRole> roles, ClientCheck check, ClusterTopology topology)
+    {
+        var balanced = IpvsCompiler.ServicesOf(topology, check.Group).Where(service => check.Check.Type != CheckType.Ping
+            && (service.Address is null || IPAddress.Parse(service.Address).Equals(IPAddress.Parse(check.Address)))
+            && (service.Port == 0 || service.Port == check.Port)).ToList();
+
+        // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
+        if (balanced.Count > 0 && roles.Contains(NodeRole.Director))
+            return $"its own IPVS table would take the connection";
+        return roles.Contains(NodeRole.RealServer) && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq))
+            ? (Sentence)$"behind NAT, the replies to a real server bypass the director"
+            : null;
+    }
+}

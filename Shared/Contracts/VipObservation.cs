@@ -1,0 +1,58 @@
+using System.Text.Json.Serialization;
+
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>What one test shows a node about some VIPs of a group. VIPs with the same result share an entry.</summary>
+public sealed record VipObservation(string Group, ClientTest Test, ObservationState State)
+{
+    public IReadOnlyList<string> Addresses { get; set; } = [];
+
+    /// <value>The virtual service whose client check this is; null: the test is the group's.</value>
+    public string? Service { get; init; }
+
+    /// <value>The test has succeeded on this node: over its present path, or before the node lost its path or got the VIP.</value>
+    public bool Worked { get; init; }
+
+    /// <value>The node's interface has a carrier, but receives no frames from anyone.</value>
+    public bool LinkSilent { get; init; }
+
+    /// <value>The node reaches the VIP without a router.</value>
+    public bool OnLink { get; init; }
+
+    /// <value>By the node's clock: when the test began to succeed or to fail.</value>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <value>By the node's clock: each of these VIPs has answered a test that began then or later. Null: they do not answer.</value>
+    public DateTimeOffset? AnsweredAt { get; init; }
+
+    /// <value>Why the test fails or cannot run.</value>
+    public string? Detail { get; init; }
+
+    public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<ClientTest>))]
+public enum ClientTest
+{
+    /// <summary>ARP or neighbour discovery.</summary>
+    [JsonStringEnumMemberName("neighbour")] Neighbour,
+    [JsonStringEnumMemberName("echo")] Echo,
+
+    /// <summary>The client check of a group or virtual service.</summary>
+    [JsonStringEnumMemberName("check")] Check,
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<ObservationState>))]
+public enum ObservationState
+{
+    /// <summary>There is no result yet, or answers have been missing for less time than a failover may take.</summary>
+    [JsonStringEnumMemberName("pending")] Pending,
+    [JsonStringEnumMemberName("answered")] Answered,
+    [JsonStringEnumMemberName("failed")] Failed,
+
+    /// <summary>The node's own stack would answer: it is the owner, or a real server.</summary>
+    [JsonStringEnumMemberName("local")] Local,
+
+    /// <summary>The node has no route or no carrier, or cannot send the test.</summary>
+    [JsonStringEnumMemberName("unable")] Unable,
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using ClusterPortal.Shared.Ipvs;
+
+namespace ClusterPortal.Shared.Topology;
+
+/// <summary>The <c>clientCheck</c> of a group or virtual service, with the VIP and port that it goes to.</summary>
+/// <param name="Service">Null: it is the group's.</param>
+/// <param name="Address">As the group writes it.</param>
+public sealed record ClientCheck(Group Group, VirtualService? Service, HealthCheck Check, string Address)
+{
+    /// <summary>
+    /// In one topology. Each costs every observer a connection a second, and may cost it an entry in its neighbour table.
+    /// </summary>
+    public const int MostChecks = 128;
+
+    /// <value>0: it has none.</value>
+    public int Port => Check.Port ?? (Service is { Port: > 0 } ? Service.Port : CheckServices.Port(Check.Service));
+
+    /// <summary>The group's VIPs are tested, provided that the cluster has to keep it running.</summary>
+    public static bool IsTested(Group group) =>
+        group is { Disabled: false, Unmanaged: not true, ClientCheck: not { Type: CheckType.Off } };
+
+    /// <summary>The checks of a group and of the services that it directs.</summary>
+    public static IEnumerable<ClientCheck> Of(ClusterTopology topology, Group group)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        if (group.ClientCheck is { } own && VipOf(group, own.Address) is { } vip)
+            yield return new(group, Service: null, own, vip);
+        foreach (var service in group.Resources.Any(resource => resource is DirectorResource)
+            ? IpvsCompiler.ServicesOf(topology, group) : [])
+        {
+            if (service.ClientCheck is { } check && VipOf(group, service) is { } address)
+                yield return new(group, service, check, address);
+        }
+    }
+
+    /// <summary>The VIP at which clients reach a service; null: the group does not have it.</summary>
+    internal static string? VipOf(Group group, VirtualService service) => VipOf(group, service.Address ?? service.ClientCheck?.Address);
+
+    /// <param name="address">Null: the first one.</param>
+    internal static string? VipOf(Group group, string? address) => group.Resources.OfType<IpResource>().Select(vip => vip.Address)
+        .FirstOrDefault(vip => address is null || vip == address || IsSame(vip, address));
+
+    /// <summary>An IPv6 address has several spellings.</summary>
+    internal static bool IsSame(string one, string other) => one == other || (one.Contains(':', StringComparison.Ordinal)
+        && IPAddress.TryParse(one, out var first) && IPAddress.TryParse(other, out var second) && first.Equals(second));
+}

@@ -1,0 +1,190 @@
+using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+using static ClusterPortal.Shared.Contracts.ObservationState;
+
+namespace ClusterPortal.Server.Tests;
+
+/// <summary>What the portal makes of the nodes' client tests. lb1 owns the VIP.</summary>
+public sealed class ServedTests
+{
+    private const string Vip = "192.0.2.100";
+
+    private static readonly ClusterTopology Plain = Samples.Topology("web");
+    private static readonly ClusterStatus Healthy = Pictures.Healthy(Plain, "lb1").With("lb1", r => r.Serving());
+    private static readonly VipObservation Lost = Echo(Failed);
+
+    [Fact]
+    public void A_test_that_worked_and_fails_is_critical_and_opens_one_alert_until_an_answer_is_seen()
+    {
+        var status = ClusterView.Judged(Seen(("lb2", Lost), ("web1", Lost)), earlier: null);
+        var problem = Assert.Single(status.Problems!);
+        Assert.Equal(("not-served:vip", "192.0.2.100 is not served. It no longer answers lb2, web1: no echo reply."),
+            (problem.Key, problem.Message));
+        Assert.Equal(("bad", "not-served"), (status.Verdict!.Grade, status.Verdict.Word));
+        Assert.Equal([(null, ServedState.NotServed), ("http", ServedState.NotServed)],
+            status.Served!.Select(one => (one.Service, one.State)));
+
+        var alert = Assert.Single(AlertConditions.Of(status, Pictures.Now, 45));
+        Assert.False(AlertRecovery.IsShown(alert, Seen(("lb2", Lost with { LinkSilent = true })), Pictures.Now));
+        Assert.False(AlertRecovery.IsShown(alert, Healthy.WithNode("lb2", n => n with { Connected = false }), Pictures.Now));
+        Assert.True(AlertRecovery.IsShown(alert, Seen(("lb2", Echo(Answered))), Pictures.Now));
+    }
+
+    [Fact]
+    public void An_answer_names_who_saw_it_and_says_nothing_about_a_service()
+    {
+        var served = ClusterView.Of(Seen(("lb1", Echo(Local)), ("lb2", Echo(Answered)))).Served;
+        Assert.Equal((ServedState.Served, "lb2", Pictures.Now),
+            (served.All[0].State, Assert.Single(served.All[0].AnsweredFor), served.All[0].At));
+        Assert.Equal(ServedState.Unverified, served.OfService("http")!.State);
+    }
+
+    [Fact]
+    public void What_proves_nothing_is_unverified_with_its_reason_and_no_alarm()
+    {
+        (ClusterStatus Status, string Reason)[] cases =
+        [
+            (Healthy, "Agents before 0.4.0"),
+            (Seen(("lb1", Echo(Local))), "each has the VIP itself"),
+            (Seen(("lb2", Lost with { Worked = false })), "never succeeded on lb2"),
+            (Seen(("lb2", Lost with { Worked = false }), ("lb2", Echo(Answered) with { Test = ClientTest.Neighbour })), "never succeeded"),
+            (Seen(("lb1", Echo(Local)), ("web1", Lost with { Worked = false })), "never succeeded on web1"),
+            (Seen(("lb1", Echo(Local)), ("lb2", Lost with { LinkSilent = true })), "receives nothing on its own link"),
+            (Seen(("lb2", Echo(Unable) with { Detail = "eth0 has no carrier" })), "lb2 cannot test it: eth0 has no carrier"),
+            (Seen(("lb2", Echo(Pending))), "waiting"),
+        ];
+        Assert.All(cases, one =>
+        {
+            var view = ClusterView.Of(one.Status);
+            Assert.Equal((ServedState.Unverified, "healthy"), (view.Served.All[0].State, view.Verdict.Word));
+            Assert.Contains(one.Reason, view.Served.All[0].Message, StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
+    public void A_former_owner_relies_on_the_new_one_and_a_silent_link_counts_if_the_owners_is_silent_too()
+    {
+        Assert.Equal("not-served", Word(Seen(("lb1", Echo(Local)), ("lb2", Lost with { Worked = false }))));
+        Assert.Equal("not-served", Word(Seen(("lb1", Echo(Local) with { LinkSilent = true }), ("lb2", Lost with { LinkSilent = true }))));
+    }
+
+    [Fact]
+    public void A_disagreement_is_a_warning_that_names_who_gets_no_answer()
+    {
+        var problem = Assert.Single(ClusterView.Of(Seen(("lb2", Echo(Answered)), ("web1", Lost))).Problems);
+        Assert.Equal(("partly-served", ProblemSeverity.Warning, "web1"), (problem.Code, problem.Severity, Assert.Single(problem.Nodes)));
+    }
+
+    [Fact]
+    public void A_known_cause_comes_first_and_keeps_its_verdict_and_its_one_alert()
+    {
+        var status = Seen(("lb2", Lost)).With("lb1", r => r with { Addresses = [] });
+        Assert.Equal("address-nowhere", Word(status));
+        Assert.Equal(["address-nowhere:vip"], ClusterView.Of(status).Problems.Single(p => p.Code == "not-served").Causes);
+        Assert.Equal("address-nowhere", Assert.Single(AlertConditions.Of(status, Pictures.Now, 45)).Kind);
+    }
+
+    [Fact]
+    public void A_group_that_is_stopped_on_purpose_or_not_tested_raises_nothing()
+    {
+        var status = Seen(("lb2", Lost));
+        foreach (var group in new[] { Plain.Groups[0] with { Disabled = true },
+            Plain.Groups[0] with { ClientCheck = new() { Type = CheckType.Off } } })
+            Assert.Empty(ClusterView.Of(status with { Topology = Plain with { Groups = [group] } }).Problems);
+    }
+
+    [Fact]
+    public void A_services_check_decides_about_the_service_and_outweighs_ping()
+    {
+        var check = Echo(Answered) with { Test = ClientTest.Check, Service = "http" };
+        Assert.All(ClusterView.Of(Seen(("lb2", Lost), ("web1", check)) with { Topology = Checked(new()) }).Served.All,
+            one => Assert.Equal((ServedState.Served, 0), (one.State, one.FailsFor.Count)));
+        var refused = Seen(("lb2", Echo(Answered)), ("web1", check with { State = Failed, Detail = "connection refused" }));
+        Assert.Equal("not-served:http", Assert.Single(ClusterView.Of(refused with { Topology = Checked(new()) }).Problems).Key);
+    }
+
+    [Fact]
+    public void A_move_waits_for_an_answer_from_the_new_owner_unless_the_VIP_is_unverified()
+    {
+        var move = new Relocation(ClusterView.Of(Seen(("web1", Echo(Answered)))), ["vip"]) { Destination = ("vip", "lb2") };
+        Assert.Contains("new node yet", Wait(0, Echo(Answered) with { AnsweredAt = Pictures.Now.AddSeconds(-1) }),
+            StringComparison.Ordinal);
+        Assert.Contains("new node yet", Wait(3, Echo(Pending)), StringComparison.Ordinal);
+        Assert.Contains("is not served", Wait(3, Lost), StringComparison.Ordinal);
+        Assert.Null(Wait(3, Echo(Answered) with { AnsweredAt = Pictures.Now }));
+        Assert.Null(Wait(3, Echo(Unable)));
+
+        move = new Relocation(ClusterView.Of(Healthy), ["vip"]) { Destination = ("vip", "lb2") };
+        Assert.Null(Wait(0, Echo(Pending)));
+
+        string? Wait(int seconds, VipObservation seen) => move.WaitsFor(Pictures.Healthy(Plain, "lb2").With("lb2", r => r.Serving())
+            .With("web1", r => r with { Observations = [seen] }) with
+        { At = Pictures.Now.AddSeconds(seconds) })?.ToString();
+    }
+
+    [Fact]
+    public void A_rollout_waits_while_answers_are_missing_and_takes_not_served_for_harm()
+    {
+        var baseline = TrialBaseline.Of(Seen(("lb2", Echo(Answered))), Plain, Plain, revision: 1);
+        Assert.Equal([null, null, FindingKind.Pending, FindingKind.Suspect],
+            new[] { Echo(Answered), Lost with { Worked = false }, Echo(Pending), Lost }.Select(seen => TrialJudge.Of(
+                baseline, ClusterView.Of(Seen(("lb2", seen))), new HashSet<string> { "lb1" }, isLast: true, TimeSpan.Zero)?.Kind));
+    }
+
+    [Fact]
+    public void A_groups_check_rests_while_one_of_its_resources_is_disabled()
+    {
+        var group = OfGroup(new() { Port = 80 }).Groups[0];
+        Assert.NotNull(EnabledResources.Of(group).ClientCheck);
+        Assert.Null(EnabledResources.Of(group with { Resources = [group.Resources[0], group.Resources[1] with { Disabled = true }] })
+            .ClientCheck);
+    }
+
+    [Fact]
+    public void A_client_check_goes_only_to_its_own_VIP_and_needs_a_port()
+    {
+        Assert.Equal(TopologyRules.Check(Plain).Count, TopologyRules.Check(Checked(new())).Count);
+        Assert.Equal("/virtualServices/0/clientCheck/address", Error(Checked(new() { Address = "192.0.2.9" })));
+        Assert.Equal("/virtualServices/0/clientCheck/type", Error(Checked(new() { Type = CheckType.On })));
+        Assert.Equal("/groups/0/clientCheck/port", Error(OfGroup(new())));
+        Assert.Equal("/groups/0/clientCheck/address", Error(OfGroup(new() { Address = "192.0.2.9", Port = 80 })));
+        Assert.Contains(TopologyRules.Check(Checked(new() { IntervalMs = 7 })), p =>
+            p.Pointer.EndsWith("/intervalMs", StringComparison.Ordinal));
+
+        static string Error(ClusterTopology topology) => Assert.Single(TopologyRules.Check(topology), p => p.Severity == "error").Pointer;
+    }
+
+    [Fact]
+    public void A_client_check_is_absent_unless_set_keeps_its_secrets_and_waits_for_older_agents()
+    {
+        Assert.DoesNotContain("clientCheck", CanonicalJson.Write(Plain), StringComparison.Ordinal);
+        var check = new HealthCheck { Port = 21, Password = "hunter2-hunter2" };
+        Assert.All([Checked(check), OfGroup(check)], topology =>
+            Assert.EndsWith("/clientCheck/password", Assert.Single(SecretPlaces.In(topology)).Pointer, StringComparison.Ordinal));
+        var report = Healthy.Nodes[0].Report! with { Observations = [Lost with { Detail = "bad hunter2-hunter2" }] };
+        Assert.DoesNotContain("hunter2", Redactor.Of(OfGroup(check)).Clean(report).Observations![0].Detail, StringComparison.Ordinal);
+
+        var mixed = Plain.Nodes.Aggregate(Healthy, (status, node) =>
+            status.With(node.Name, r => r with { MaxGroups = 255, Observations = node.Name == "web1" ? null : [] }));
+        Assert.EndsWith("Upgrade web1 first.", OlderAgents.Refusal(Plain, OfGroup(check), mixed)?.Message, StringComparison.Ordinal);
+        Assert.Null(OlderAgents.Refusal(Plain, OfGroup(check), mixed.With("web1", r => r with { Observations = [] })));
+    }
+
+    private static VipObservation Echo(ObservationState state) => new("vip", ClientTest.Echo, state)
+    { Addresses = [Vip], Worked = true, OnLink = true, Detail = state == Failed ? "no echo reply" : null };
+
+    private static ClusterStatus Seen(params (string Node, VipObservation Result)[] results) => results.Aggregate(Healthy,
+        (status, one) => status.With(one.Node, r => r with { Observations = [.. r.Observations ?? [], one.Result] }));
+
+    private static string Word(ClusterStatus status) => ClusterView.Of(status).Verdict.Word;
+
+    private static ClusterTopology Checked(HealthCheck check) =>
+        Plain with { VirtualServices = [Plain.VirtualServices[0] with { ClientCheck = check }] };
+
+    private static ClusterTopology OfGroup(HealthCheck check) => Plain with { Groups = [Plain.Groups[0] with { ClientCheck = check }] };
+}
