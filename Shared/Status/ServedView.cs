@@ -41,7 +41,8 @@ public sealed class ServedView
     {
         ArgumentNullException.ThrowIfNull(view);
         return problem is { Code: ProblemCode.NotServed }
-            && view.Problems.Any(cause => cause.Severity == ProblemSeverity.Critical && problem.Causes.Contains(cause.Key));
+            && view.Problems.Any(cause =>
+                cause.Severity == ProblemSeverity.Critical && problem.Causes.Contains(cause.Key, StringComparer.Ordinal));
     }
 
     /// <summary>Sort key: what needs attention comes first.</summary>

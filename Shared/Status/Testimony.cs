@@ -28,7 +28,8 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
             : own;
 
         bool IsUnreachable() => vip.State == ServedState.NotServed
-            && seen.Any(s => s.Result is { Test: not ClientTest.Check, State: ObservationState.Failed } && vip.FailsFor.Contains(s.Node));
+            && seen.Any(s => s.Result is { Test: not ClientTest.Check, State: ObservationState.Failed }
+                && vip.FailsFor.Contains(s.Node, StringComparer.Ordinal));
     }
 
     public static ServedStatus Unverified(string group, Sentence why) =>
@@ -69,7 +70,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     /// A node that receives nothing may have a dead switch port itself. But if the owner receives nothing either, no client reaches it.
     /// </summary>
     private bool HasLink(Sighting failure) => !failure.Result.LinkSilent
-        || seen.Any(s => s.Result is { State: ObservationState.Local, LinkSilent: true } && holders.Contains(s.Node));
+        || seen.Any(s => s.Result is { State: ObservationState.Local, LinkSilent: true } && holders.Contains(s.Node, StringComparer.Ordinal));
 
     /// <summary>
     /// After a pair's first failover the former owner tests for the first time, so it relies on what the new owner has seen. Other nodes
@@ -80,7 +81,7 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (failure.Result.Worked)
             return true;
         var proven = results.FindAll(s => s.Result.Test == failure.Result.Test && s.Result.Worked);
-        return failure.Result.OnLink && proven.Count > 0 && proven.TrueForAll(s => holders.Contains(s.Node))
+        return failure.Result.OnLink && proven.Count > 0 && proven.TrueForAll(s => holders.Contains(s.Node, StringComparer.Ordinal))
             && view.Status.Topology.Nodes.Any(node => node.Name == failure.Node && node.Roles.Contains(NodeRole.Director));
     }
 

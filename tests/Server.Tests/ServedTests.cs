@@ -165,7 +165,7 @@ public sealed class ServedTests
         Assert.DoesNotContain("clientCheck", CanonicalJson.Write(Plain), StringComparison.Ordinal);
         var check = new HealthCheck { Port = 21, Password = "hunter2-hunter2" };
         Assert.All([Checked(check), OfGroup(check)], topology =>
-            Assert.EndsWith("/clientCheck/password", Assert.Single(SecretPlaces.In(topology)).Pointer, StringComparison.Ordinal));
+            Assert.EndsWith("/clientCheck/password", Assert.Single(SecretPlaces.In(topology)).Place, StringComparison.Ordinal));
         var report = Healthy.Nodes[0].Report! with { Observations = [Lost with { Detail = "bad hunter2-hunter2" }] };
         Assert.DoesNotContain("hunter2", Redactor.Of(OfGroup(check)).Clean(report).Observations![0].Detail, StringComparison.Ordinal);
 

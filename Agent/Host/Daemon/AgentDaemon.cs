@@ -92,8 +92,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         };
         _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
         _machine = ComposeMachineWatch(parts);
-        _pings = new PingWatch(parts.Ping, Events, PostToLoop);
-        _verifier = ComposeVerifier(parts);
+        (_pings, _verifier) = (new PingWatch(parts.Ping, Events, PostToLoop), ComposeVerifier(parts));
         _conditions = ComposeConditions(parts, copies);
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);

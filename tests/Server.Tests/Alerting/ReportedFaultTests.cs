@@ -68,6 +68,10 @@ public sealed class ReportedFaultTests
             Conditions = [Failing with { Kind = ConditionReport.RoutingKind, RulesOut = true }],
         }),
         ["PingReport.Reachable"] = ("ping-group-down", r => r with { Pings = [new("gateway", Reachable: false, null)] }),
+        ["VipObservation.State VipObservation.Worked ObservationState.Failed"] = ("not-served", r => r with
+        {
+            Observations = [new("vip", ClientTest.Echo, ObservationState.Failed) { Addresses = [Vip], Worked = true }],
+        }),
         ["FenceReport.Ok"] = ("fence-device-down", r => r with { FenceDevices = [new("pdu", Ok: false, "timed out", r.At)] }),
         ["PreflightFinding.Grade"] = ("host-unready", r => r with { Preflight = [new(PreflightCheck.Resources, "bad", "no app")] }),
         ["CutOverReport.Observing"] = ("observing", r => In(r, GroupState.Stopped) with { CutOver = new() { Observing = true } }),
@@ -102,14 +106,15 @@ public sealed class ReportedFaultTests
             "DestinationReport: Remote Forward", "CheckReport: Service RealServer Since At", "PingReport: Group",
             "PeeringReport: Name Neighbour RouterId", "CloudReport: Group Address", "ResourceReport: Resource Group Since At",
             "ConditionReport: Group Name Kind Weight Since", "FenceReport: Device At", "PreflightFinding: Check",
+            "VipObservation: Group Test Addresses Service OnLink Since AnsweredAt", "ClientTest: Neighbour Echo Check",
         ]),
         ("It is a good state.",
         [
             "PathState: Up", "GroupState: Started", "TableKind: None Kernel", "CheckState: Up", "CloudState: Ready",
-            "ConditionState: Passing",
+            "ConditionState: Passing", "ObservationState: Answered Local",
         ]),
         ("A timeout or a count of tries ends it, in a good state or a fault.",
-            ["CheckState: Unknown Failing", "ConditionState: Pending Settling"]),
+            ["CheckState: Unknown Failing", "ConditionState: Pending Settling", "ObservationState: Pending"]),
         ("It is a measurement or history. Thresholds turn it into a state or a warning.",
         [
             "NodeReport: Counters LoopLateness ResourceTimes", "MembershipReport: LeaseRemainingMs PromisesMs",
@@ -124,6 +129,8 @@ public sealed class ReportedFaultTests
             "CandidateReport: Condition", "CheckReport: Detail Said", "PeeringReport: State Bfd", "CloudReport: Detail",
             "ResourceReport: Detail", "ConditionReport: Detail", "FenceReport: Detail", "PreflightFinding: Detail",
         ]),
+        ("The node is no observer. If no other is, the VIP is unverified for this reason.",
+            ["ObservationState: Unable", "VipObservation: LinkSilent Detail"]),
         ("The state of its group follows it.", ["ResourceReport: State", "MembershipReport: MayRun Removed"]),
         ("The rules for nodes and quorum read it in all reports together. ScenarioViewTests compares them with the hosts.",
             ["PeerReport: Up", "MembershipReport: Votes VotesNeeded VotesTotal Coordinator ViewInstalled"]),

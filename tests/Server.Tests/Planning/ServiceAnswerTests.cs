@@ -14,7 +14,7 @@ public sealed class ServiceAnswerTests
 
     private static readonly ClusterTopology Sample = Samples.Topology("c");
     private static readonly VirtualService Http = Sample.VirtualServices[0];
-    private static readonly VirtualService Sorry = Http with { Fallback = new("127.0.0.1") };
+    private static readonly VirtualService Sorry = Http with { Fallback = new("127.0.0.1", 80) };
 
     [Fact]
     public void What_only_a_standby_cannot_reach_is_the_standbys_problem()
@@ -95,7 +95,7 @@ public sealed class ServiceAnswerTests
     [Fact]
     public void A_fallback_that_is_a_working_real_server_or_the_only_server_declared_is_no_outage()
     {
-        var shared = Http with { Fallback = new("192.0.2.21") };
+        var shared = Http with { Fallback = new("192.0.2.21", 80) };
         Assert.Equal("warn", ClusterView.Of(Status(shared, owner: [Web2], standby: [Web2])).Verdict.Grade);
         Assert.Equal("bad", ClusterView.Of(Status(shared, owner: [Web1, Web2], standby: [Web1, Web2])).Verdict.Grade);
         Assert.Equal("good", ClusterView.Of(Status(Sorry with { RealServers = [] }, owner: [], standby: [])).Verdict.Grade);
