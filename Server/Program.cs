@@ -63,6 +63,7 @@ app.UseMiddleware<BodyLimits>();
 app.UseAntiforgery();
 app.UseMiddleware<StreamLimits>();
 app.UseMiddleware<StreamGuard>();
+app.Use(UnusedParameters.CheckAsync);
 app.UseMiddleware<Idempotency>();
 app.UseMiddleware<ReadYourWrites>();
 ApiDescription.Use(app);

@@ -7,7 +7,8 @@ namespace ClusterPortal.Client.Model;
 /// <summary>
 /// Everything a page may ask. The portal implements it in its own process, with the rights of the person the circuit belongs to:
 /// what that person may not do answers <see cref="PortalError"/> with the code <c>forbidden</c>. Name a cluster's parameter
-/// <c>cluster</c>: the portal checks the limit to clusters by that name.
+/// <c>cluster</c>: the portal checks the limit to clusters by that name. A parameter <c>accept</c> takes the
+/// <see cref="TopologyPlan.Consent"/> of the plan that the user has seen; the call answers <c>impact-not-allowed</c> if it would do worse.
 /// </summary>
 public interface IPortal
 {
@@ -42,7 +43,8 @@ public interface IPortal
     Task<Answer<AgentDescription>> DescribeAgent(string cluster, string agent, CancellationToken cancellationToken = default);
 
     /// <summary>Commits a new revision. The error <c>precondition-failed</c> carries what is there now.</summary>
-    Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default);
+    Task<Answer<RevisionInfo>> Save(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default);
 
     /// <summary>What a rollback to that revision would do. Changes nothing.</summary>
     Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default);
@@ -50,11 +52,11 @@ public interface IPortal
     /// <summary>Restores a revision on all nodes at once.</summary>
     /// <param name="etag">Of the newest revision when the plan was made.</param>
     Task<Answer<RevisionInfo>> Rollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default);
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default);
 
     /// <summary>Restores a revision in a staged rollout, as <see cref="Apply"/> does.</summary>
     Task<Answer<ClusterOperation>> StageRollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default);
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default);
 
     /// <summary>What an action would stop, restart or move. Changes nothing.</summary>
     Task<Answer<TopologyPlan>> PlanAction(string cluster, OperationRequest request, CancellationToken cancellationToken = default);
@@ -63,7 +65,8 @@ public interface IPortal
     /// Commits a new revision on trial: the standby director takes it first, then the others, the owners last; when an agent loses its
     /// peers, the portal or its health, what was before is committed again. Progress is in <see cref="ClusterStatus.Operations"/>.
     /// </summary>
-    Task<Answer<ClusterOperation>> Apply(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default);
+    Task<Answer<ClusterOperation>> Apply(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default);
 
     /// <summary>Files of a revision. Secrets and heartbeat keys are placeholders.</summary>
     /// <param name="format">json, yaml, heartbeat (ha.cf, haresources, authkeys), ldirectord, ipvsadm.</param>
@@ -86,9 +89,14 @@ public interface IPortal
     Task<Answer<ClusterOperation>> Drill(string cluster, DrillPlan plan, CancellationToken cancellationToken = default);
 
     /// <summary>Starts an action and answers at once; progress is in <see cref="ClusterStatus.Operations"/>.</summary>
-    Task<Answer<ClusterOperation>> Start(string cluster, OperationRequest request, CancellationToken cancellationToken = default);
+    Task<Answer<ClusterOperation>> Start(
+        string cluster, OperationRequest request, string? accept, CancellationToken cancellationToken = default);
 
-    Task<Answer<ClusterOperation>> Cancel(string cluster, Guid operation, CancellationToken cancellationToken = default);
+    /// <summary>What the cancellation of an operation would interrupt. Changes nothing.</summary>
+    Task<Answer<TopologyPlan>> PlanCancel(string cluster, Guid operation, CancellationToken cancellationToken = default);
+
+    Task<Answer<ClusterOperation>> Cancel(
+        string cluster, Guid operation, string? accept, CancellationToken cancellationToken = default);
 
     /// <summary>Operations of the past, newest first, at most 200.</summary>
     Task<IReadOnlyList<ClusterOperation>> Operations(string cluster, CancellationToken cancellationToken = default);

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;
@@ -18,7 +19,8 @@ public static class ActionsApi
         (OperationKind.Online, "End a node's standby", """{ "node": "lb1" }"""),
         (OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved", """{ "node": "lb1" }"""),
         (OperationKind.EndMaintenance, "End a node's maintenance", """{ "node": "lb1" }"""),
-        (OperationKind.Move, "Move a group to a node; without a target, release it", """{ "group": "vip", "target": "lb2" }"""),
+        (OperationKind.Move, "Move a group to a node; without one, release it", """{ "group": "vip", "target": "lb2" }"""),
+        (OperationKind.Release, "End the pin of an earlier move", """{ "group": "vip" }"""),
         (OperationKind.Restart, "Restart a group on its current node", """{ "group": "vip" }"""),
         (OperationKind.Cleanup, "Clear a group's fail count", """{ "group": "vip", "node": "lb1" }"""),
         (OperationKind.Drain, "Drain a real server and wait until its last connection has closed", """{ "service": "http", "realServer": "192.0.2.21:80" }"""),
@@ -38,10 +40,11 @@ public static class ActionsApi
         var actions = api.MapGroup("/clusters/{cluster}/actions").WithTags("Actions");
         foreach (var (kind, summary, example) in Kinds)
         {
-            actions.MapPost("/" + kind, (string cluster, ActionRequest body, HttpContext http, ActionService service, PlanService plans,
-                ImpactGuard guard, bool dryRun = false, string? allow = null) => dryRun
-                    ? Plan(cluster, body.For(kind), plans, http.RequestAborted)
-                    : Start(cluster, body.For(kind), allow, http, service, guard))
+            actions.MapPost("/" + kind, async (string cluster, ActionRequest body, HttpContext http, AdmissionService admission,
+                PlanService plans, bool dryRun = false, string? allow = null, string? accept = null) => dryRun
+                    ? await Plan(cluster, body.For(kind), plans, http.RequestAborted)
+                    : http.Started(cluster,
+                        await admission.ActAsync(http.Actor(), cluster, body.For(kind), new(allow, accept), http.RequestAborted)).Result)
                 .Produces<ClusterOperation>(StatusCodes.Status202Accepted).Produces<TopologyPlan>()
                 .WithName(kind).WithSummary(summary)
                 .RequireAuthorization(kind == OperationKind.RotateKeys || CutOverService.Handles(kind) ? Roles.Admin : Roles.Operator)
@@ -56,13 +59,21 @@ public static class ActionsApi
         actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
             .WithDescription("Available only if the portal was started with the demo cluster.").WithMetadata(new BodyExample(Examples.Demonstration));
 
-        actions.MapPost("/{action}", (string action) => Problems.NotFound($"There is no action \"{action}\": /swagger lists them.")).ExcludeFromDescription();
+        // Routing also ends here if an action exists but does not take the request's content type.
+        actions.MapPost("/{action}", (string action) => Kinds.Select(known => known.Kind)
+            .Concat(["plan", "demonstration", OperationKind.Drill]).Contains(action, StringComparer.OrdinalIgnoreCase)
+                ? TypedResults.Problem(statusCode: StatusCodes.Status415UnsupportedMediaType)
+                : Problems.NotFound($"There is no action \"{action}\": /swagger lists them.")).ExcludeFromDescription();
 
         var operations = api.MapGroup("/clusters/{cluster}/operations").WithTags("Actions");
         operations.MapGet("/", List).WithSummary("List operations, newest first").WithDescription("For the next page, set before to the startedAt of the last operation.").RequireAuthorization(Roles.Viewer);
         operations.MapGet("/{operation:guid}", Get).WithSummary("Get an operation and its progress").RequireAuthorization(Roles.Viewer);
         operations.MapPost("/{operation:guid}/cancel", Cancel).WithSummary("Cancel an operation").RequireAuthorization(Roles.Operator)
-            .WithDescription("A staged rollout is rolled back, and a drill ends at once. Any other action continues but is no longer tracked.");
+            .WithDescription("A staged rollout is rolled back, and a drill ends at once. Any other action continues but is no longer tracked.")
+            .Produces<ClusterOperation>(StatusCodes.Status202Accepted).Produces<TopologyPlan>();
+        operations.MapPost("/{operation:guid}/cancel/plan", PlanCancel).WithSummary("Predict what a cancellation would interrupt")
+            .WithDescription("The same as dryRun=true on cancel, which portals before 0.4.0 ignore. Here they answer 404.")
+            .RequireAuthorization(Roles.Operator).Produces<TopologyPlan>();
     }
 
     /// <summary>202 with the place where its progress is told.</summary>
@@ -70,16 +81,6 @@ public static class ActionsApi
     {
         ArgumentNullException.ThrowIfNull(operation);
         return TypedResults.Accepted($"/api/v1/clusters/{cluster}/operations/{operation.Id}", operation);
-    }
-
-    private static async Task<IResult> Start(
-        string cluster, OperationRequest request, string? allow, HttpContext http, ActionService actions, ImpactGuard guard)
-    {
-        var (impacts, refusal) = await guard.ActionAsync(http, allow, cluster, request, actions.ObstacleTo(cluster, request));
-        if (refusal is not null)
-            return refusal;
-        var started = await actions.StartAsync(http.Actor(), cluster, request, http.RequestAborted);
-        return started.Error is { } error ? Problems.Of(error) : Accepted(cluster, started.Value! with { Impacts = impacts });
     }
 
     private static async Task<IResult> Plan(string cluster, OperationRequest body, PlanService plans, CancellationToken cancel) =>
@@ -105,14 +106,18 @@ public static class ActionsApi
         return known is null ? Problems.NotFound($"Cluster \"{cluster}\" has no operation {operation}.") : TypedResults.Ok(known);
     }
 
-    private static async Task<Results<Accepted<ClusterOperation>, ProblemHttpResult>> Cancel(string cluster, Guid operation, HttpContext http, OperationRunner runner)
-    {
-        var asked = await runner.CancelAsync(http.Actor(), cluster, operation, http.RequestAborted);
-        return asked.Error is { } error ? Problems.Of(error) : Accepted(cluster, asked.Value!);
-    }
+    private static async Task<IResult> Cancel(
+        string cluster, Guid operation, HttpContext http, AdmissionService admission, PlanService plans,
+        bool dryRun = false, string? allow = null, string? accept = null) => dryRun
+        ? await PlanCancel(cluster, operation, plans, http.RequestAborted)
+        : http.Started(cluster,
+            await admission.CancelAsync(http.Actor(), cluster, operation, new(allow, accept), http.RequestAborted)).Result;
+
+    private static async Task<IResult> PlanCancel(string cluster, Guid operation, PlanService plans, CancellationToken cancel) =>
+        TopologyApi.Planned(await plans.PlanCancelAsync(cluster, operation, cancel));
 
     /// <param name="Node">For standby, online, maintenance, end-maintenance, cleanup; for run-check, the node to check from (default: every director).</param>
-    /// <param name="Group">For move, restart and cleanup.</param>
+    /// <param name="Group">For move, release, restart and cleanup.</param>
     /// <param name="Target">The destination of move, or the node for fence and confirm-fenced.</param>
     /// <param name="Service">For drain, undrain, run-check and self-test: the virtual service.</param>
     /// <param name="RealServer">address:port.</param>

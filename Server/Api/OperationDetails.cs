@@ -56,6 +56,7 @@ public sealed class OperationDetails : IOperationFilter
         ["trial"] = "Roll the change out node by node, and roll it back if it causes a failure.",
         ["allow"] = "The worst effect that you accept: none, interruption (restarts and moves) or stop (the default). "
             + "A worse one gets 409 with impacts, and nothing is changed.",
+        ["accept"] = "The consent of the plan that you have seen. If the request would now do anything worse, it gets 409.",
         ["force"] = "Proceed even if VIPs are up.",
     };
 

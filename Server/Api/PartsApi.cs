@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Planning;
@@ -102,14 +103,8 @@ public static class PartsApi
             return Problems.Of(malformed);
         if (how.DryRun)
             return TopologyApi.Planned(await how.Plans.PlanAsync(cluster, parsed.Value!, askNodes: true, http.RequestAborted));
-        var (impacts, refusal) = await how.Guard.ChangeAsync(http, how.Allow, cluster, etag.Value!, parsed.Value!);
-        if (refusal is not null)
-            return refusal;
-        var saved = await how.Topologies.SaveAsync(
-            new(http.Actor(), cluster, parsed.Value!, etag.Value!, http.Why()), http.RequestAborted);
-        return saved.Error is { } error
-            ? TopologyApi.Stale(error, cluster, how.Live, http)
-            : TopologyApi.Saved(saved.Value!, impacts, http);
+        var edit = new TopologyEdit(http.Actor(), cluster, parsed.Value!, etag.Value!, http.Why());
+        return await TopologyApi.ChangeAsync(http, how.Admission, edit, new(how.Allow, how.Accept), isStaged: false);
     }
 
     private static async Task<Answer<JsonObject?>> BodyAsync(HttpContext http)
@@ -152,6 +147,7 @@ public static class PartsApi
 
     /// <summary>The services and query parameters of every route that changes a part.</summary>
     private sealed record PartChange(
-        LiveClusters Live, ClusterLoader Loader, TopologyService Topologies, PlanService Plans, ImpactGuard Guard,
-        [FromQuery(Name = "dryRun")] bool DryRun = false, [FromQuery(Name = "allow")] string? Allow = null);
+        LiveClusters Live, ClusterLoader Loader, PlanService Plans, AdmissionService Admission,
+        [FromQuery(Name = "dryRun")] bool DryRun = false, [FromQuery(Name = "allow")] string? Allow = null,
+        [FromQuery(Name = "accept")] string? Accept = null);
 }

@@ -72,7 +72,9 @@ public static class Problems
         if (problem.Status == StatusCodes.Status413PayloadTooLarge)
             problem.Detail ??= $"A body has at most {BodyLimits.SmallBytes} bytes; a topology {Requests.MaxBodyBytes}, "
                 + $"and an import {ImportApi.MaxBodyBytes}.";
-        if (context.Exception is not BadHttpRequestException bad)
+        if (problem.Status == StatusCodes.Status415UnsupportedMediaType)
+            problem.Detail ??= "Send the body with the header Content-Type: application/json, or another type that /swagger lists for it.";
+        if (context.Exception is not BadHttpRequestException bad || bad.StatusCode == StatusCodes.Status415UnsupportedMediaType)
             return;
         var misunderstood = Misunderstanding.Of(bad);
         problem.Detail = ProblemLimits.Shortened(misunderstood?.Message ?? bad.Message);
@@ -115,7 +117,7 @@ public static class Problems
         Codes.Invalid => StatusCodes.Status400BadRequest,
         Codes.PreconditionFailed => StatusCodes.Status412PreconditionFailed,
         Codes.PreconditionRequired => StatusCodes.Status428PreconditionRequired,
-        Codes.Conflict => StatusCodes.Status409Conflict,
+        Codes.Conflict or Codes.ImpactNotAllowed => StatusCodes.Status409Conflict,
         Codes.Unreachable => StatusCodes.Status504GatewayTimeout,
         Codes.DatabaseAway => StatusCodes.Status503ServiceUnavailable,
         _ => StatusCodes.Status500InternalServerError,
@@ -156,7 +158,7 @@ public static class Problems
         Codes.DatabaseAway => "The database is unreachable",
         Codes.DatabaseFull => "The database's disk is full",
         Codes.CommitUnknown => "The change may or may not be stored",
-        "impact-not-allowed" => "It would interrupt more than you allow",
+        Codes.ImpactNotAllowed => "It would interrupt more than you allow",
         "idempotency-mismatch" => "The key was used for another request",
         "idempotency-under-way" => "The first request with that key is still in progress",
         _ => "Internal error in the portal",

@@ -1,7 +1,6 @@
-using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -42,26 +41,17 @@ public static class RevisionsApi
     }
 
     private static async Task<IResult> Rollback(
-        string cluster, long number, HttpContext http, TopologyService topologies, PlanService plans, TrialService trials,
-        LiveClusters live, ImpactGuard guard, bool dryRun = false, bool trial = false, string? allow = null)
+        string cluster, long number, HttpContext http, TopologyService topologies, PlanService plans, AdmissionService admission,
+        bool dryRun = false, bool trial = false, string? allow = null, string? accept = null)
     {
         if (dryRun)
             return TopologyApi.Planned(await plans.PlanRollbackAsync(cluster, number, askNodes: true, http.RequestAborted));
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var (impacts, refusal) = await guard.RollbackAsync(http, allow, cluster, etag.Value!, number);
-        if (refusal is not null)
-            return refusal;
-        if (trial)
-        {
-            var started = await trials.RollbackAsync(http.Actor(), cluster, number, etag.Value, http.Why(), http.RequestAborted);
-            return started.Error is { } refused ? TopologyApi.Stale(refused, cluster, live, http)
-                : ActionsApi.Accepted(cluster, started.Value! with { Impacts = impacts });
-        }
-
-        var saved = await topologies.RollbackAsync(http.Actor(), cluster, number, etag.Value, http.Why(), http.RequestAborted);
-        return saved.Error is { } error ? TopologyApi.Stale(error, cluster, live, http) : TopologyApi.Saved(saved.Value!, impacts, http);
+        var edit = await topologies.RollbackEditAsync(http.Actor(), cluster, number, etag.Value, http.Why(), http.RequestAborted);
+        return edit.Error is { } error ? Problems.Of(error)
+            : await TopologyApi.ChangeAsync(http, admission, edit.Value!, new(allow, accept), trial);
     }
 }
 

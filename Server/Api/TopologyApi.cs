@@ -1,11 +1,9 @@
-using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace ClusterPortal.Server.Api;
 
@@ -22,6 +20,7 @@ public static class TopologyApi
                 + "dryRun=true returns the plan and changes nothing; with If-None-Match: * it also plans a new cluster. "
                 + "trial=true starts a staged rollout, which is rolled back if it causes a failure; "
                 + "the response is then the operation.")
+            .Produces<TopologyPlan>().Produces<ClusterOperation>(StatusCodes.Status202Accepted)
             .Accepts<ClusterTopology>("application/json", "application/yaml").WithMetadata(new BodyExample(Examples.Topology), new WantsIfMatch(), new TakesReason(), new AlsoAnswers(typeof(RevisionInfo)));
     }
 
@@ -35,9 +34,9 @@ public static class TopologyApi
             : TypedResults.Text(document.Json, "application/json");
     }
 
-    private static async Task<Results<Ok<RevisionInfo>, Ok<TopologyPlan>, Accepted<ClusterOperation>, ProblemHttpResult>> Put(
-        string cluster, HttpContext http, TopologyService topologies, PlanService plans, TrialService trials, LiveClusters live,
-        ImpactGuard guard, bool dryRun = false, bool trial = false, string? allow = null)
+    private static async Task<IResult> Put(
+        string cluster, HttpContext http, PlanService plans, LiveClusters live, AdmissionService admission,
+        bool dryRun = false, bool trial = false, string? allow = null, string? accept = null)
     {
         var topology = await http.TopologyAsync();
         if (topology.Error is { } malformed)
@@ -53,38 +52,15 @@ public static class TopologyApi
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var (impacts, refusal) = await guard.ChangeAsync(http, allow, cluster, etag.Value!, topology.Value!);
-        if (refusal is not null)
-            return refusal;
-        if (trial)
-        {
-            var started = await trials.ApplyAsync(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why(), http.RequestAborted);
-            return started.Error is { } refused ? Stale(refused, cluster, live, http)
-                : ActionsApi.Accepted(cluster, started.Value! with { Impacts = impacts });
-        }
-
-        var saved = await topologies.SaveAsync(new(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why()), http.RequestAborted);
-        return saved.Error is { } error ? Stale(error, cluster, live, http) : Saved(saved.Value!, impacts, http);
+        var edit = new TopologyEdit(http.Actor(), cluster, topology.Value!, etag.Value!, http.Why());
+        return await ChangeAsync(http, admission, edit, new(allow, accept), trial);
     }
 
-    /// <summary>The answer to a change: the revision, what it interrupts, and the ETag to change it further.</summary>
-    internal static Ok<RevisionInfo> Saved(RevisionInfo saved, IReadOnlyList<Impact>? impacts, HttpContext http)
-    {
-        http.Response.Headers.ETag = TopologyETag.Of(saved.Number, saved.Hash);
-        return TypedResults.Ok(saved with { Impacts = impacts });
-    }
+    internal static async Task<IResult> ChangeAsync(
+        HttpContext http, AdmissionService admission, TopologyEdit edit, Consent consent, bool isStaged) => isStaged
+        ? http.Started(edit.Cluster, await admission.StageAsync(edit, consent, http.RequestAborted)).Result
+        : http.Saved(edit.Cluster, await admission.SaveAsync(edit, consent, http.RequestAborted)).Result;
 
     internal static IResult Planned(Answer<TopologyPlan> plan) =>
         plan.Error is { } error ? Problems.Of(error) : TypedResults.Ok(plan.Value);
-
-    /// <summary>Who comes second is told what is there now.</summary>
-    public static ProblemHttpResult Stale(PortalError error, string cluster, LiveClusters live, HttpContext http)
-    {
-        ArgumentNullException.ThrowIfNull(error);
-        ArgumentNullException.ThrowIfNull(live);
-        ArgumentNullException.ThrowIfNull(http);
-        if (error.Code == Codes.PreconditionFailed && live.Find(cluster)?.Head.ETag is { } now)
-            http.Response.Headers.ETag = now;
-        return Problems.Of(error);
-    }
 }

@@ -1,3 +1,4 @@
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.WhatIf;
@@ -37,9 +38,9 @@ public static class WhatIfApi
     private static Results<Ok<IReadOnlyList<DrillPlan>>, ProblemHttpResult> Presets(string cluster, LiveClusters live) =>
         live.Find(cluster) is { } there ? TypedResults.Ok(DrillPresets.Of(there.Snapshots.Now)) : Problems.NoCluster(cluster);
 
-    private static async Task<Results<Accepted<ClusterOperation>, ProblemHttpResult>> Drill(string cluster, DrillPlan body, HttpContext http, DrillService drills)
+    private static async Task<Results<Accepted<ClusterOperation>, ProblemHttpResult>> Drill(string cluster, DrillPlan body, HttpContext http, AdmissionService admission)
     {
-        var started = await drills.StartAsync(http.Actor(), cluster, body, http.RequestAborted);
+        var started = await admission.DrillAsync(http.Actor(), cluster, body, http.RequestAborted);
         return started.Error is { } error ? Problems.Of(error) : ActionsApi.Accepted(cluster, started.Value!);
     }
 }

@@ -57,6 +57,7 @@ public static class DataServices
         services.AddSingleton<ReplicaStore>();
         services.AddSingleton<RosterStore>();
         services.AddSingleton<OperationStore>();
+        services.AddSingleton<ClusterTurns>();
         services.AddSingleton<PictureStore>();
         services.AddSingleton<TrafficStore>();
         services.AddSingleton<ClusterKeys>();

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Api;
@@ -113,7 +114,8 @@ public static class PortalServices
         services.AddHostedService<ReadinessWatch>();
         services.AddSingleton<DrillService>();
         services.AddSingleton<PlanService>();
-        services.AddSingleton<ImpactGuard>();
+        services.AddSingleton<Situations>();
+        services.AddSingleton<AdmissionService>();
         services.AddSingleton<AgentReview>();
     }
 

@@ -25,7 +25,7 @@ internal sealed class ActionPlanner(OperationRequest request, ClusterStatus stat
         OperationKind.Online => ForNode(Online),
         OperationKind.Maintenance => ForNode(Maintenance(isOn: true)),
         OperationKind.EndMaintenance => ForNode(Maintenance(isOn: false)),
-        OperationKind.Move => ForGroup(Move),
+        OperationKind.Move or OperationKind.Release => ForGroup(Move),
         OperationKind.Restart => ForGroup(Restart),
         OperationKind.Cleanup => ForGroup(Cleanup),
         OperationKind.Drain => ForServer(drain: true),

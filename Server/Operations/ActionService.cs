@@ -18,7 +18,11 @@ public sealed class ActionService(
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
-    public async Task<Answer<ClusterOperation>> StartAsync(Actor actor, string cluster, OperationRequest request, CancellationToken cancellationToken)
+    private static readonly TimeSpan LongestSave = TimeSpan.FromSeconds(10);
+
+    /// <summary>An action that changes the topology returns once that is saved, so that the next request is planned from it.</summary>
+    internal async Task<Answer<ClusterOperation>> StartAsync(
+        Actor actor, string cluster, OperationRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
         ArgumentNullException.ThrowIfNull(request);
@@ -37,8 +41,25 @@ public sealed class ActionService(
         var start = new OperationStart(there.Head.Id, request.Kind, Sentence.Verbatim(plan.Subject), actor.Name, request.Why)
         {
             Nodes = plan.Nodes,
+            Request = plan.Command is null ? null : request with { Why = "" },
         };
-        var started = await runner.StartAsync(start, run => DoAsync(run, there, actor, plan), cancellationToken);
+        var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var started = await runner.StartAsync(start, async run =>
+        {
+            try
+            {
+                if (plan.Change is not null)
+                    await ChangeAsync(run, there, actor, plan);
+            }
+            finally
+            {
+                saved.SetResult();
+            }
+
+            await DoAsync(run, there, plan);
+        }, cancellationToken);
+        if (started.Ok)
+            await saved.Task.WaitAsync(LongestSave, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return plan.Obstacle is { } obstacle ? started.As(first => first with { Findings = [Sentence.Text(obstacle)] }) : started;
     }
 
@@ -46,12 +67,10 @@ public sealed class ActionService(
     internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
         live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
 
-    private async Task DoAsync(OperationRun run, LiveCluster cluster, Actor actor, ActionPlan plan)
+    private async Task DoAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
     {
         if (plan.Command is { } command)
             await AskAsync(run, plan, command);
-        if (plan.Change is not null)
-            await ChangeAsync(run, cluster, actor, plan);
         var (now, failure) = await WaitAsync(run, cluster, plan);
         if (failure is not null)
         {
@@ -65,7 +84,7 @@ public sealed class ActionService(
         if (plan.Stopped(now).ToList() is [_, ..] stopped)
             run.Tell(operation => operation with { StoppedGroups = stopped });
         if (plan.Afterwards(now, false) is { } next)
-            await DoAsync(run, cluster, actor, next);
+            await DoAsync(run, cluster, next);
         else if (run.Now.Steps.Any(s => s.Name == InCluster))
             run.Step(InCluster, OperationState.Done);
     }

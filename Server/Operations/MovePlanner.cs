@@ -22,7 +22,7 @@ internal static class MovePlanner
             Note = IsPreferred(view, group, target)
                 ? (Sentence)$"{target} is the preferred node of {name}, so the move leaves no pin."
                 : $"The move pins {name} to {target}, so preferences and weights no longer move it. "
-                    + $"To end that, release it in the dashboard or run: clusterportal move {name}",
+                    + $"To end that, release it in the dashboard or run: clusterportal release {name}",
         }.Following(relocation);
         return plan with
         {
@@ -34,7 +34,8 @@ internal static class MovePlanner
 
         // Operations are listed newest first. This one is among those that the snapshot of its start did not have.
         bool IsReplaced(ClusterStatus now) => now.Operations.ExceptBy(view.Status.Operations.Select(o => o.Id), o => o.Id)
-            .Where(o => o.Kind == OperationKind.Move && o.Subject.Split(" → ")[0] == name).Select(o => o.Subject).ToList()
+            .Where(o => o.Kind is OperationKind.Move or OperationKind.Release && o.Subject.Split(" → ")[0] == name)
+            .Select(o => o.Subject).ToList()
             is [var newest, .. var earlier] && newest != plan.Subject && earlier.Contains(plan.Subject, StringComparer.Ordinal);
     }
 
@@ -62,7 +63,7 @@ internal static class MovePlanner
     }
 
     /// <summary>The topology ranks it above all other nodes, available or not, and no weight would move the group away from it.</summary>
-    private static bool IsPreferred(ClusterView view, GroupView group, string target)
+    public static bool IsPreferred(ClusterView view, GroupView group, string target)
     {
         var topology = view.Status.Topology;
         var nodes = topology.Nodes.Where(n => Planner.IsCandidate(topology, group.Declared, n.Name)).ToList();

@@ -116,6 +116,7 @@ public sealed partial class OperationRunner(LiveClusters live, OperationStore st
         State = OperationState.Running,
         MayCancel = start.MayCancel,
         Revision = start.Revision,
+        Request = start.Request,
         Steps = [.. start.Nodes.Select(Sentence.Verbatim).Select(node => new OperationStep(Sentence.Text(node), OperationState.Waiting))],
         Drill = start.Drill,
     };

@@ -13,6 +13,9 @@ internal sealed record OperationStart(Guid ClusterId, string Kind, Sentence Subj
 
     public IReadOnlyList<DrillStepReport> Drill { get; init; } = [];
 
+    /// <value>See <see cref="ClusterOperation.Request"/>.</value>
+    public OperationRequest? Request { get; init; }
+
     public long? Revision { get; init; }
 
     /// <value>See <see cref="OperationRun.Context"/>.</value>

@@ -10,14 +10,21 @@ public sealed partial class Portal
 {
     private const int MaxOperations = 200;
 
-    public Task<Answer<ClusterOperation>> Apply(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => TopologyText.Parse(document) is { Error: { } error }
-            ? Task.FromResult(new Answer<ClusterOperation>(null, error))
-            : trials.ApplyAsync(actor, cluster, CanonicalJson.Read(document), etag, why, cancellationToken));
+    public Task<Answer<ClusterOperation>> Apply(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor => TopologyText.Parse(document) is { Error: { } error }
+            ? new Answer<ClusterOperation>(null, error)
+            : (await admission.StageAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), new(Accept: accept),
+                cancellationToken)).Answer);
 
     public Task<Answer<ClusterOperation>> StageRollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => trials.RollbackAsync(actor, cluster, number, etag, why, cancellationToken));
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor =>
+        {
+            var edit = await topologies.RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
+            return edit.Error is { } error ? new Answer<ClusterOperation>(null, error)
+                : (await admission.StageAsync(edit.Value!, new(Accept: accept), cancellationToken)).Answer;
+        });
 
     public Task<Answer<TopologyPlan>> PlanAction(
         string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
@@ -33,17 +40,24 @@ public sealed partial class Portal
         Task.FromResult(live.Find(cluster) is { } there ? Drills.DrillPresets.Of(there.Snapshots.Now) : []);
 
     public Task<Answer<ClusterOperation>> Drill(string cluster, DrillPlan plan, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => drills.StartAsync(actor, cluster, plan, cancellationToken));
+        AsAsync(Roles.Operator, actor => admission.DrillAsync(actor, cluster, plan, cancellationToken));
 
-    public Task<Answer<ClusterOperation>> Start(string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => actions.StartAsync(actor, cluster, request, cancellationToken));
+    public Task<Answer<ClusterOperation>> Start(
+        string cluster, OperationRequest request, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, async actor =>
+            (await admission.ActAsync(actor, cluster, request, new(Accept: accept), cancellationToken)).Answer);
 
     public Task<Answer<ImportReport>> Collect(
         string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => collecting.CollectAsync(actor, cluster, request, dryRun, cancellationToken));
 
-    public Task<Answer<ClusterOperation>> Cancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Operator, actor => operations.CancelAsync(actor, cluster, operation, cancellationToken));
+    public Task<Answer<TopologyPlan>> PlanCancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, _ => plans.PlanCancelAsync(cluster, operation, cancellationToken));
+
+    public Task<Answer<ClusterOperation>> Cancel(
+        string cluster, Guid operation, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Operator, async actor =>
+            (await admission.CancelAsync(actor, cluster, operation, new(Accept: accept), cancellationToken)).Answer);
 
     public async Task<IReadOnlyList<ClusterOperation>> Operations(string cluster, CancellationToken cancellationToken = default) =>
         live.Find(cluster)?.Head is { } head ? await operationStore.NewestAsync(head.Id, before: null, MaxOperations, cancellationToken) : [];

@@ -1,16 +1,15 @@
 using ClusterPortal.Client.Model;
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Live.Traffic;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -22,7 +21,7 @@ namespace ClusterPortal.Server.Pages;
 /// <summary>The portal as the dashboard's pages see it, with the rights of the circuit's person.</summary>
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
-    ActionService actions, TrialService trials, DrillService drills, WhatIfService whatIf, OperationRunner operations, OperationStore operationStore, ExportService exports,
+    AdmissionService admission, WhatIfService whatIf, OperationStore operationStore, ExportService exports,
     TrafficService traffic, ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
@@ -66,17 +65,24 @@ public sealed partial class Portal(
                 ? Answers.Ok(description)
                 : Answers.Not<AgentDescription>(Codes.Unreachable, $"No connected node has described {agent}."));
 
-    public Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => TopologyText.Parse(document) is { Error: { } error }
-            ? Task.FromResult(new Answer<RevisionInfo>(null, error))
-            : topologies.SaveAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), cancellationToken));
+    public Task<Answer<RevisionInfo>> Save(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor => TopologyText.Parse(document) is { Error: { } error }
+            ? new Answer<RevisionInfo>(null, error)
+            : (await admission.SaveAsync(new(actor, cluster, CanonicalJson.Read(document), etag, why), new(Accept: accept),
+                cancellationToken)).Answer);
 
     public Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, _ => plans.PlanRollbackAsync(cluster, number, askNodes: true, cancellationToken));
 
     public Task<Answer<RevisionInfo>> Rollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => topologies.RollbackAsync(actor, cluster, number, etag, why, cancellationToken));
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        AsAsync(Roles.Admin, async actor =>
+        {
+            var edit = await topologies.RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
+            return edit.Error is { } error ? new Answer<RevisionInfo>(null, error)
+                : (await admission.SaveAsync(edit.Value!, new(Accept: accept), cancellationToken)).Answer;
+        });
 
     public Task<Answer<ClusterInfo>> Create(string document, string why, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Admin, actor => TopologyText.Parse(document) is { Error: { } error }

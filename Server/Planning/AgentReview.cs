@@ -17,15 +17,17 @@ public sealed class AgentReview(AgentCatalog catalog, AgentCommands commands)
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
 
-    public async Task<DraftReview> ReviewAsync(LiveCluster cluster, ClusterTopology topology, CancellationToken cancellationToken)
+    /// <param name="before">What the nodes run.</param>
+    public async Task<DraftReview> ReviewAsync(
+        LiveCluster cluster, ClusterTopology before, ClusterTopology topology, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(topology);
-        var needs = new DraftNeeds(cluster.Head.Topology, topology);
+        var needs = new DraftNeeds(before, topology);
         var checking = Task.WhenAll(topology.Nodes.Select(node => (node.Name, Check: needs.Of(node.Name))).Where(n => n.Check is not null)
             .Select(node => AskAsync(cluster, node.Name, node.Check!, cancellationToken)));
         // The editor's document has its secrets hidden, so both sides are compared without them.
-        var known = Uses(Secrets.Hide(cluster.Head.Topology)).Select(u => u.Text).ToHashSet(StringComparer.Ordinal);
+        var known = Uses(Secrets.Hide(before)).Select(u => u.Text).ToHashSet(StringComparer.Ordinal);
         var all = Uses(Secrets.Hide(topology)).ToList();
         var agents = all.Where(u => !known.Contains(u.Text)).GroupBy(u => u.Agent, StringComparer.Ordinal).ToList();
         var answers = await Task.WhenAll(agents.Take(MostAgents).Select(uses =>

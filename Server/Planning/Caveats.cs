@@ -25,11 +25,23 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
             isWhole ? null : (Sentence)$"The prediction ended early, so later interruptions are not listed.",
             review.Problems.Any(problem => problem.Code == DraftFinding.RouteShadowed)
                 ? (Sentence)$"A new network replaces part of a route. Clients behind that route would get no replies from any VIP." : null,
+            OfPingQuorum(),
             .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
             .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
             .. delta.After.Groups.Select(group => OfCloud(group, impacts)),
         ];
         return [.. caveats.OfType<Sentence>().Take(ProblemLimits.Most).Select(Sentence.Text)];
+    }
+
+    /// <summary>A prediction assumes that a new target answers.</summary>
+    private Sentence? OfPingQuorum()
+    {
+        if (delta.After.Quorum is not { Policy: QuorumPolicy.Ping, PingGroup: { } name } || view.Groups.All(g => g.Owners.Count == 0))
+            return null;
+        return Targets(delta.Before).SequenceEqual(Targets(delta.After), StringComparer.Ordinal) ? null
+            : (Sentence)$"No node has pinged the new targets of {name} yet. If they do not answer, quorum is lost and every group stops.";
+
+        IEnumerable<string> Targets(ClusterTopology topology) => topology.PingGroups.Where(g => g.Name == name).SelectMany(g => g.Addresses);
     }
 
     private static Sentence? OfCloud(Group group, IReadOnlyList<Impact> impacts) =>

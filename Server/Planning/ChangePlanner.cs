@@ -1,5 +1,6 @@
-using ClusterPortal.Agent.Core.Configuration;
+using System.Net;
 using ClusterPortal.Server.Trials;
+using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -7,12 +8,14 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Planning;
 
-/// <summary>What a change would do on which node, from the tables that directors would hold and from where groups would run.</summary>
-internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before, ClusterTopology after, IReadOnlyList<PredictedGroup> predicted)
+/// <summary>Puts a prediction into the words of a plan: each node's steps, the moves, and the connections that break.</summary>
+/// <param name="predicted">The groups of <paramref name="outcome"/>, corrected for what a prediction cannot see.</param>
+internal sealed class ChangePlanner(
+    ClusterStatus status, ClusterTopology before, ClusterTopology after, ChangeOutcome outcome, IReadOnlyList<PredictedGroup> predicted)
 {
     private const int MostSteps = 1_000;
 
-    private readonly IReadOnlyList<IpvsOperation> _table = Table(status, before, after);
+    private readonly TableChange _table = new(ClusterView.Of(status), before, after);
 
     /// <summary>In the order in which nodes take the change; those that are away last.</summary>
     public IReadOnlyList<NodePlan> Nodes(Staging staging)
@@ -34,87 +37,49 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     }
 
     /// <summary>A note for each group that stays on its node but is stopped and started again.</summary>
-    public IEnumerable<string> Restarts()
-    {
-        var (was, now) = (EnabledResources.Of(before).Groups, EnabledResources.Of(after).Groups);
-        foreach (var stay in predicted.Where(g => g.After is not null && g.Before == g.After))
-        {
-            if (was.FirstOrDefault(g => g.Name == stay.Group) is { Resources.Count: > 0 } running
-                && now.FirstOrDefault(g => g.Name == stay.Group) is { Resources.Count: > 0, Unmanaged: not true } next
-                && Untouched(stay.Group, running.Resources, next.Resources) == 0)
-                yield return Sentence.Text($"This change restarts the whole group {stay.Group}. Its clients are interrupted meanwhile.");
-        }
-    }
+    public IEnumerable<string> Restarts() =>
+        predicted.Where(g => g.After is not null && g.Before == g.After && outcome.Serving.Of(Served.Group(g.Group), Served.Group(g.Group))
+            is not null)
+        .Select(g => Sentence.Text($"This change restarts the whole group {g.Group}. Its clients are interrupted meanwhile."));
 
-    /// <summary>Connections of the directors that answer for an address now.</summary>
     public IReadOnlyList<HurtConnections> Hurt()
     {
-        var hurt = new List<HurtConnections>();
         var moved = Moves().Where(m => m.From is not null).ToDictionary(m => m.Group, StringComparer.Ordinal);
-        var groups = before.VirtualServices.ToLookup(s => s.Name, s => s.Group, StringComparer.Ordinal);
-        var operations = _table.ToLookup(o => (IpvsadmText.Local(o.ServiceKey), IpvsadmText.Protocol(o.ServiceKey)));
-        foreach (var node in status.Nodes)
-        {
-            foreach (var service in node.Report?.Table.Services ?? [])
-            {
-                if (groups[service.Name ?? ""].FirstOrDefault() is not { } group || RunnerOf(group) != node.Name)
-                    continue;
-                if (moved.TryGetValue(group, out var move) && !(move.To is not null && HasSync(group)))
-                    Add(hurt, node.Name, service, service.Destinations, server: false, move.To is null ? "group-stopped" : "group-moved");
-                else
-                    HurtBy(hurt, node.Name, service, [.. operations[(service.Local, service.Protocol)]]);
-            }
-        }
-
-        return hurt;
+        return _table.Hurt(group => !moved.TryGetValue(group, out var move) ? null
+            : move.To is null ? "group-stopped"
+            : HasSync(group) ? null : "group-moved");
     }
 
-    private static void HurtBy(List<HurtConnections> hurt, string node, ServiceReport service, List<IpvsOperation> operations)
-    {
-        if (operations.OfType<DeleteService>().Any())
-            Add(hurt, node, service, service.Destinations, server: false, "service-removed");
-        foreach (var gone in operations.OfType<DeleteDestination>())
-            Add(hurt, node, service, service.Destinations.Where(d => d.Remote == IpvsCompiler.Endpoint(gone.Destination)), server: true, "server-removed");
-        foreach (var changed in operations.OfType<EditDestination>())
-            Add(hurt, node, service, service.Destinations.Where(d => d.Remote == IpvsCompiler.Endpoint(changed.Destination.Key) && d.Forward != IpvsadmText.Forward(changed.Destination.Forwarding)), server: true, "forwarding-changed");
-    }
-
-    private static void Add(List<HurtConnections> hurt, string node, ServiceReport service, IEnumerable<DestinationReport> destinations, bool server, string why)
-    {
-        var all = destinations.ToList();
-        if (all.Sum(d => (long)d.ActiveConnections) is > 0 and var open)
-            hurt.Add(new(node, service.Name ?? service.Local, server ? all[0].Remote : null, open, why));
-    }
-
-    /// <summary>The same on every director. A server that is new is shown as it is once it answers.</summary>
-    private static IReadOnlyList<IpvsOperation> Table(ClusterStatus status, ClusterTopology before, ClusterTopology after)
-    {
-        var view = ClusterView.Of(status);
-        var health = before.VirtualServices.Concat(after.VirtualServices).Select(service => service.Name).Distinct(StringComparer.Ordinal)
-            .ToDictionary(name => name, view.HealthOf, StringComparer.Ordinal);
-        bool IsUp(VirtualService service, RealServer server) => health[service.Name].IsUp(service, server);
-        var now = IpvsCompiler.Compile(before, before.Groups.Select(g => g.Name), IsUp);
-        return IpvsDiff.Compute(now, IpvsCompiler.Compile(after, after.Groups.Select(g => g.Name), IsUp), now.Services.Select(s => s.Service.Key).ToHashSet());
-    }
-
-    /// <summary>Groups that leave are stopped, then the table is changed, then groups that come are started.</summary>
+    /// <summary>What the node's executor did in the prediction. The table is changed before the first start.</summary>
     private IEnumerable<PlannedStep> Steps(string node)
     {
-        var held = EnabledResources.Of(LocalInterfaces.On(before, node)).Groups.Where(g => RunnerOf(g.Name) == node)
-            .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
-        var holds = EnabledResources.Of(LocalInterfaces.On(after, node)).Groups
-            .Where(g => predicted.FirstOrDefault(p => p.Group == g.Name)?.After == node)
-            .ToDictionary(g => g.Name, g => g.Resources, StringComparer.Ordinal);
-        IEnumerable<Resource> Changed(Dictionary<string, IReadOnlyList<Resource>> groups) => groups
-            .SelectMany(g =>
-            g.Value.Skip(held.TryGetValue(g.Key, out var was) && holds.TryGetValue(g.Key, out var now) ? Untouched(g.Key, was, now) : 0))
-            .Where(r => !GroupConditions.IsStoredScript(r));
-        var stops = Shown(Changed(held).Reverse())
-            .Select(r => MigratesTo(r) is { } target ? Migrate((VmResource)r, target) : r.StopStep());
-        var starts = Shown(Changed(holds))
-            .Select(r => MigratesTo(r) is null ? r.StartStep() : new ManualStep($"resume {r.Name}", ["virsh", "resume", r.Name]));
-        var table = after.MayDirect(node) || before.MayDirect(node) ? _table.Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o))) : [];
-        return [.. Planned(stops), .. table, .. Planned(starts)];
+        var (was, now) = (Resources(before), Resources(after));
+        var waiting = predicted.Where(g => g.After is null).Select(g => g.Group)
+            .Except(outcome.Answer.Groups.Where(g => g.After is null).Select(g => g.Group), StringComparer.Ordinal).ToList();
+        var done = outcome.Steps.Where(step => step.Node == node && !GroupConditions.IsStoredScript(step.Resource))
+            .Select(step => (step.Starts, Found: (step.Starts ? now : was)[Key(step.Resource)].FirstOrDefault((Group: "", step.Resource))))
+            .Where(step => !waiting.Contains(step.Found.Group) && step.Found.Resource is not CommandResource { Stop: [] }).ToList();
+        var steps = done.Zip(Shown(done.Select(step => step.Found.Resource)),
+            (step, resource) => (step.Starts, Step: Manual(step.Found.Group, resource, step.Starts))).ToList();
+        var stops = steps.TakeWhile(step => !step.Starts).Count();
+        var table = (after.MayDirect(node) || before.MayDirect(node) ? _table.Operations : [])
+            .Select(o => new PlannedStep($"{IpvsadmCommands.NetlinkName(o)} {IpvsadmText.Local(o.ServiceKey)}", IpvsadmCommands.Of(o)));
+        // A start that fails is tried again and again.
+        return [.. Planned(steps.Take(stops).Select(s => s.Step)), .. table, .. Planned(steps.Skip(stops).Select(s => s.Step)).Distinct()];
+
+        ILookup<string, (string Group, Resource Resource)> Resources(ClusterTopology topology) => LocalInterfaces.On(topology, node).Groups
+            .SelectMany(group => group.Resources.Select(resource => (group.Name, resource)))
+            .ToLookup(found => Key(found.resource), StringComparer.Ordinal);
+    }
+
+    private static string Key(Resource resource) => resource is IpResource vip ? $"ip {IPAddress.Parse(vip.Address)}" : resource.Name;
+
+    private ManualStep? Manual(string group, Resource resource, bool starts)
+    {
+        if (resource is not VmResource machine || !outcome.Serving.HasMigrated(group)
+            || predicted.FirstOrDefault(g => g.Group == group)?.After is not { } target)
+            return starts ? resource.StartStep() : resource.StopStep();
+        return starts ? new($"resume {machine.Name}", ["virsh", "resume", machine.Name]) : Migrate(machine, target);
     }
 
     private static IEnumerable<PlannedStep> Planned(IEnumerable<ManualStep?> steps) =>
@@ -127,28 +92,6 @@ internal sealed class ChangePlanner(ClusterStatus status, ClusterTopology before
     private IReadOnlyList<Resource> Shown(IEnumerable<Resource> resources) => Secrets.Hide(
         new ClusterTopology { Name = "", Groups = [new Group { Name = "", Resources = [.. resources] }] },
             before, after).Groups[0].Resources;
-
-    /// <summary>The node to which the change migrates this virtual machine live; null if it does not.</summary>
-    private string? MigratesTo(Resource resource) =>
-        resource is VmResource
-            && after.Groups.FirstOrDefault(g => LiveMigration.MachineOf(g.Resources)?.Name == resource.Name) is { } group
-        && before.Groups.FirstOrDefault(g => g.Name == group.Name) is { } was && GroupHash.Kept(was.Resources, group.Resources) > 0
-        && RunnerOf(group.Name) is { } source && predicted.FirstOrDefault(p => p.Group == group.Name)?.After is { } target
-            && target != source
-            ? target
-            : null;
-
-    /// <summary>
-    /// A group that only gains or loses resources at its end keeps the others, unless a dependent group may use what goes.
-    /// </summary>
-    private int Untouched(string group, IReadOnlyList<Resource> was, IReadOnlyList<Resource> now)
-    {
-        if (was.Count <= now.Count)
-            return GroupHash.Kept(was, now);
-        var needed = after.Groups.Any(other => RunnerOf(other.Name) is not null
-            && other.Constraints.Any(c => c.Group == group && c.Kind != ConstraintKind.Apart && c.Optional != true));
-        return needed && was.Skip(now.Count).Any(resource => !resource.EndsWithLease) ? 0 : GroupHash.Kept(now, was);
-    }
 
     private static List<PlannedStep> Bounded(IEnumerable<PlannedStep> steps)
     {

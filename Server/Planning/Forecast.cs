@@ -13,42 +13,87 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     /// <summary>A downtime that grows when untimed programs take this long, instead of no time, depends on them and is unknown.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(10);
 
-    /// <summary>The action may stop, restart or move something.</summary>
-    public static bool Knows(OperationRequest request) => OperationRequest.HasPlan(request.Kind);
+    /// <value>What the nodes still run, if the topology before the change is only on its way to them.</value>
+    public ClusterTopology? Running { get; init; }
+
+    /// <value>The actions that take effect before this one, and that the reports may not show yet.</value>
+    public IReadOnlyList<OperationRequest> Admitted { get; init; } = [];
+
+    /// <value>The same action at the end of the rollout that is under way. What it would stop then counts too.</value>
+    public Forecast? Later { get; init; }
+
+    public ClusterStatus Status => status;
+
+    public TopologyDelta Delta => delta;
+
+    private bool IsAhead => Running is not null || Admitted.Count > 0;
+
+    public static bool IsForAgents(OperationRequest? request) =>
+        request?.Kind is OperationKind.Standby or OperationKind.Online or OperationKind.Move or OperationKind.Release
+            or OperationKind.Restart or OperationKind.Cleanup or OperationKind.Fence;
 
     /// <summary>Null unless every group stays as it is.</summary>
     public Outlook? WithoutPrediction() => delta.ChangesCluster || IsForAgents(action) ? null
-        : new(new ImpactList(ClusterView.Of(status), delta, fast: null, slow: null).All(), Caveats: []);
+        : new(new ImpactList(ClusterView.Of(status), delta, fast: null, slow: null) { IsAhead = IsAhead }.All(), Caveats: []);
 
     public (WhatIfAnswer Predicted, Outlook Outlook) Predict()
+    {
+        var (outcome, outlook) = Play();
+        return (outcome.Answer, outlook);
+    }
+
+    public (ChangeOutcome Outcome, Outlook Outlook) Play()
     {
         var view = ClusterView.Of(status);
         var (fast, impacts) = Interruptions(view, joining: []);
         var groups = fast.Answer.Groups.Select(group => impacts.IsTimed(Served.Group(group.Group)) ? group : group with { GapMs = null });
         var (all, notes) = (impacts.All(), fast.Answer.Notes.Concat(DelayedFailbacks(fast.Answer)));
-        List<string> added = [.. delta.After.Nodes.Select(n => n.Name).Where(name => delta.Before.Nodes.All(old => old.Name != name))];
-        if (added.Count > 0 && Interruptions(view, added).Impacts.All() is var joined && joined.Any(impact => added.Contains(impact.To!)))
+        var final = fast;
+        if (Joining(view) is [_, ..] joining)
         {
-            // A new node may get its agent much later, so what stops without it stays a stop.
-            var stops = all.Where(impact => impact.Effect == ImpactEffect.Stop);
-            all = [.. stops.Concat(joined).Concat(all).DistinctBy(impact => (impact.Kind, impact.Subject))];
-            notes = notes.Append(Sentence.Text($"A move to a new node is listed even if it happens only when that node's agent joins."));
+            (final, var joined) = Interruptions(view, joining);
+            if (joined.All() is var then && then.Any(impact => joining.Contains(impact.To!)))
+            {
+                all = WithJoining(all, then);
+                notes = notes.Append(Sentence.Text($"A move to a new or readdressed node is listed even if that node joins only later."));
+            }
         }
 
-        return (fast.Answer with { Groups = [.. groups], Notes = [.. notes] },
-            new(all, new Caveats(view, delta, review).All(fast.IsWhole, all)));
+        var side = new SideEffects(view, delta, action);
+        var later = Later?.Predict().Outlook.Impacts.Where(impact => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence) ?? [];
+        all = [.. side.Fencing(fast).Concat(later).Concat(all).DistinctBy(impact => (impact.Kind, impact.Subject))];
+        return (fast with { Answer = fast.Answer with { Groups = [.. groups], Notes = [.. notes] } },
+            new(all, new Caveats(view, delta, review).All(fast.IsWhole, all)) { Latent = side.Latent(final) });
+    }
+
+    /// <summary>The nodes that the change adds, and those that are cut off now and get other addresses or paths.</summary>
+    private List<string> Joining(ClusterView view) =>
+    [
+        .. delta.After.Nodes.Select(n => n.Name).Where(name => delta.Before.Nodes.All(old => old.Name != name)),
+        .. delta.Readdressed().Where(name => view.ReportOf(name) is { } report
+            ? report.Peers.Any(peer => !peer.Up && view.IsReporting(peer.Node))
+            : !view.IsSeenByPeers(name) && !delta.Before.Nodes.First(n => n.Name == name).Addresses
+                .SequenceEqual(delta.After.Nodes.First(n => n.Name == name).Addresses)),
+    ];
+
+    /// <summary>A node may join much later or never, so what stops without it stays a stop, and a move meanwhile is named too.</summary>
+    private static List<Impact> WithJoining(IReadOnlyList<Impact> alone, IReadOnlyList<Impact> joined)
+    {
+        var first = alone.ToLookup(impact => (impact.Kind, impact.Subject));
+        var moves = joined.Select(impact => first[(impact.Kind, impact.Subject)].FirstOrDefault() is { To: { } meanwhile } early
+            && impact.To is { } to && to != meanwhile
+                ? impact with { Message = Sentence.Text($"{Sentence.Reported(early.Message)} It moves on to {to} when that node joins.") }
+                : impact);
+        return [.. alone.Where(impact => impact.Effect == ImpactEffect.Stop).Concat(moves).Concat(alone)
+            .DistinctBy(impact => (impact.Kind, impact.Subject))];
     }
 
     private (ChangeOutcome Fast, ImpactList Impacts) Interruptions(ClusterView view, IReadOnlyList<string> joining)
     {
         var hosts = Hosts(untimed: TimeSpan.Zero);
         var fast = Play(hosts, joining);
-        return (fast, new ImpactList(view, delta, fast, hosts.HasGuessed ? Play(Hosts(Slow), joining) : fast));
+        return (fast, new(view, delta, fast, hosts.HasGuessed ? Play(Hosts(Slow), joining) : fast) { IsAhead = IsAhead });
     }
-
-    private static bool IsForAgents(OperationRequest? request) =>
-        request?.Kind is OperationKind.Standby or OperationKind.Online or OperationKind.Move or OperationKind.Restart
-            or OperationKind.Fence;
 
     /// <summary>A failback may be delayed for days, which no prediction can play. Its downtime is the same without the delay.</summary>
     private static ClusterTopology WithoutDelays(ClusterTopology topology)
@@ -78,6 +123,9 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         new(status, delta.Before) { Lacking = review.Lacking, Isolated = review.Isolated, Untimed = untimed };
 
     private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
-        new Prediction(status, WithoutDelays(delta.Before)) { Joining = joining }
+        new Prediction(Running is null ? status : status with { Topology = Running },
+            WithoutDelays(Running is null ? delta.Before : EnabledResources.Of(Running)))
+        { Joining = joining }
+            .After(Running is null ? null : WithoutDelays(delta.Before), Admitted)
             .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
 }

@@ -14,13 +14,21 @@ namespace ClusterPortal.Server.Planning;
 /// <param name="slow">With untimed programs taking long.</param>
 internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOutcome? fast, ChangeOutcome? slow)
 {
+    private const int MostServers = 10;
+
     /// <summary>Two predictions differ by less than this through the phase of their heartbeats alone.</summary>
     private readonly TimeSpan _noise = TimeSpan.FromMilliseconds(Math.Min(delta.Before.Timing.KeepaliveMs, 5_000));
 
     private readonly List<Resource> _later = [.. delta.After.Groups.SelectMany(group => group.Resources).Where(r => !r.EndsWithLease)];
 
+    /// <value>The prediction starts from the result of earlier requests, which the view may not show yet.</value>
+    public bool IsAhead { get; init; }
+
     public IReadOnlyList<Impact> All() =>
-        [.. delta.Before.Groups.SelectMany(OfGroup).Concat(OfServices()).OrderBy(impact => impact.Effect != ImpactEffect.Stop)];
+    [
+        .. delta.Before.Groups.SelectMany(OfGroup).Concat(OfServices()).Concat(Resets())
+            .DistinctBy(impact => (impact.Kind, impact.Subject)).OrderBy(impact => impact.Effect != ImpactEffect.Stop),
+    ];
 
     /// <summary>Its downtime does not depend on a start or stop that no node has timed.</summary>
     public bool IsTimed(Served what, Served? successor = null) => fast is { IsWhole: true } && slow is { IsWhole: true }
@@ -40,8 +48,29 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
     private IEnumerable<Resource> InService(Group group) =>
         view.Group(group.Name)?.Foremost?.Report is ({ State: GroupState.Started } or { RunsUpTo: not null }) and var report
             ? RunningResources.Of(group, report)
+            : IsOnItsWay(group) ? group.Resources
             : group.Resources.Where(resource => resource is IpResource vip ? view.HoldersOf(vip.Address).Any()
                 : view.Reports.SelectMany(r => r.Resources).Any(r => r.Resource == resource.Name && r.State == GroupState.Started));
+
+    /// <summary>It is between two nodes, and would be served in a moment. A change of its own resources may be its repair.</summary>
+    private bool IsOnItsWay(Group group)
+    {
+        var seen = view.Group(group.Name);
+        if (group.Disabled || seen?.Reports.Any(r => r.Node == (seen.Plan?.Target ?? r.Node) && r.Report.FailCount > 0) == true)
+            return false;
+        return IsAhead || (seen?.Plan is { Target: not null, Remedies: [] } && delta.After.Groups.Any(next => next.Name == group.Name
+            && next.Resources.Count == group.Resources.Count && !next.Resources.Intersect(delta.Resources).Any()));
+    }
+
+    /// <summary>The connections that break although their service stays.</summary>
+    private IEnumerable<Impact> Resets() =>
+        from service in (delta.Services().Count == 0 ? [] : new TableChange(view, delta.Before, delta.After).Hurt(leaving: _ => null))
+            .Where(hurt => hurt.RealServer is not null).GroupBy(hurt => hurt.Service, StringComparer.Ordinal)
+        let servers = string.Join(", ", service.Select(hurt => hurt.RealServer).Take(MostServers))
+        let open = service.Sum(hurt => hurt.Connections)
+        select new Impact(ImpactKind.Service, service.Key, ImpactEffect.Reset, Sentence.Text(
+            $"The connections of virtual service {service.Key} to {servers} (now {open}) are reset. A drain avoids that."))
+        { From = service.First().Node, To = service.First().Node };
 
     /// <summary>A renamed resource restarts; it does not stop.</summary>
     private string NextName(Resource resource) => (_later.Find(r => r.Name == resource.Name)
@@ -116,11 +145,11 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
             return null;
         var migrates = to is not null && to != from && fast.Serving.HasMigrated(group);
         double? ms = to is not null && !migrates && IsTimed(what, successor) ? Math.Ceiling(downtime.TotalMilliseconds) : null;
-        var subject = Subject(kind, name);
+        var (subject, lasting) = (Subject(kind, name), Downtime(ms, downtime));
         (string Effect, Sentence Message) said = to is null ? (ImpactEffect.Stop, (Sentence)$"{subject} stops.")
             : migrates ? (ImpactEffect.Move, (Sentence)$"{subject} migrates live from {from} to {to}.")
-            : to == from ? (ImpactEffect.Restart, (Sentence)$"{subject} restarts on {from}, {Downtime(ms)}.")
-            : (ImpactEffect.Move, (Sentence)$"{subject} moves from {from} to {to}, {Downtime(ms)}.");
+            : to == from ? (ImpactEffect.Restart, (Sentence)$"{subject} restarts on {from}, {lasting}.")
+            : (ImpactEffect.Move, (Sentence)$"{subject} moves from {from} to {to}, {lasting}.");
         return new(kind, name, said.Effect, Sentence.Text(said.Message)) { Group = group, From = from, To = to, DowntimeMs = ms };
     }
 
@@ -131,8 +160,11 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
         _ => $"Resource {name}",
     };
 
-    private static Sentence Downtime(double? ms) => ms switch
+    /// <param name="least">With untimed programs taking no time.</param>
+    private static Sentence Downtime(double? ms, TimeSpan least) => ms switch
     {
+        null when least.TotalSeconds >= 0.1 =>
+            $"with at least {least.TotalSeconds:0.#} s of downtime (a start or stop has not been timed yet)",
         null => $"with unknown downtime (a start or stop has not been timed yet)",
         < 1_000 => $"with about {ms:0} ms of downtime",
         _ => $"with about {ms / 1_000:0.#} s of downtime",

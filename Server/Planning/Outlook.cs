@@ -6,4 +6,6 @@ namespace ClusterPortal.Server.Planning;
 public sealed record Outlook(IReadOnlyList<Impact> Impacts, IReadOnlyList<string> Caveats)
 {
     public static Outlook Harmless { get; } = new([], []);
+
+    public IReadOnlyList<Impact> Latent { get; init; } = [];
 }

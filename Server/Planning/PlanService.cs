@@ -14,7 +14,7 @@ namespace ClusterPortal.Server.Planning;
 /// <summary>Says what a change would do before it is made. Changes nothing.</summary>
 public sealed class PlanService(
     TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live, AgentReview agents,
-    TimeProvider time)
+    Situations situations, TimeProvider time)
 {
     private const int MostLateness = 20;
 
@@ -26,7 +26,7 @@ public sealed class PlanService(
         if (checkedPlan.Value is not { } plan || TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 || live.Find(cluster) is not { } there)
             return checkedPlan;
         topology = TopologySecrets.Restore(topology, there.Head.Topology).Topology; // else *** would count as a change
-        return Answers.Ok(await CompleteAsync(plan, there, topology, action: null, askNodes, cancellationToken));
+        return Answers.Ok(await PlanChangeAsync(plan, there, topology, askNodes, cancellationToken));
     }
 
     public async Task<Answer<TopologyPlan>> PlanRollbackAsync(
@@ -39,7 +39,7 @@ public sealed class PlanService(
         var plan = new TopologyPlan(ProblemLimits.First(TopologyRules.Check(topology)),
             TopologyDiff.Compute(there.Head.Topology, topology, there.Head.MarksSince(number)));
         return Answers.Ok(TopologyRules.Forbid(plan.Problems) || plan.Changes.Count == 0 ? plan
-            : await CompleteAsync(plan, there, topology, action: null, askNodes, cancellationToken));
+            : await PlanChangeAsync(plan, there, topology, askNodes, cancellationToken));
     }
 
     /// <summary>An action that can interrupt nothing has an empty plan.</summary>
@@ -48,84 +48,117 @@ public sealed class PlanService(
         ArgumentNullException.ThrowIfNull(request);
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<TopologyPlan>(cluster);
-        if (!Forecast.Knows(request))
-            return Answers.Ok(new TopologyPlan([], []));
-        var action = new ActionPlanner(request, there.Snapshots.Now).Plan();
+        (request, var unused) = ActionInput.Of(request);
+        if (!OperationRequest.HasPlan(request.Kind))
+            return Answers.Ok(new TopologyPlan(unused, []));
+        var situation = await situations.OfAsync(there, cancellationToken);
+        var action = new ActionPlanner(request, situation.Status).Plan();
         if (action.Error is { } error)
             return new(null, error);
-        var draft = action.Value!.Change?.Invoke(there.Head.Topology) ?? there.Head.Topology;
-        var plan = new TopologyPlan([], TopologyDiff.Compute(there.Head.Topology, draft));
-        return Answers.Ok(action.Value.AddTo(await CompleteAsync(plan, there, draft, request, askNodes: false, cancellationToken)));
+        var draft = action.Value!.Change?.Invoke(situation.Newest);
+        var plan = await CompleteAsync(new(unused, TopologyDiff.Compute(situation.Newest, draft ?? situation.Newest)), there,
+            ForecastOf(situation, request, action.Value), draft, isEdit: false, cancellationToken);
+        return Answers.Ok(action.Value.AddTo(plan));
     }
 
-    /// <summary>Only what a change would interrupt: nothing if it is invalid.</summary>
-    /// <param name="askNodes">Without their checks it is cheap enough for every change.</param>
-    public async Task<Outlook> OutlookAsync(string cluster, ClusterTopology topology, bool askNodes, CancellationToken cancellationToken)
+    /// <summary>Only the cancellation of a rollout changes the cluster. Any other has an empty plan.</summary>
+    public async Task<Answer<TopologyPlan>> PlanCancelAsync(string cluster, Guid operation, CancellationToken cancellationToken)
     {
         if (live.Find(cluster) is not { } there)
-            return Outlook.Harmless;
-        var (meant, missing) = TopologySecrets.Restore(topology, there.Head.Topology);
-        return TopologyRules.Forbid([.. missing, .. TopologyRules.Check(meant)]) ? Outlook.Harmless
-            : await OutlookAsync(there, meant, action: null, askNodes, cancellationToken);
+            return Answers.NoCluster<TopologyPlan>(cluster);
+        var situation = await situations.OfAsync(there, cancellationToken);
+        if (Previous(there, situation, operation) is not { } previous)
+            return Answers.Ok(new TopologyPlan([], []) { Consent = TopologyPlan.NoImpact });
+        var plan = new TopologyPlan([], TopologyDiff.Compute(situation.Newest, previous));
+        return Answers.Ok(await CompleteAsync(plan, there, situation.OfCancellation(previous), draft: null, isEdit: false,
+            cancellationToken));
     }
 
-    /// <inheritdoc cref="OutlookAsync(string, ClusterTopology, bool, CancellationToken)"/>
-    public async Task<Outlook> RollbackOutlookAsync(string cluster, long number, bool askNodes, CancellationToken cancellationToken) =>
-        (await topologies.RollbackTargetAsync(cluster, number, cancellationToken)).Value is var (there, topology)
-        && !TopologyRules.Forbid(TopologyRules.Check(topology))
-            ? await OutlookAsync(there, topology, action: null, askNodes, cancellationToken)
-            : Outlook.Harmless;
+    /// <summary>What the nodes find in a draft.</summary>
+    internal async Task<DraftReview> ReviewAsync(LiveCluster cluster, ClusterTopology draft, CancellationToken cancellationToken) =>
+        await agents.ReviewAsync(cluster, (await situations.OfAsync(cluster, cancellationToken)).Due, draft, cancellationToken);
 
-    public async Task<Outlook> ActionOutlookAsync(string cluster, OperationRequest request, CancellationToken cancellationToken) =>
-        Forecast.Knows(request) && live.Find(cluster) is { } there && DraftOf(there, request).Value is { } draft
-            ? await OutlookAsync(there, draft, request, askNodes: false, cancellationToken)
-            : Outlook.Harmless;
+    /// <summary>Only what a valid change would interrupt.</summary>
+    internal async Task<Outlook> OutlookAsync(
+        LiveCluster cluster, ClusterTopology draft, DraftReview review, CancellationToken cancellationToken) =>
+        await OutlookAsync((await situations.OfAsync(cluster, cancellationToken)).OfChange(draft, review), cancellationToken);
 
-    /// <summary>The topology after the action: the one in force, unless the action is a change of it.</summary>
-    private static Answer<ClusterTopology> DraftOf(LiveCluster cluster, OperationRequest request) =>
-        new ActionPlanner(request, cluster.Snapshots.Now).Plan()
-            .As(plan => plan.Change?.Invoke(cluster.Head.Topology) ?? cluster.Head.Topology);
-
-    private async Task<Outlook> OutlookAsync(
-        LiveCluster cluster, ClusterTopology topology, OperationRequest? action, bool askNodes, CancellationToken cancellationToken)
+    internal async Task<Outlook> ActionOutlookAsync(LiveCluster cluster, OperationRequest request, CancellationToken cancellationToken)
     {
-        var review = askNodes ? await agents.ReviewAsync(cluster, topology, cancellationToken) : DraftReview.None;
-        var forecast = new Forecast(cluster.Snapshots.Now, new(cluster.Head.Topology, topology), action, review);
-        return forecast.WithoutPrediction() ?? (await whatIf.AloneAsync(forecast.Predict, cancellationToken)).Outlook;
+        var situation = await situations.OfAsync(cluster, cancellationToken);
+        return OperationRequest.HasPlan(request.Kind) && new ActionPlanner(request, situation.Status).Plan().Value is { } action
+            ? await OutlookAsync(ForecastOf(situation, request, action), cancellationToken)
+            : Outlook.Harmless;
     }
 
+    internal async Task<Outlook> CancelOutlookAsync(LiveCluster cluster, Guid operation, CancellationToken cancellationToken)
+    {
+        var situation = await situations.OfAsync(cluster, cancellationToken);
+        return Previous(cluster, situation, operation) is { } previous
+            ? await OutlookAsync(situation.OfCancellation(previous), cancellationToken)
+            : Outlook.Harmless;
+    }
+
+    /// <summary>The topology to which the operation returns if it is cancelled; null: it is no rollout that can be.</summary>
+    private static ClusterTopology? Previous(LiveCluster cluster, Situation situation, Guid operation) =>
+        cluster.Head.Trial is { } trial
+        && situation.Status.Operations.Any(o => o.Id == operation && o is { Kind: OperationKind.Apply, MayCancel: true })
+            ? SecretMark.AddTo(CanonicalJson.ReadStored(trial.Base.Document), cluster.Head.MarksSince(trial.Base.Number))
+            : null;
+
+    private static Forecast ForecastOf(Situation situation, OperationRequest request, ActionPlan action) => action.Change is { } change
+        ? situation.OfChange(change(situation.Newest), DraftReview.None, request)
+        : situation.OfAction(request);
+
+    private async Task<Outlook> OutlookAsync(Forecast forecast, CancellationToken cancellationToken) =>
+        forecast.WithoutPrediction() ?? (await whatIf.AloneAsync(forecast.Predict, cancellationToken)).Outlook;
+
+    private async Task<TopologyPlan> PlanChangeAsync(
+        TopologyPlan plan, LiveCluster cluster, ClusterTopology draft, bool askNodes, CancellationToken cancellationToken)
+    {
+        var review = askNodes ? await ReviewAsync(cluster, draft, cancellationToken) : DraftReview.None;
+        var forecast = (await situations.OfAsync(cluster, cancellationToken)).OfChange(draft, review);
+        plan = plan with { Problems = [.. plan.Problems, .. review.Problems], Notes = review.Notes };
+        return await CompleteAsync(plan, cluster, forecast, draft, isEdit: true, cancellationToken);
+    }
+
+    /// <param name="draft">The revision that it would ask to save; null: none.</param>
+    /// <param name="isEdit">It may be staged, and has a readiness.</param>
     private async Task<TopologyPlan> CompleteAsync(
-        TopologyPlan plan, LiveCluster cluster, ClusterTopology topology, OperationRequest? action,
-        bool askNodes, CancellationToken cancellationToken)
+        TopologyPlan plan, LiveCluster cluster, Forecast forecast, ClusterTopology? draft, bool isEdit, CancellationToken cancellationToken)
     {
-        var review = askNodes ? await agents.ReviewAsync(cluster, topology, cancellationToken) : DraftReview.None;
-        var (status, before) = (cluster.Snapshots.Now, cluster.Head.Topology);
-        var delta = new TopologyDelta(before, topology);
-        var forecast = new Forecast(status, delta, action, review);
-        var (predicted, outlook) = await whatIf.AloneAsync(forecast.Predict, cancellationToken);
-        var removal = new RemovalReview(status, before, topology, time.GetUtcNow());
-        var planner = new ChangePlanner(removal.Status, before, topology, removal.Correct(predicted.Groups));
-        var timing = before.Timing == topology.Timing ? null
-            : new TimingReview(before.Timing, topology.Timing, await LatenessAsync(cluster, cancellationToken));
-        var staging = action is null ? Staging.Of(ClusterView.Of(status), delta) : new() { Order = RolloutOrder.Together };
-        var refusal = plan.Changes.Count == 0 ? null : await topologies.RefusalAsync(cluster, topology, cancellationToken);
+        var (status, delta, newest) = (forecast.Status, forecast.Delta, cluster.Head);
+        var (before, after) = (delta.Before, delta.After);
+        var (outcome, outlook) = await whatIf.AloneAsync(forecast.Play, cancellationToken);
+        var removal = new RemovalReview(status, before, after, time.GetUtcNow());
+        var planner = new ChangePlanner(removal.Status, before, after, outcome, removal.Correct(outcome.Answer.Groups));
+        var timing = before.Timing == after.Timing ? null
+            : new TimingReview(before.Timing, after.Timing, await LatenessAsync(cluster, cancellationToken));
+        var staging = isEdit ? Staging.Of(ClusterView.Of(status), delta) : new() { Order = RolloutOrder.Together };
+        var refusal = draft is null || plan.Changes.Count == 0 ? null : await topologies.RefusalAsync(cluster, draft, cancellationToken);
         return plan with
         {
-            Problems = [.. Standing.Mark(plan.Problems, before), .. review.Problems, .. removal.Warnings,
-                .. timing is null ? [] : TooTight(timing)],
+            Problems = [.. Standing.Mark(plan.Problems, newest.Topology), .. removal.Warnings, .. timing is null ? [] : TooTight(timing)],
             Impacts = outlook.Impacts,
+            LatentImpacts = outlook.Latent,
             Caveats = outlook.Caveats,
+            Consent = Consent.To(outlook),
             Refusal = refusal?.Message,
             Nodes = planner.Nodes(staging),
             Moves = planner.Moves(),
             Hurt = planner.Hurt(),
             Timing = timing,
-            Readiness = action is not null ? null : Standing.Mark(
-                await readiness.AfterAsync(status, before, topology, predicted.Groups, cancellationToken), status.Readiness),
-            Notes = [.. predicted.Notes, .. planner.Restarts(), .. Unstaged(staging), .. LongLeases(timing), .. review.Notes,
-                .. AnycastNotes.Of(before, topology)],
+            Readiness = !isEdit ? null : Standing.Mark(
+                await readiness.AfterAsync(status, before, after, outcome.Answer.Groups, cancellationToken), status.Readiness),
+            Notes = [.. Unfinished(newest, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
+                .. Unstaged(staging), .. LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after)],
         };
     }
+
+    private static IEnumerable<string> Unfinished(ClusterHead head, bool isSaved) => isSaved && head.Trial is not null
+        ? [Sentence.Text($"The rollout of revision {head.Revision.Number} was not finished. "
+            + $"This change also gives its edits to the nodes that lack them.")]
+        : [];
 
     private static IEnumerable<string> Unstaged(Staging staging) => staging.Obstacle is not { } why ? []
         : staging.Order == RolloutOrder.PathsFirst

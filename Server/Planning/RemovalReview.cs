@@ -57,7 +57,7 @@ internal sealed class RemovalReview
             _waiting.Exists(w => w.Group == group.Group) ? group with { Before = null, After = null, GapMs = null } : group),
     ];
 
-    private static bool NeedsProof(ClusterTopology topology, Group group) => topology.Quorum.NoQuorum != NoQuorumPolicy.Stop
+    public static bool NeedsProof(ClusterTopology topology, Group group) => topology.Quorum.NoQuorum != NoQuorumPolicy.Stop
         || (group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(GroupTakeover.OutlivesAgent));
 
     private bool MayRun(NodeStatus node, string group)

@@ -124,14 +124,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
         }
     }
 
-    /// <summary>Makes an older revision's topology the newest revision.</summary>
-    public async Task<Answer<RevisionInfo>> RollbackAsync(
-        Actor actor, string cluster, long number, string? etag, string? why, CancellationToken cancellationToken)
-    {
-        var edit = await RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
-        return edit.Error is { } error ? new(null, error) : await SaveAsync(edit.Value!, cancellationToken);
-    }
-
+    /// <summary>The edit that makes an older revision's topology the newest revision.</summary>
     internal async Task<Answer<TopologyEdit>> RollbackEditAsync(
         Actor actor, string cluster, long number, string? etag, string? why, CancellationToken cancellationToken)
     {

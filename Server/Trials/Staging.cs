@@ -48,6 +48,9 @@ internal sealed record Staging
     /// <value>The virtual services that are added or altered.</value>
     public IReadOnlyList<string> Services { get; init; } = [];
 
+    /// <value>The fence devices that are added or altered.</value>
+    public IReadOnlyList<string> FenceDevices { get; init; } = [];
+
     /// <value>Groups may move, start or stop, so the coordinator and all owners get the revision together.</value>
     public bool Placement { get; init; }
 
@@ -82,6 +85,7 @@ internal sealed record Staging
             Groups = [.. delta.Groups],
             Resources = [.. delta.Resources.Select(resource => resource.Name)],
             Services = [.. services.Select(service => service.Name)],
+            FenceDevices = [.. delta.FenceDevices()],
             Placement = delta.ChangesPlacement(),
             Leaving = [.. before.Nodes.Select(n => n.Name).Except(after.Nodes.Select(n => n.Name), StringComparer.Ordinal)],
             NextCoordinator = next == was ? null : next,

@@ -46,6 +46,18 @@ internal sealed class TopologyDelta
         return [.. After.VirtualServices.Where(service => !known.Contains(Text(service)))];
     }
 
+    /// <summary>The fence devices that are added or altered.</summary>
+    public IEnumerable<string> FenceDevices() =>
+        After.FenceDevices.ExceptBy(Before.FenceDevices.Select(Text), Text, StringComparer.Ordinal).Select(device => device.Name);
+
+    /// <summary>The nodes that send or receive heartbeats in another way afterwards.</summary>
+    public IEnumerable<string> Readdressed() =>
+        from node in After.Nodes
+        from old in Before.Nodes.Where(old => old.Name == node.Name)
+        where !Before.Paths.SequenceEqual(After.Paths) || !old.Addresses.SequenceEqual(node.Addresses)
+            || !Same(Only(old.Interfaces), Only(node.Interfaces))
+        select node.Name;
+
     /// <summary>The altered checks of real servers that stay.</summary>
     public IEnumerable<HealthCheck> Checks(IEnumerable<VirtualService> altered) =>
         Checks(altered, Before.VirtualServices.ToLookup(service => service.Name, StringComparer.Ordinal));
@@ -121,6 +133,8 @@ internal sealed class TopologyDelta
     private static string Text(Resource resource) => CanonicalJson.Write(Only([new Group { Name = "", Resources = [resource] }]));
 
     private static string Text(VirtualService service) => JsonSerializer.Serialize(service, ContractJson.Default.VirtualService);
+
+    private static string Text(FenceDevice device) => JsonSerializer.Serialize(device, ContractJson.Default.FenceDevice);
 
     private static string Text(HealthCheck check) => JsonSerializer.Serialize(check, ContractJson.Default.HealthCheck);
 }

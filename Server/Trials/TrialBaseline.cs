@@ -43,13 +43,16 @@ internal sealed record TrialBaseline
     /// <value>The keys of the harmful problems, and of <see cref="Fault"/>. Null: stored by 0.2.0 or earlier.</value>
     public IReadOnlyList<string>? Known { get; init; }
 
+    /// <value>What a failover relied on, as keys of <see cref="Fault"/>: each group's standbys, and each node's fence devices.</value>
+    public IReadOnlyList<string> Reserves { get; init; } = [];
+
     public DateTimeOffset StartedAt { get; init; }
 
     public long RollbackTarget() => InForce ?? Revision - 1;
 
     /// <summary>Something is not served, or not safe.</summary>
     public static bool IsHarm(ClusterProblem problem) =>
-        problem.Severity == ProblemSeverity.Critical || problem.Code == ProblemCode.GroupIncomplete;
+        problem.Severity == ProblemSeverity.Critical || problem.Code is ProblemCode.GroupIncomplete or ProblemCode.FenceDeviceDown;
 
     /// <summary>The key of a fault on one node.</summary>
     /// <param name="kind">failed or unfit for a group, dead for a virtual service, or the code of a warning.</param>
@@ -88,10 +91,16 @@ internal sealed record TrialBaseline
                 .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
                 .. nodes.SelectMany(report => FaultsOf(report, delta, running)),
             ],
+            Reserves = [.. ReservesOf(view)],
             Watch = TimeSpan.FromMilliseconds(
                 (2L * Math.Max(Math.Min(before.Timing.DeadtimeMs, LongestOldDeadtimeMs), after.Timing.DeadtimeMs)) + 1_500),
         };
     }
+
+    private static IEnumerable<string> ReservesOf(ClusterView view) =>
+        view.Groups.SelectMany(group => (group.Plan?.Candidates ?? []).Where(c => c.Verdict != "ruled-out")
+            .Select(c => Fault("standby", c.Node, group.Name)))
+        .Concat(view.Reports.SelectMany(r => r.FenceDevices.Where(test => test.Ok).Select(test => Fault("fence", r.Node, test.Device))));
 
     private static IEnumerable<string> FaultsOf(NodeReport report, TopologyDelta delta, List<Group> running)
     {

@@ -62,6 +62,7 @@ internal sealed class TrialJudge
             .. !isLast ? judge.OfOldGroups() : Without(before, view, released).Count == 0 ? judge.OfProblems() : [],
             .. judge._updated.SelectMany(judge.OfNode),
             .. judge.OfClientTests(),
+            .. new FailoverLoss(before, view, age).Findings(judge._updated, isLast),
         ];
         var found = findings.OfType<TrialFinding>().ToList();
         var gravest = found.MaxBy(finding => finding.Kind);
@@ -105,7 +106,7 @@ internal sealed class TrialJudge
         select new TrialFinding(
             states.Contains(GroupState.Starting) ? FindingKind.Pending
             : _altered.Contains(name) && _updated.Count > 0 ? FindingKind.Stalled
-            : IsBusy() ? FindingKind.Pending : FindingKind.Suspect,
+            : IsBusy(name) ? FindingKind.Pending : FindingKind.Suspect,
             NotRunning(name));
 
     /// <summary>The harmful problems that are new, and concern the cluster or something that the revision wants served.</summary>
@@ -120,6 +121,7 @@ internal sealed class TrialJudge
                 {
                     SubjectKind.Group => _running.Contains(problem.Subject),
                     SubjectKind.Service => served.Contains(problem.Subject),
+                    SubjectKind.FenceDevice => _before.Staging.FenceDevices.Contains(problem.Subject, StringComparer.Ordinal),
                     _ => true,
                 };
             if (!counts)
@@ -127,8 +129,8 @@ internal sealed class TrialJudge
             var waits = problem.Data.GetValueOrDefault("waiting")
             is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration
                 || (problem.Code == ProblemCode.NotAttached && problem.Data.ContainsKey("waiting"));
-            yield return new(problem.SubjectKind == SubjectKind.Group && (waits || IsBusy()) ? FindingKind.Pending : FindingKind.Suspect,
-                isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
+            var isPending = problem.SubjectKind == SubjectKind.Group && (waits || IsBusy(problem.Subject));
+            yield return new(isPending ? FindingKind.Pending : FindingKind.Suspect, isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }
     }
 
@@ -144,8 +146,23 @@ internal sealed class TrialJudge
         where seen is { State: ObservationState.Pending, Worked: true, Addresses: [_, ..] } && _running.Contains(seen.Group)
         select new TrialFinding(FindingKind.Pending, $"{seen.Service ?? seen.Addresses[0]} has stopped answering {report.Node}");
 
-    private bool IsBusy() => _view.Reports.Any(r => r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping)
-        || r.Conditions.Any(c => c.State == ConditionState.Pending));
+    /// <summary>A start, stop or first check that this group may be waiting for is under way.</summary>
+    private bool IsBusy(string group)
+    {
+        var tied = _view.Groups.SelectMany(g => g.Declared.Constraints.SelectMany(c => new[] { (g.Name, c.Group), (c.Group, g.Name) }))
+            .ToLookup(tie => tie.Item1, tie => tie.Item2, StringComparer.Ordinal);
+        var related = new HashSet<string>([group], StringComparer.Ordinal);
+        for (var open = new Queue<string>(related); open.TryDequeue(out var name);)
+            tied[name].Where(related.Add).ToList().ForEach(open.Enqueue);
+        // Altered groups may pass resources to each other, and may have been tied to any group by the previous revision.
+        return _view.Reports.Any(r =>
+            r.Groups.Any(g => g.State is GroupState.Starting or GroupState.Stopping
+                && (related.Contains(g.Group) || _altered.Contains(g.Group)))
+            || r.Conditions.Any(c => c.State == ConditionState.Pending && related.Contains(c.Group) && !Waits(c.Group)));
+    }
+
+    /// <summary>Its edit is deferred, and so is whatever a check of that edit waits for.</summary>
+    private bool Waits(string group) => _view.Group(group)?.Reports.Any(r => r.Report.DeferredEdit is not null) == true;
 
     private IEnumerable<TrialFinding> OfNode(NodeReport report) =>
         [.. Failures(report), .. Conditions(report), .. Services(report), .. Warnings(report)];
@@ -178,7 +195,7 @@ internal sealed class TrialJudge
         let isScore = _view.Group(condition.Group)?.Declared.Resources.Any(r => r is PrimaryResource && r.Name == condition.Name) == true
         select condition.State == ConditionState.Pending
             ? new TrialFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
-            : new TrialFinding(!isScore ? FindingKind.Certain : IsBusy() ? FindingKind.Pending : FindingKind.Suspect,
+            : new TrialFinding(!isScore ? FindingKind.Certain : IsBusy(condition.Group) ? FindingKind.Pending : FindingKind.Suspect,
                 $"{report.Node} can no longer run {condition.Group}, because {condition.Name} fails "
                 + $"({Sentence.Reported(condition.Detail)})");
 
@@ -200,7 +217,11 @@ internal sealed class TrialJudge
                 && _view.Status.Topology.Paths.All(path => WarningDescriptors.Names(report.Warnings, code, path.Name))
         select Certain($"{report.Node} warns: {Sentence.Reported(warning)}");
 
-    private Sentence NotRunning(string group) => Failure(group, _updated) is { } failure ? Failed(group, failure)
+    /// <summary>A group whose stop has failed may well be serving.</summary>
+    private Sentence NotRunning(string group) =>
+        _view.Group(group)?.Reports.FirstOrDefault(r => r.Report.State == GroupState.Blocked) is (var node, { } blocked)
+            ? (Sentence)$"{group} cannot be stopped on {node}: {Sentence.Reported(blocked.Error)}"
+        : Failure(group, _updated) is { } failure ? Failed(group, failure)
         : $"{group} is not running on any node";
 
     private Sentence Failed(string group, (string Node, string Resource, Sentence Error) failure) => _view.OwnerOf(group) is null

@@ -15,27 +15,17 @@ namespace ClusterPortal.Server.Trials;
 /// How far it is stands in the database, so another replica goes on where this one has left it; only the one that owns the operation
 /// gives the revision to more nodes.
 /// </summary>
-public sealed class TrialService(TopologyService topologies, RevisionStore revisions,
+public sealed class TrialService(TopologyService topologies, RevisionStore revisions, OperationStore operations, ClusterTurns turns,
     OperationRunner runner, LiveClusters live, ClusterLoader loader, TimeProvider time) : IResumable
 {
     /// <summary>The author of a rollback.</summary>
     private const string Portal = "portal";
 
+    private static readonly TimeSpan LongestWaitForTurn = TimeSpan.FromSeconds(30);
+
     public string Kind => OperationKind.Apply;
 
-    public Task<Answer<ClusterOperation>> ApplyAsync(
-        Actor actor, string cluster, ClusterTopology topology, string etag, string why, CancellationToken cancellationToken) =>
-        StartAsync(new(actor, cluster, topology, etag, why), cancellationToken);
-
-    /// <summary>Stages the return to an older revision like any other change.</summary>
-    public async Task<Answer<ClusterOperation>> RollbackAsync(
-        Actor actor, string cluster, long number, string? etag, string why, CancellationToken cancellationToken)
-    {
-        var edit = await topologies.RollbackEditAsync(actor, cluster, number, etag, why, cancellationToken);
-        return edit.Error is { } error ? new(null, error) : await StartAsync(edit.Value!, cancellationToken);
-    }
-
-    private async Task<Answer<ClusterOperation>> StartAsync(TopologyEdit edit, CancellationToken cancellationToken)
+    internal async Task<Answer<ClusterOperation>> StartAsync(TopologyEdit edit, CancellationToken cancellationToken)
     {
         var prepared = await topologies.PrepareAsync(edit, cancellationToken);
         if (prepared.Error is { } error)
@@ -174,6 +164,11 @@ public sealed class TrialService(TopologyService topologies, RevisionStore revis
         {
             try
             {
+                // A request that is being admitted, such as the cancellation, was planned from the nodes that have the revision now.
+                await using var turn = await turns.TakeAsync(run.ClusterId, LongestWaitForTurn, run.Ending);
+                if (await operations.FindAsync(run.ClusterId, run.Now.Id, run.Ending) is { CancelledBy: { } by })
+                    run.Cancel(by);
+                run.Ending.ThrowIfCancellationRequested();
                 if (!isKnown)
                     await loader.ReadClustersAsync(run.ClusterId, run.Ending); // the failed commit may have been stored
                 else

@@ -17,6 +17,9 @@ internal static class DraftStatus
         var devices = Secrets.Hide(before).FenceDevices.Select(Text).ToHashSet(StringComparer.Ordinal);
         var sameDevices = Secrets.Hide(draft).FenceDevices.Where(d => devices.Contains(Text(d)))
             .Select(d => d.Name).ToHashSet(StringComparer.Ordinal);
+        var readdressed = draft.Nodes.Where(node => before.Nodes.Any(old => old.Name == node.Name
+            && !(old.Addresses.SequenceEqual(node.Addresses) && before.Paths.SequenceEqual(draft.Paths))))
+            .Select(node => node.Name).ToHashSet(StringComparer.Ordinal);
         return status with
         {
             Topology = draft,
@@ -38,7 +41,11 @@ internal static class DraftStatus
                 FailCount = report.Groups.FirstOrDefault(r => r.Group == g.Group)?.FailCount ?? 0,
             })],
             Conditions = [.. KnownConditions.Unchanged(report.Conditions, before, draft)],
-            Peers = [.. report.Peers.Select(p => p with { Paths = [.. p.Paths.Where(path => samePaths.Contains(path.Path))] })],
+            Peers = [.. report.Peers.Select(p => p with
+            {
+                Up = p.Up || (ClusterView.Of(status).IsReporting(p.Node) && readdressed.Overlaps([p.Node, report.Node])),
+                Paths = [.. p.Paths.Where(path => samePaths.Contains(path.Path))],
+            })],
             FenceDevices = [.. report.FenceDevices.Where(f => sameDevices.Contains(f.Device))],
         };
     }

@@ -27,8 +27,11 @@ public sealed class Prediction
     private readonly List<Sentence> _notes = [];
     private readonly List<LinkCut> _cutsNow;
 
+    /// <summary>What the virtual nodes follow before the question.</summary>
+    private ClusterTopology _due;
+
     /// <param name="status">How the cluster stands.</param>
-    /// <param name="topology">The newest revision's, with its secrets or without.</param>
+    /// <param name="topology">The one that the nodes run, with its secrets or without.</param>
     public Prediction(ClusterStatus status, ClusterTopology topology)
     {
         ArgumentNullException.ThrowIfNull(status);
@@ -39,7 +42,7 @@ public sealed class Prediction
             _notes.Add($"The previous quorum rule applies until these nodes have joined: {string.Join(", ", change.WaitingFor)}.");
         }
 
-        (_status, _topology) = (status, topology);
+        (_status, _topology, _due) = (status, topology, topology);
         _owners = topology.Groups.ToDictionary(g => g.Name, g => RunnerOf(g.Name), StringComparer.Ordinal);
         _cluster = new(Pinned(), [.. topology.Nodes.Select(n => (n.Name, ReportOf(n.Name)))], new(status, topology));
         _cutsNow = CutsNow();
@@ -67,8 +70,31 @@ public sealed class Prediction
         PutBack();
     }
 
-    /// <value>Nodes that the draft adds, and whose agents start with it. Other new nodes stay away.</value>
+    /// <value>Nodes that the draft adds or readdresses, and that hear the others with it. Other nodes stay away or cut off.</value>
     internal IReadOnlyList<string> Joining { get; init; } = [];
+
+    /// <summary>Plays what has been admitted but may not show in the reports yet, so that the question starts from its result.</summary>
+    /// <param name="due">Null: the nodes run it already.</param>
+    internal Prediction After(ClusterTopology? due, IReadOnlyList<OperationRequest> actions)
+    {
+        if (due is null && actions.Count == 0)
+            return this;
+        if (due is not null)
+        {
+            Follow(_due = due);
+            _cluster.Settle();
+        }
+
+        foreach (var action in actions)
+        {
+            Act(action);
+            _cluster.Settle();
+        }
+
+        foreach (var group in _due.Groups)
+            _owners[group.Name] = _cluster.OwnerOf(group.Name);
+        return this;
+    }
 
     /// <summary>What would happen. To be asked once.</summary>
     /// <param name="draft">The topology that takes the place of the newest; null: none.</param>
@@ -76,9 +102,18 @@ public sealed class Prediction
         Answer(question, draft, action: null, new KnownHosts(_status, _topology), toTheEnd: false);
 
     /// <summary>What a change or an operator's action would do, until the cluster has come to rest. To be asked once.</summary>
-    internal ChangeOutcome Change(ClusterTopology? draft, OperationRequest? action, KnownHosts hosts) =>
-        new(Answer(new WhatIfQuestion { Seconds = ChangeSeconds }, draft, action, hosts, toTheEnd: true), _cluster.Serving,
-            _cluster.IsWhole);
+    internal ChangeOutcome Change(ClusterTopology? draft, OperationRequest? action, KnownHosts hosts)
+    {
+        var before = _cluster.Reports();
+        var answer = Answer(new WhatIfQuestion { Seconds = ChangeSeconds }, draft, action, hosts, toTheEnd: true);
+        return new(answer, _cluster.Serving, _cluster.IsWhole)
+        {
+            Before = before,
+            After = _cluster.Reports(),
+            Steps = _cluster.Steps,
+            Fenced = _cluster.Fenced,
+        };
+    }
 
     private WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft, OperationRequest? action, KnownHosts hosts, bool toTheEnd)
     {
@@ -86,6 +121,8 @@ public sealed class Prediction
         _cluster.Begin(hosts);
         if (action is not null)
             Act(action);
+        foreach (var node in Joining)
+            _cluster.Join(node);
         var lostPaths = hosts.Isolated.SelectMany(node => _cluster.Nodes.Select(peer => new LinkCut(node, peer.Name)));
         foreach (var cut in question.Cuts.Concat(lostPaths))
             _cluster.Cut(cut);
@@ -95,13 +132,11 @@ public sealed class Prediction
         {
             // A constraint may be repeated any number of times, and the planner would read each copy at every step.
             draft = draft with { Groups = [.. draft.Groups.Select(g => g with { Constraints = [.. g.Constraints.Distinct()] })] };
-            TellConditions(draft);
-            TellPings(draft, []);
-            _cluster.Follow(draft);
+            Follow(draft);
             if (Joining.Count > 0)
             {
                 foreach (var node in Joining)
-                    _cluster.Add(node, report: null);
+                    _cluster.Boot(node);
                 TellConditions(draft);
                 TellPings(draft, []);
             }
@@ -116,7 +151,7 @@ public sealed class Prediction
             _notes.Add($"The cluster is large: the prediction ends early, {(_cluster.Told is [.., var last] ? last.AtMs : 0) / 1000:0} s ahead.");
         if (_cluster.Told.Any(told => told.Kind == EventKind.NodeFenced))
             _notes.Add($"Fencing is assumed to succeed within a second, and a fenced node to stay off.");
-        var after = draft ?? _topology;
+        var after = draft ?? _due;
         var reports = _cluster.Reports();
         return new()
         {
@@ -157,6 +192,13 @@ public sealed class Prediction
         return new(before, Runners(), _cluster.Reports(), _cluster.IsWhole, _cluster.Time.Steps);
     }
 
+    private void Follow(ClusterTopology topology)
+    {
+        TellConditions(topology);
+        TellPings(topology, []);
+        _cluster.Follow(topology);
+    }
+
     /// <summary>The actions that agents carry out. The others change the topology.</summary>
     private void Act(OperationRequest action)
     {
@@ -166,8 +208,11 @@ public sealed class Prediction
             case OperationKind.Standby or OperationKind.Online:
                 _cluster[action.Node ?? ""]?.Take(new StandbyChanged(action.Kind == OperationKind.Standby, By: ""));
                 break;
-            case OperationKind.Move:
+            case OperationKind.Move or OperationKind.Release:
                 Move(group, action.Target);
+                break;
+            case OperationKind.Cleanup:
+                _cluster.Nodes.Where(n => n.Name == (action.Node ?? n.Name)).ToList().ForEach(n => n.Take(new CleanupRequested(group)));
                 break;
             case OperationKind.Restart:
                 _cluster.Nodes.Where(n => n.Answers(group)).ToList().ForEach(n => n.Take(new RestartRequested(group)));

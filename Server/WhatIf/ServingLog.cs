@@ -34,12 +34,15 @@ internal sealed class ServingLog(VirtualTime time)
         _migrated.Clear();
     }
 
-    public void Set(Served what, string node, bool serves)
+    /// <returns>That is news.</returns>
+    public bool Set(Served what, string node, bool serves)
     {
         if (!_nodes.TryGetValue(what, out var nodes))
             _nodes[what] = nodes = new(StringComparer.Ordinal);
-        if (serves ? nodes.Add(node) : nodes.Remove(node))
+        var isNews = serves ? nodes.Add(node) : nodes.Remove(node);
+        if (isNews)
             _changes.Add((time.Now, what, node, serves));
+        return isNews;
     }
 
     public void EndAll(string node)

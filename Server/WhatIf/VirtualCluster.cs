@@ -24,6 +24,7 @@ internal sealed class VirtualCluster
     private long? _start;
     private int _fencing;
     private int _working;
+    private ulong _incarnations;
 
     /// <param name="nodes">Each with its last report if there is one.</param>
     public VirtualCluster(ClusterTopology topology, IReadOnlyList<(string Name, NodeReport? Report)> nodes, KnownHosts hosts)
@@ -48,6 +49,12 @@ internal sealed class VirtualCluster
 
     public IReadOnlyList<PredictedEvent> Told => _told;
 
+    /// <value>Since <see cref="Begin"/>.</value>
+    public List<HostStep> Steps { get; } = [];
+
+    /// <value>The nodes that a fence device was asked about since <see cref="Begin"/>.</value>
+    public SortedSet<string> Fenced { get; } = new(StringComparer.Ordinal);
+
     public IReadOnlyList<NodeReport> Reports() => [.. Nodes.Where(n => n.IsOn).Select(n => n.Report())];
 
     public VirtualNode? this[string name] => Nodes.FirstOrDefault(n => n.Name == name);
@@ -58,7 +65,7 @@ internal sealed class VirtualCluster
     public void Add(string name, NodeReport? report) => _nodes.Add(new VirtualNode(this, new NodeStart
     {
         Name = name,
-        Incarnation = (ulong)_nodes.Count + 1,
+        Incarnation = ++_incarnations,
         Topology = _topology,
         Revision = _revision,
         RevisionHash = (ulong)_revision,
@@ -67,11 +74,22 @@ internal sealed class VirtualCluster
         Watchdog = TimeSpan.FromMilliseconds(report?.WatchdogMs ?? 0),
     }));
 
+    /// <summary>As <see cref="Add"/>, in the place of a node that is off.</summary>
+    public void Boot(string name)
+    {
+        if (this[name] is { IsOn: true })
+            return;
+        _nodes.RemoveAll(node => node.Name == name);
+        Add(name, report: null);
+    }
+
     /// <summary>From here on events are told, and gaps counted.</summary>
     public void Begin(KnownHosts hosts)
     {
         (_start, Hosts) = (Time.Now, hosts);
         Serving.Begin();
+        Steps.Clear();
+        Fenced.Clear();
         _answering.Clear();
         foreach (var group in _topology.Groups)
             _answering[group.Name] = (OwnerOf(group.Name) is not null, Time.Now, 0);
@@ -83,6 +101,9 @@ internal sealed class VirtualCluster
 
     /// <summary>Every link works again.</summary>
     public void Join() => _cuts.Clear();
+
+    /// <summary>Every link of this node works again.</summary>
+    public void Join(string node) => _cuts.RemoveWhere(cut => cut.From == node || cut.To == node);
 
     public void Cut(LinkCut cut)
     {
@@ -165,6 +186,8 @@ internal sealed class VirtualCluster
         var level = FencePlan.Levels(_topology, node).FirstOrDefault(l => !l.Any(d => _brokenDevices.Contains((by.Name, d.Name))));
         var delayMs = level is null ? (int?)null : FencePlan.DelayMs(level, node, chance: 0.5);
         _fencing++;
+        if (level is not null)
+            Fenced.Add(node);
         Time.After(TimeSpan.FromMilliseconds((delayMs ?? 0) + 1_000), () =>
         {
             _fencing--;

@@ -91,13 +91,13 @@ internal sealed class VirtualNode : IdealHost
     protected override void Start(Resource resource, Action<Sentence?> done) => _cluster.Work(_cluster.Hosts.StartOf(Name, resource), () =>
     {
         var isMissing = _cluster.Hosts.Lacks(Name, resource);
-        _cluster.Serving.Set(Served.Resource(resource.Name), Name, IsOn && !isMissing);
+        Note(Served.Resource(resource.Name), resource, serves: IsOn && !isMissing);
         done(isMissing ? Sentence.Verbatim("missing") : null);
     });
 
     protected override void Stop(Resource resource, Action<Sentence?> done)
     {
-        _cluster.Serving.Set(Served.Resource(resource.Name), Name, serves: false);
+        Note(Served.Resource(resource.Name), resource, serves: false);
         _cluster.Work(_cluster.Hosts.StopOf(Name, resource), () => done(null));
     }
 
@@ -106,10 +106,16 @@ internal sealed class VirtualNode : IdealHost
     protected override void Serve(IEnumerable<IPAddress> vips, bool serves)
     {
         foreach (var vip in vips)
-            _cluster.Serving.Set(Served.Vip(vip), Name, serves && IsOn);
+            Note(Served.Vip(vip), new IpResource { Name = "", Address = vip.ToString() }, serves && IsOn);
     }
 
     protected override void Later(Action action) => _cluster.Time.After(Moment, action);
+
+    private void Note(Served what, Resource resource, bool serves)
+    {
+        if (_cluster.Serving.Set(what, Name, serves))
+            _cluster.Steps.Add(new(Name, resource, serves));
+    }
 
     private void Arm()
     {

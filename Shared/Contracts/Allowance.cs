@@ -6,7 +6,7 @@ public static class Allowance
     /// <summary>Nothing may stop, restart or move.</summary>
     public const string None = "none";
 
-    /// <summary>Restarts and moves, but nothing may stay stopped.</summary>
+    /// <summary>Restarts, moves and reset connections, but nothing may stay stopped and no node be fenced.</summary>
     public const string Interruption = "interruption";
 
     /// <summary>Anything. It is the default.</summary>
@@ -16,9 +16,11 @@ public static class Allowance
     public static string NeededFor(IReadOnlyList<Impact> impacts)
     {
         ArgumentNullException.ThrowIfNull(impacts);
-        return impacts.Any(impact => impact.Effect == ImpactEffect.Stop) ? Stop : impacts.Count > 0 ? Interruption : None;
+        return impacts.Any(Lasts) ? Stop : impacts.Count > 0 ? Interruption : None;
     }
 
     public static IReadOnlyList<Impact> Exceeding(string allowed, IReadOnlyList<Impact> impacts) =>
-        [.. impacts.Where(impact => allowed == None || (allowed == Interruption && impact.Effect == ImpactEffect.Stop))];
+        [.. impacts.Where(impact => allowed == None || (allowed == Interruption && Lasts(impact)))];
+
+    private static bool Lasts(Impact impact) => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence;
 }

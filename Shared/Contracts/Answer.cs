@@ -33,6 +33,7 @@ public static class Codes
     public const string PreconditionFailed = "precondition-failed";
     public const string PreconditionRequired = "precondition-required";
     public const string Conflict = "conflict";
+    public const string ImpactNotAllowed = "impact-not-allowed";
     public const string Unreachable = "unreachable";
     public const string DatabaseAway = "database-away";
     public const string DatabaseFull = "database-full";

@@ -51,6 +51,9 @@ public sealed record ClusterOperation
     /// <value>Only in the response to the request that starts it: what it stops, restarts or moves, at most 100. Null: nothing.</value>
     public IReadOnlyList<Impact>? Impacts { get; init; }
 
+    /// <value>For an action that agents carry out: what was asked for. Later requests are planned with it.</value>
+    public OperationRequest? Request { get; init; }
+
     /// <value>The revision that it made.</value>
     public long? Revision { get; init; }
 
@@ -102,6 +105,9 @@ public static class OperationKind
 
     /// <summary>(group, target)</summary>
     public const string Move = "move";
+
+    /// <summary>End the pin of a move (group).</summary>
+    public const string Release = "release";
 
     /// <summary>Stop and start where it runs (group).</summary>
     public const string Restart = "restart";
@@ -159,5 +165,5 @@ public sealed record OperationRequest(
     /// <summary>The portal predicts what an action of this kind stops, restarts or moves.</summary>
     public static bool HasPlan(string kind) => kind is OperationKind.Standby or OperationKind.Online or OperationKind.Maintenance
         or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain or OperationKind.Move or OperationKind.Restart
-        or OperationKind.Fence;
+        or OperationKind.Fence or OperationKind.Release or OperationKind.Cleanup;
 }

@@ -1,8 +1,8 @@
 namespace ClusterPortal.Shared.Contracts;
 
-/// <summary>An interruption that a change or an action would cause to something that is served now.</summary>
+/// <summary>What a change or an action would do to something that is served now, or to a node.</summary>
 /// <param name="Kind">One of <see cref="ImpactKind"/>.</param>
-/// <param name="Subject">The VIP, or the name of the virtual service or resource.</param>
+/// <param name="Subject">The VIP, or the name of the virtual service, resource, group or node.</param>
 /// <param name="Effect">One of <see cref="ImpactEffect"/>.</param>
 /// <param name="Message">The same in English, with the downtime.</param>
 public sealed record Impact(string Kind, string Subject, string Effect, string Message)
@@ -26,6 +26,8 @@ public static class ImpactKind
     public const string Vip = "vip";
     public const string Service = "service";
     public const string Resource = "resource";
+    public const string Group = "group";
+    public const string Node = "node";
 }
 
 public static class ImpactEffect
@@ -38,4 +40,16 @@ public static class ImpactEffect
 
     /// <summary>It is served by another node afterwards.</summary>
     public const string Move = "move";
+
+    /// <summary>The cluster fences the node. It counts as a stop.</summary>
+    public const string Fence = "fence";
+
+    /// <summary>The service stays, but open connections break. It counts as an interruption.</summary>
+    public const string Reset = "reset";
+
+    /// <summary>Latent: the group's edit waits for the end of a maintenance, or until the group is managed again.</summary>
+    public const string Defer = "defer";
+
+    /// <summary>Latent: the group would no longer survive the loss of its node.</summary>
+    public const string NoFailover = "no-failover";
 }

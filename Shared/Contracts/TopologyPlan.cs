@@ -7,11 +7,20 @@ public sealed record TopologyDocument(string Json, string ETag, long Revision);
 /// <summary>What a change would do. With errors among the problems there is nothing but them and the differences.</summary>
 public sealed record TopologyPlan(IReadOnlyList<ValidationProblem> Problems, IReadOnlyList<TopologyChange> Changes)
 {
+    /// <summary>The <see cref="Consent"/> of a plan without impacts and caveats.</summary>
+    public const string NoImpact = "none";
+
     /// <value>In the order in which nodes would take the change.</value>
     public IReadOnlyList<NodePlan> Nodes { get; init; } = [];
 
-    /// <value>Each VIP, virtual service and resource that would stop, restart or move, the stops first.</value>
+    /// <value>Each VIP, virtual service and resource that would be interrupted and each node that would be fenced, the worst first.</value>
     public IReadOnlyList<Impact> Impacts { get; init; } = [];
+
+    /// <value>What clients would not notice yet: edits that wait, and groups that lose their failover. Every allowance covers it.</value>
+    public IReadOnlyList<Impact> LatentImpacts { get; init; } = [];
+
+    /// <value>Names the impacts and caveats of this plan. A call that passes it as <c>accept</c> is refused if it would do worse.</value>
+    public string? Consent { get; init; }
 
     /// <value>How it may interrupt service beyond <see cref="Impacts"/>, in English.</value>
     public IReadOnlyList<string> Caveats { get; init; } = [];

@@ -53,6 +53,35 @@ public sealed class PlanReviewTests : Circuit
     }
 
     [Fact]
+    public void A_plan_that_has_become_worse_is_shown_and_asked_for_again()
+    {
+        Portal.PlanToGive = Stopping with { Impacts = [], Consent = TopologyPlan.NoImpact };
+        var page = Render<RevisionPage>(p => p.Add(r => r.Cluster, "web-pair").Add(r => r.Number, 11));
+        page.Find("header button").Click();
+        (Portal.PlanToGive, Portal.Needs) = (Stopping with { Consent = "stop" }, "stop");
+
+        page.Find(Primary).Click();
+        Assert.Empty(Portal.Calls);
+        Accept(page, Primary);
+        Assert.StartsWith("stage rollback", Assert.Single(Portal.Calls), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_cancellation_of_a_rollout_shows_its_plan()
+    {
+        (Portal.ActionPlan, Portal.Needs) = (Task.FromResult(Answers.Ok(Stopping with { Consent = "stop" })), "stop");
+        var host = Render<RevisionPage>(p => p.Add(r => r.Cluster, "web-pair").Add(r => r.Number, 11));
+        ClusterOperation rollout =
+            new() { Id = Guid.NewGuid(), Kind = OperationKind.Apply, Subject = "revision 13", By = "ada", StartedAt = default };
+        var button = Render<Components.Operations.CancelButton>(p => p.Add(b => b.Operation, rollout).Add(b => b.Page, host.Instance));
+
+        button.Find("button").Click();
+        Assert.Empty(Portal.Calls);
+        Accept(button, Primary);
+        Assert.Equal([$"cancel web-pair {rollout.Id}"], Portal.Calls);
+    }
+
+    [Fact]
     public void A_plan_that_only_may_interrupt_service_needs_consent_too()
     {
         Portal.PlanToGive = Stopping with { Impacts = [], Caveats = ["A condition has not run yet."] };

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -22,7 +21,8 @@ internal static class ActionCommands
         Action(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
         Action(OperationKind.EndMaintenance, "End a node's maintenance.", Node),
         Action(OperationKind.Move, "Move a group to a node, and pin it there unless that is its preferred node.",
-            Group, Target.Optional("The target node. Without one, the pin of an earlier move is released.")),
+            Group, Target.Optional("The target node. Without one, it is the same as release.")),
+        Action(OperationKind.Release, "End the pin of an earlier move, so that preferences and weights place the group again.", Group),
         Action(OperationKind.Restart, "Stop and start a group where it runs.", Group),
         Action(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
             Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
@@ -53,17 +53,17 @@ internal static class ActionCommands
         }
 
         if (OperationRequest.HasPlan(kind))
-            Array.ForEach<Option>([Consent.DryRunOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption], command.Add);
+            Array.ForEach(ActionForecast.Options, command.Add);
         return Session.Run(command, async session =>
         {
             var body = new JsonObject { ["why"] = session.Args.GetValue(Session.ReasonOption) ?? "" };
             foreach (var field in fields)
                 body[field.Member] = session.Args.GetValue<string?>(field.Name);
             var cluster = await session.ClusterAsync();
-            if (OperationRequest.HasPlan(kind) && !await ActionForecast.ClearAsync(session, cluster, kind, body))
-                return;
-            var query = PortalRequest.Query(Consent.Parameter(session));
-            await Operations.FollowAsync(session, cluster, await session.Portal.PostAsync($"{cluster}/actions/{kind}{query}", body));
+            var started = OperationRequest.HasPlan(kind) ? await ActionForecast.StartAsync(session, cluster, kind, body)
+                : await session.Portal.PostAsync($"{cluster}/actions/{kind}", body);
+            if (started is not null)
+                await Operations.FollowAsync(session, cluster, started);
         });
     }
 

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Errors;
 using ClusterPortal.Client.Cli.Output;
@@ -12,30 +13,55 @@ internal static class ActionForecast
 {
     private const int InternalError = 500;
 
-    /// <returns>False after a dry run.</returns>
-    public static async Task<bool> ClearAsync(Session session, string cluster, string kind, JsonObject body)
+    public static Option[] Options => [Consent.DryRunOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption];
+
+    /// <returns>The operation; null after a dry run.</returns>
+    public static Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
     {
-        if (await PlanAsync(session, cluster, kind, body) is not { } forecast)
-            return true;
+        var request = body.DeepClone();
+        request["kind"] = kind;
+        return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request, since: "0.3.0"),
+            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body }, impact => IsNamed(kind, body, impact));
+    }
+
+    /// <inheritdoc cref="StartAsync"/>
+    public static Task<JsonNode?> CancelAsync(Session session, string cluster, Guid operation) =>
+        RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null, since: "0.4.0"),
+            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), _ => false);
+
+    private static async Task<JsonNode?> RunAsync(
+        Session session, Func<Task<Forecast?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed)
+    {
+        if (session.Args.GetValue(Consent.DryRunOption) && await plan() is { } shown)
+        {
+            session.Printer.Print(shown.Json, () => PlanView.Lines(shown, session.ShowsAllWarnings));
+            Warn(session, shown.Plan);
+            Consent.Check(session, shown);
+            return null;
+        }
+
+        return (await Consent.SendAsync(session, _ => AnnounceAsync(), request)).Json;
+
+        async Task<Forecast?> AnnounceAsync()
+        {
+            if (await plan() is not { } forecast)
+                return null;
+            foreach (var note in forecast.Plan.Notes)
+                Terminal.Note("Note: " + note);
+            Warn(session, forecast.Plan);
+            await Consent.ObtainAsync(session, forecast, isNamed);
+            return forecast;
+        }
+    }
+
+    private static Forecast WithObjections(Forecast forecast)
+    {
         var obstacles = forecast.Plan.Problems.ToLookup(problem => problem.Code == OperationRequest.Obstructed);
-        forecast = forecast with
+        return forecast with
         {
             Plan = forecast.Plan with { Problems = [.. obstacles[false]] },
             Objections = [.. obstacles[true].Select(problem => problem.Message)],
         };
-        if (session.Args.GetValue(Consent.DryRunOption))
-        {
-            session.Printer.Print(forecast.Json, () => PlanView.Lines(forecast, session.ShowsAllWarnings));
-            Warn(session, forecast.Plan);
-            Consent.Check(session, forecast);
-            return false;
-        }
-
-        foreach (var note in forecast.Plan.Notes)
-            Terminal.Note("Note: " + note);
-        Warn(session, forecast.Plan);
-        await Consent.ObtainAsync(session, forecast, impact => IsNamed(kind, body, impact));
-        return true;
     }
 
     private static void Warn(Session session, TopologyPlan plan)
@@ -50,25 +76,25 @@ internal static class ActionForecast
         (OperationKind.Fence, ImpactEffect.Move) => impact.From == (string?)body["target"],
         (OperationKind.Move, ImpactEffect.Move) => impact.Group == (string?)body["group"] && impact.To == (string?)body["target"],
         (OperationKind.Restart, ImpactEffect.Restart) => impact.Group == (string?)body["group"],
+        (OperationKind.Standby or OperationKind.Maintenance or OperationKind.Fence, ImpactEffect.NoFailover) => true,
         _ => false,
     };
 
-    /// <summary>By a route of its own, because a portal before 0.3.0 ignores dryRun and would carry the action out.</summary>
+    /// <summary>By a route of its own, because an older portal ignores dryRun and would carry the action out.</summary>
     /// <returns>Null: there is no plan, and the command needs none.</returns>
-    private static async Task<Forecast?> PlanAsync(Session session, string cluster, string kind, JsonObject body)
+    /// <param name="since">The first release with that route.</param>
+    private static async Task<Forecast?> PlanAsync(Session session, string cluster, string route, JsonNode? request, string since)
     {
         var needsPlan = session.Args.GetValue(Consent.DryRunOption) ? "--dry-run" : Consent.IsStrict(session) ? "--allow" : null;
-        var request = body.DeepClone();
-        request["kind"] = kind;
         try
         {
-            return Forecast.Of(await session.Portal.PostAsync(cluster + "/actions/plan", request));
+            return WithObjections(Forecast.Of(await session.Portal.PostAsync(cluster + route, request)));
         }
         catch (CliException e) when (e.Code == ExitCode.NotFound)
         {
             await session.Portal.GetAsync(cluster); // fails if it is the cluster that is missing
             if (needsPlan is not null)
-                throw Forecast.TooOld(needsPlan);
+                throw Forecast.TooOld(needsPlan, since);
             Terminal.Note("warning: This portal is too old to predict what the action interrupts.");
         }
         catch (CliException e) when (e.Status == InternalError && needsPlan is null)

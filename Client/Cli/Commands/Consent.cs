@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using ClusterPortal.Client.Cli.Errors;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
@@ -12,17 +13,16 @@ namespace ClusterPortal.Client.Cli.Commands;
 /// </summary>
 internal static class Consent
 {
+    private const int MostPlans = 3;
+
     public static readonly Option<bool> YesOption = new("--yes", "-y") { Description = "Do not ask before service is interrupted." };
 
     public static readonly Option<string> AllowOption = new Option<string>("--allow")
     {
-        Description = "Instead of asking, exit with 7 if the effect is worse than this. An interruption is a restart or a move.",
+        Description = "Instead of asking, exit with 7 if the effect is worse than this. An interruption is a restart, move or reset.",
     }.AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
 
     public static readonly Option<bool> DryRunOption = new("--dry-run") { Description = "Show the plan, and change nothing." };
-
-    /// <summary>The query parameter, with which the portal checks again at the moment of the change.</summary>
-    public static (string, object?) Parameter(Session session) => ("allow", session.Args.GetValue(AllowOption));
 
     public static bool IsStrict(Session session) => session.Args.GetValue(AllowOption) is Allowance.None or Allowance.Interruption;
 
@@ -34,19 +34,46 @@ internal static class Consent
         Enforce(session, forecast);
     }
 
+    /// <summary>
+    /// Sends a request with the user's consent, which the portal checks at the moment of the change. If the request would by then do
+    /// worse than the plan that a person has seen, it is planned and asked for again.
+    /// </summary>
+    /// <param name="announce">Shows a plan and obtains the consent. It is told whether it must make a new one. Null: there is none.</param>
+    /// <param name="request">Makes the request from its query.</param>
+    public static async Task<PortalAnswer> SendAsync(
+        Session session, Func<bool, Task<Forecast?>> announce, Func<string, PortalRequest> request, bool isTrial = false)
+    {
+        for (var plans = 1; ; plans++)
+        {
+            var forecast = await announce(plans > 1);
+            var accept = Asks(session) ? forecast?.Plan.Consent : null;
+            try
+            {
+                var query = PortalRequest.Query(
+                    ("trial", isTrial ? "true" : null), ("allow", session.Args.GetValue(AllowOption)), ("accept", accept));
+                var answer = await session.Portal.SendAsync(request(query));
+                WarnOfUnshown(forecast, answer.Json);
+                return answer;
+            }
+            catch (CliException e) when (accept is not null && e.ProblemType == Codes.ImpactNotAllowed && plans < MostPlans)
+            {
+                Terminal.Note("The cluster has changed since that plan was made, so nothing was done. This is the new plan:");
+            }
+        }
+    }
+
     /// <summary>Returns if the command may go on.</summary>
     /// <param name="isNamed">The impacts that the command itself asks for, such as the move of a group.</param>
     public static async Task ObtainAsync(Session session, Forecast forecast, Func<Impact, bool>? isNamed = null)
     {
         Enforce(session, forecast);
         PrintObjections(forecast);
-        foreach (var impact in PlanView.Impacts(forecast))
+        foreach (var impact in PlanView.Impacts(forecast).Concat(PlanView.Messages(forecast.Plan.LatentImpacts)))
             Terminal.Note("warning: " + impact);
         var isSurprising = forecast.Objections.Count + forecast.Plan.Caveats.Count > 0
-            || forecast.Plan.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop || isNamed?.Invoke(impact) != true)
+            || forecast.Plan.Impacts.Concat(forecast.Plan.LatentImpacts).Any(impact => isNamed?.Invoke(impact) != true)
             || (!forecast.HasImpacts && forecast.Plan.Moves.Any(move => move.From is not null));
-        if (isSurprising && Terminal.IsInteractive && !session.Args.GetValue(YesOption) && session.Args.GetValue(AllowOption) is null
-            && !await Terminal.ConfirmAsync("Continue?", session.Cancel))
+        if (isSurprising && Asks(session) && !await Terminal.ConfirmAsync("Continue?", session.Cancel))
             throw new CliException(ExitCode.Failed, "Cancelled. Nothing was changed. --yes skips the question.");
     }
 
@@ -54,6 +81,20 @@ internal static class Consent
     {
         foreach (var (i, line) in forecast.Objections.Index())
             Terminal.Note(i == 0 ? "warning: " + line : line);
+    }
+
+    private static bool Asks(Session session) =>
+        Terminal.IsInteractive && !session.Args.GetValue(YesOption) && session.Args.GetValue(AllowOption) is null;
+
+    /// <summary>Another request may have come between the plan and this one.</summary>
+    private static void WarnOfUnshown(Forecast? shown, JsonNode answer)
+    {
+        var impacts = (answer["impacts"]?.AsArray() ?? []).Select(CliJson.Read<Impact>)
+            .ExceptBy((shown?.Plan.Impacts ?? []).Select(Key), Key).ToList();
+        foreach (var message in PlanView.Messages(impacts))
+            Terminal.Note("warning: " + message);
+
+        static (string, string, string, string?) Key(Impact impact) => (impact.Kind, impact.Subject, impact.Effect, impact.To);
     }
 
     private static void Enforce(Session session, Forecast forecast)

@@ -32,11 +32,13 @@ internal static class Operations
     {
         const string description =
             "Cancel an operation. A staged rollout is rolled back, a drill ends, and any other action is no longer tracked.";
-        return Session.Run(new Command("cancel", description) { Id, NoWaitOption, TimeoutOption }, async session =>
+        var command = new Command("cancel", description) { Id, NoWaitOption, TimeoutOption };
+        Array.ForEach(ActionForecast.Options, command.Add);
+        return Session.Run(command, async session =>
         {
             var cluster = await session.ClusterAsync();
-            var asked = await session.Portal.PostAsync($"{cluster}/operations/{session.Args.GetValue(Id)}/cancel", body: null);
-            await FollowAsync(session, cluster, asked, isCancelled: true);
+            if (await ActionForecast.CancelAsync(session, cluster, session.Args.GetValue(Id)) is { } asked)
+                await FollowAsync(session, cluster, asked, isCancelled: true);
         });
     }
 

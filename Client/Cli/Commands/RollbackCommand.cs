@@ -42,14 +42,17 @@ internal static class RollbackCommand
             return;
         }
 
-        if (forecast is not null)
-            await TopologyCommands.AnnounceAsync(session, forecast, Terminal.Note);
         var isTrial = session.Args.GetValue(TopologyCommands.TrialOption) && forecast?.Plan.Changes.Count > 0;
-        var query = PortalRequest.Query(("trial", isTrial ? "true" : null), Consent.Parameter(session));
-        var saved = await session.Portal.SendAsync(new(HttpMethod.Post, route + query)
+        var saved = await Consent.SendAsync(session, async isAgain =>
+        {
+            var shown = isAgain ? await PlanAsync(session, route) ?? forecast : forecast;
+            if (shown is not null)
+                await TopologyCommands.AnnounceAsync(session, shown, Terminal.Note);
+            return shown;
+        }, query => new(HttpMethod.Post, route + query)
         {
             Headers = [("If-Match", current.ETag), ("X-Change-Reason", session.Args.GetValue(Session.ReasonOption))],
-        });
+        }, isTrial);
         Session.BasesOf(current).ForgetApplied();
         if (isTrial)
         {

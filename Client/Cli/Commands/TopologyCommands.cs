@@ -108,10 +108,13 @@ internal static class TopologyCommands
     /// <param name="bases">Null: the change is in none of the user's files, so those are outdated afterwards.</param>
     private static async Task ChangeAsync(Session session, Change change, FileBases? bases)
     {
-        await AnnounceAsync(session, change.Forecast, Terminal.Line, change.File);
         var (path, isTrial) = (Session.PathOf(change.Cluster), session.Args.GetValue(TrialOption));
-        var query = PortalRequest.Query(("trial", isTrial ? "true" : null), Consent.Parameter(session));
-        var saved = await session.Portal.SendAsync(Save(session, change, HttpMethod.Put, $"{path}/topology{query}"));
+        var saved = await Consent.SendAsync(session, async isAgain =>
+        {
+            var forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current) : change.Forecast;
+            await AnnounceAsync(session, forecast, Terminal.Line, change.File);
+            return forecast;
+        }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}"), isTrial);
         if (isTrial)
         {
             // A rollout that is rolled back leaves the file with the base that it had.

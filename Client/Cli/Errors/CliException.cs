@@ -11,6 +11,9 @@ internal sealed class CliException(ExitCode code, string message) : Exception(me
     /// <value>The HTTP status of the portal's refusal; null for any other failure.</value>
     public int? Status { get; init; }
 
+    /// <value>The last word of the problem's type, such as <c>conflict</c>; null for any other failure.</value>
+    public string? ProblemType { get; init; }
+
     /// <value>The portal is down or busy, so the same request may succeed later.</value>
     public bool IsTransient { get; init; }
 }

@@ -15,6 +15,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(ClusterAlerts))]
 [JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(TopologyChange))]
+[JsonSerializable(typeof(Impact))]
 [JsonSerializable(typeof(ImportRequest))]
 [JsonSerializable(typeof(ImportReport))]
 [JsonSerializable(typeof(CollectRequest))]
@@ -34,4 +35,4 @@ internal sealed partial class CliJson : JsonSerializerContext
 /// <summary>The members of an RFC 9457 problem that the portal fills in.</summary>
 internal sealed record Problem(
     string? Title, string? Detail, IReadOnlyList<ValidationProblem>? Errors, IReadOnlyList<TopologyChange>? Changes,
-    IReadOnlyList<Impact>? Impacts);
+    IReadOnlyList<Impact>? Impacts, string? Type);

@@ -17,9 +17,10 @@ internal sealed record Forecast(JsonNode Json, TopologyPlan Plan)
     {
         // The generated reader leaves an absent list null.
         var plan = CliJson.Read<TopologyPlan>(json);
+        plan = json["latentImpacts"] is null ? plan with { LatentImpacts = [] } : plan;
         return new(json, json["impacts"] is null ? plan with { Impacts = [], Caveats = [] } : plan);
     }
 
-    public static CliException TooOld(string option) =>
-        new(ExitCode.Failed, $"Nothing was changed: {option} needs a portal of version 0.3.0 or later. Upgrade it, or omit the option.");
+    public static CliException TooOld(string option, string version = "0.3.0") =>
+        new(ExitCode.Failed, $"Nothing was changed: {option} needs a portal of version {version} or later. Upgrade it, or omit the option.");
 }

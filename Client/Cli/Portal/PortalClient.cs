@@ -113,6 +113,7 @@ internal sealed class PortalClient : IDisposable
                 .. (problem.Impacts ?? []).Select(impact => impact.Message),
             ],
             Status = (int)response.StatusCode,
+            ProblemType = problem.Type?.Split('/')[^1],
             IsTransient = code == ExitCode.Unreachable || response.StatusCode == HttpStatusCode.InternalServerError,
         };
     }

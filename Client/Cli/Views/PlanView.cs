@@ -12,6 +12,7 @@ internal static class PlanView
     public static IEnumerable<string> Lines(Forecast forecast, bool withStanding) =>
     [
         .. Impacts(forecast).DefaultIfEmpty(forecast.HasImpacts ? "Nothing stops, restarts or moves." : "No group stops or moves."),
+        .. Messages(forecast.Plan.LatentImpacts),
         .. forecast.Plan.Refusal is { } refusal ? ["The portal would refuse this now: " + refusal] : Array.Empty<string>(),
         .. forecast.Objections,
         .. Details(forecast.Plan, withStanding),

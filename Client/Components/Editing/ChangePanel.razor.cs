@@ -35,7 +35,9 @@ public sealed partial class ChangePanel
 
     private Task ApplyAsync() => Busy(async () =>
     {
-        var answer = await Page.Portal.Apply(Page.Cluster, Draft.Text, Draft.Base.ETag, Draft.Why.Trim());
+        var answer = await Page.Portal.Apply(Page.Cluster, Draft.Text, Draft.Base.ETag, Draft.Why.Trim(), _review!.Consent);
+        if (answer.Error?.Code == Codes.ImpactNotAllowed)
+            _review = PlanReview.Of(await Page.Portal.Plan(Page.Cluster, Draft.Text));
         if (answer.Error is { Code: "precondition-failed" })
         {
             Draft.Conflict(await Page.Portal.Topology(Page.Cluster));

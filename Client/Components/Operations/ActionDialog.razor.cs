@@ -41,7 +41,9 @@ public sealed partial class ActionDialog
         StateHasChanged();
         var plan = _isPlanning ? await Page.Portal.PlanAction(Page.Cluster, request) : null;
         var isHarmless = advice.Grade == Grade.AtOnce && (plan is null || Adviser.IsHarmless(request, plan));
-        var error = isHarmless ? (await Page.Portal.Start(Page.Cluster, request)).Error : null;
+        var error = isHarmless ? (await Page.Portal.Start(Page.Cluster, request, plan?.Value?.Consent)).Error : null;
+        if (error?.Code == Codes.ImpactNotAllowed)
+            (plan, error, isHarmless) = (await Page.Portal.PlanAction(Page.Cluster, request), null, false);
         if (asked != _asked)
             return; // another button was pressed meanwhile, and the dialog is about that
         (_isPlanning, _review, _error) = (false, plan is null ? null : PlanReview.Of(plan), plan?.Error ?? error);
@@ -51,5 +53,15 @@ public sealed partial class ActionDialog
         StateHasChanged();
     }
 
-    private async Task<PortalError?> StartAsync() => (await Page.Portal.Start(Page.Cluster, _request!)).Error;
+    private async Task<PortalError?> StartAsync()
+    {
+        var error = (await Page.Portal.Start(Page.Cluster, _request!, _review?.Consent)).Error;
+        if (error?.Code == Codes.ImpactNotAllowed)
+        {
+            _review = PlanReview.Of(await Page.Portal.PlanAction(Page.Cluster, _request!)) ?? _review;
+            StateHasChanged();
+        }
+
+        return error;
+    }
 }

@@ -25,12 +25,14 @@ public static class Adviser
         };
     }
 
-    /// <summary>A move without a target ends the pin of an earlier move.</summary>
-    public static bool IsRelease(OperationRequest request) => request is { Kind: OperationKind.Move, Target: null };
+    /// <summary>A move without a target also ends the pin of an earlier move.</summary>
+    public static bool IsRelease(OperationRequest request) =>
+        request is { Kind: OperationKind.Release } or { Kind: OperationKind.Move, Target: null };
 
     /// <summary>The portal's plan gives no reason to ask. A move always has one, because it pins the group.</summary>
     public static bool IsHarmless(OperationRequest request, Answer<TopologyPlan> plan) =>
         request is not { Kind: OperationKind.Move } && plan is { Value: { Impacts: [], Caveats: [], Refusal: null } predicted }
+        && (predicted.LatentImpacts.Count == 0 || request.Kind == OperationKind.Standby) // that is what a standby is for
         && predicted.Problems.All(problem => problem.Standing == true);
 
     public static Advice Of(ClusterStatus status, OperationRequest request, DateTimeOffset now) => request.Kind switch

@@ -27,7 +27,7 @@ internal static class Offers
         foreach (var move in (row.Plan?.Candidates ?? []).Select(candidate => Move(row, candidate)).OfType<OperationRequest>().Take(2))
             yield return move;
         if (view.Group(name)?.PinnedTo is not null)
-            yield return new(OperationKind.Move, Group: name);
+            yield return new(OperationKind.Release, Group: name);
         if (row.Failures > 0 || row.State == GroupState.Blocked)
             yield return new(OperationKind.Cleanup, Group: name);
         if (row.Nodes.Count > 0)

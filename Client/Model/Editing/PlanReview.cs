@@ -12,6 +12,9 @@ public sealed class PlanReview(TopologyPlan plan)
 
     public bool NeedsConsent => Stops || plan.Caveats.Count > 0;
 
+    /// <value>For the call that carries the plan out.</value>
+    public string? Consent => plan.Consent;
+
     public bool IsAccepted { get; set; }
 
     public bool MayProceed => !TopologyRules.Forbid(plan.Problems) && (IsAccepted || !NeedsConsent);

@@ -99,19 +99,20 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<TopologyPlan>> Plan(string cluster, string document, CancellationToken cancellationToken = default) => Give($"plan {cluster}", PlanToGive);
 
-    public Task<Answer<RevisionInfo>> Save(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
+    public Task<Answer<RevisionInfo>> Save(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
         Give($"save {cluster} {etag} {why} {document}", new RevisionInfo(13, Now, "ada", why, new string('c', 64), 1));
 
     public Task<Answer<TopologyPlan>> PlanRollback(string cluster, long number, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(PlanToGive));
 
     public Task<Answer<RevisionInfo>> Rollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
         Give($"rollback {cluster} {number} {etag} {why}", new RevisionInfo(13, Now, "ada", why, new string('c', 64), 1));
 
     public Task<Answer<ClusterOperation>> StageRollback(
-        string cluster, long number, string etag, string why, CancellationToken cancellationToken = default) =>
-        Give($"stage rollback {cluster} {number} {etag} {why}", Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
+        string cluster, long number, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        Within(accept, $"stage rollback {cluster} {number} {etag} {why}", Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
 
     public Task<Answer<TopologyPlan>> ActionPlan { get; set; } = Task.FromResult(Answers.Ok(new TopologyPlan([], [])));
 
@@ -119,8 +120,9 @@ public sealed class FakePortal : IPortal
         string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
         ActionPlan;
 
-    public Task<Answer<ClusterOperation>> Apply(string cluster, string document, string etag, string why, CancellationToken cancellationToken = default) =>
-        Give($"apply {cluster} {etag} {why} {document}", LastApply = Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
+    public Task<Answer<ClusterOperation>> Apply(
+        string cluster, string document, string etag, string why, string? accept, CancellationToken cancellationToken = default) =>
+        Within(accept, $"apply {cluster} {etag} {why} {document}", LastApply = Operation(OperationKind.Apply, "revision 13") with { Revision = 13 });
 
     public List<ExportedFile> Files { get; init; } = [new("topology.json", "{}")];
 
@@ -144,11 +146,16 @@ public sealed class FakePortal : IPortal
 
     public Task<Answer<ClusterOperation>> Drill(string cluster, DrillPlan plan, CancellationToken cancellationToken = default) => Give($"drill {cluster} {plan.Name}", Operation(OperationKind.Drill, plan.Name));
 
-    public Task<Answer<ClusterOperation>> Start(string cluster, OperationRequest request, CancellationToken cancellationToken = default) =>
-        Give($"start {request.Kind} {cluster} {request.Node ?? request.Group ?? request.Service ?? request.Target}", Operation(request.Kind, request.Node ?? request.Group ?? request.Service ?? cluster));
+    public Task<Answer<ClusterOperation>> Start(
+        string cluster, OperationRequest request, string? accept, CancellationToken cancellationToken = default) =>
+        Within(accept, $"start {request.Kind} {cluster} {request.Node ?? request.Group ?? request.Service ?? request.Target}", Operation(request.Kind, request.Node ?? request.Group ?? request.Service ?? cluster));
 
-    public Task<Answer<ClusterOperation>> Cancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
-        Give($"cancel {cluster} {operation}", Operation(OperationKind.Apply, "revision 13") with { Id = operation, State = OperationState.Cancelled });
+    public Task<Answer<TopologyPlan>> PlanCancel(string cluster, Guid operation, CancellationToken cancellationToken = default) =>
+        ActionPlan;
+
+    public Task<Answer<ClusterOperation>> Cancel(
+        string cluster, Guid operation, string? accept, CancellationToken cancellationToken = default) =>
+        Within(accept, $"cancel {cluster} {operation}", Operation(OperationKind.Apply, "revision 13") with { Id = operation, State = OperationState.Cancelled });
 
     public Task<IReadOnlyList<ClusterOperation>> Operations(string cluster, CancellationToken cancellationToken = default) => Task.FromResult(Status.Operations);
 
@@ -254,6 +261,12 @@ public sealed class FakePortal : IPortal
         ]);
 
     private ClusterStatus? Find(string cluster) => Others.Prepend(Status).FirstOrDefault(s => s.Cluster.Name == cluster);
+
+    /// <value>The only consent with which a change is made; null: any.</value>
+    public string? Needs { get; set; }
+
+    private Task<Answer<T>> Within<T>(string? accept, string call, T value) => Needs is null || accept == Needs ? Give(call, value)
+        : Task.FromResult(new Answer<T>(default, new(Codes.ImpactNotAllowed, "")));
 
     private Task<Answer<T>> Give<T>(string call, T value)
     {

@@ -2,11 +2,11 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Tests.Cli;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Server.Tests.Trials;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -25,6 +25,7 @@ public sealed class ContractTests(PortalFixture portal)
         ["POST /api/v1/clusters"] = HttpStatusCode.Conflict, // a spoiled one was good enough
         ["POST /api/v1/import"] = HttpStatusCode.Conflict,
         ["POST /api/v1/clusters/{cluster}/actions/move"] = HttpStatusCode.GatewayTimeout,
+        ["POST /api/v1/clusters/{cluster}/actions/release"] = HttpStatusCode.GatewayTimeout,
         ["POST /api/v1/clusters/{cluster}/actions/fence"] = HttpStatusCode.GatewayTimeout,
         ["POST /api/v1/clusters/{cluster}/actions/confirm-fenced"] = HttpStatusCode.GatewayTimeout,
         ["POST /api/v1/clusters/{cluster}/actions/demonstration"] = HttpStatusCode.GatewayTimeout,

@@ -108,7 +108,7 @@ public sealed class RelocationTests
         var now = Status(target, target, Chosen(target, "move") with { Weight = weight }, target == "lb1" ? Possible("lb2") : InStandby);
         var plan = Plan(new(OperationKind.Move, Group: "vip", Target: target), now);
         Assert.Equal(ends, plan.Afterwards(now, false) is not null);
-        Assert.Equal(!ends, plan.Note!.ToString().Contains("clusterportal move vip", StringComparison.Ordinal));
+        Assert.Equal(!ends, plan.Note!.ToString().Contains("clusterportal release vip", StringComparison.Ordinal));
     }
 
     [Fact]

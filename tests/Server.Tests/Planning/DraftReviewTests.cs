@@ -71,5 +71,5 @@ public sealed class DraftReviewTests(PortalFixture portal)
     }
 
     private Task<DraftReview> ReviewAsync(ClusterTopology draft) => portal.Services.GetRequiredService<AgentReview>()
-        .ReviewAsync(portal.Live.Find(draft.Name)!, draft, CancellationToken.None);
+        .ReviewAsync(portal.Live.Find(draft.Name)!, portal.Live.Find(draft.Name)!.Head.Topology, draft, CancellationToken.None);
 }

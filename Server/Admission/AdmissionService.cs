@@ -1,0 +1,157 @@
+using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Agents;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Drills;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Admission;
+
+/// <summary>
+/// The way in for the requests that change a cluster. Each waits for its turn, is predicted from the result of those before it, is
+/// compared with its caller's consent, and is stored before the next one has its turn.
+/// </summary>
+public sealed partial class AdmissionService(
+    ClusterTurns turns, PlanService plans, TopologyService topologies, TrialService trials, ActionService actions, DrillService drills,
+    OperationRunner runner, RevisionStore revisions, ClusterLoader loader, LiveClusters live, TimeProvider time,
+    ILogger<AdmissionService> log)
+{
+    /// <summary>A caller who limits the impact is refused after this time without a turn.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
+
+    /// <summary>A caller who allows everything goes on after this time without a turn.</summary>
+    private static readonly TimeSpan LongestWaitToWarn = TimeSpan.FromSeconds(10);
+
+    /// <summary>The same caller waits no longer than this for the prediction.</summary>
+    private static readonly TimeSpan LongestForWarning = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LongestRollback = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Gives all nodes a new revision at once.</summary>
+    public Task<Admitted<RevisionInfo>> SaveAsync(TopologyEdit edit, Consent consent, CancellationToken cancellationToken) =>
+        ChangeAsync(edit, consent, () => topologies.SaveAsync(edit, cancellationToken), cancellationToken);
+
+    /// <summary>Starts the staged rollout of a new revision.</summary>
+    public Task<Admitted<ClusterOperation>> StageAsync(TopologyEdit edit, Consent consent, CancellationToken cancellationToken) =>
+        ChangeAsync(edit, consent, () => trials.StartAsync(edit, cancellationToken), cancellationToken);
+
+    public async Task<Admitted<ClusterOperation>> ActAsync(
+        Actor actor, string cluster, OperationRequest given, Consent consent, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(consent);
+        var (request, unused) = ActionInput.Of(given);
+        if (request.Kind is OperationKind.RunCheck or OperationKind.SelfTest)
+            return new(consent.Mistake is { } mistake ? new(null, mistake) : await StartAsync(), Outlook.Harmless); // they only look
+        return await AdmitAsync(cluster, consent, (there, cancel) => plans.ActionOutlookAsync(there, request, cancel),
+            async _ => consent.LimitsEffects && actions.ObstacleTo(cluster, request) is { } obstacle
+                ? Answers.Not<ClusterOperation>(Codes.Conflict, obstacle)
+                : await StartAsync(),
+            cancellationToken);
+
+        async Task<Answer<ClusterOperation>> StartAsync() => (await actions.StartAsync(actor, cluster, request, cancellationToken))
+            .As(started => started with { Findings = [.. unused.Select(warning => warning.Message), .. started.Findings] });
+    }
+
+    /// <summary>A drill has a prediction of its own, and its interruptions are what the caller asks for.</summary>
+    public async Task<Answer<ClusterOperation>> DrillAsync(Actor actor, string cluster, DrillPlan plan, CancellationToken cancellationToken)
+    {
+        var admitted = await AdmitAsync(cluster, new(), (_, _) => Task.FromResult(Outlook.Harmless),
+            _ => drills.StartAsync(actor, cluster, plan, cancellationToken), cancellationToken);
+        return admitted.Answer;
+    }
+
+    public Task<Admitted<ClusterOperation>> CancelAsync(
+        Actor actor, string cluster, Guid operation, Consent consent, CancellationToken cancellationToken) =>
+        AdmitAsync(cluster, consent, (there, cancel) => plans.CancelOutlookAsync(there, operation, cancel), async there =>
+        {
+            var asked = await runner.CancelAsync(actor, cluster, operation, cancellationToken);
+            // The portal that runs a rollout commits its rollback. The next request must be planned from that.
+            var until = time.GetUtcNow() + LongestRollback;
+            while (asked.Value?.Kind == OperationKind.Apply && there.Head.Trial is not null && time.GetUtcNow() < until)
+                await Task.Delay(LookEvery, time, CancellationToken.None);
+            return asked;
+        }, cancellationToken);
+
+    private async Task<Admitted<T>> ChangeAsync<T>(
+        TopologyEdit edit, Consent consent, Func<Task<Answer<T>>> save, CancellationToken cancellationToken)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(edit);
+        ArgumentNullException.ThrowIfNull(consent);
+        var prepared = await topologies.PrepareAsync(edit, cancellationToken);
+        if (prepared.Value is not var (cluster, draft))
+            return new(new(null, prepared.Error), Outlook.Harmless);
+        // The nodes' checks can take seconds, and do not depend on other requests.
+        var review = consent.IsStrict ? await plans.ReviewAsync(cluster, draft, cancellationToken) : DraftReview.None;
+        return await AdmitAsync(edit.Cluster, consent,
+            (there, cancel) => there.Head.ETag == edit.ETag
+                ? plans.OutlookAsync(there, draft, review, cancel)
+                : Task.FromResult(Outlook.Harmless), // the save answers that it is outdated
+            _ => save(), cancellationToken);
+    }
+
+    private async Task<Admitted<T>> AdmitAsync<T>(
+        string name, Consent consent, Func<LiveCluster, CancellationToken, Task<Outlook>> predict,
+        Func<LiveCluster, Task<Answer<T>>> act, CancellationToken cancellationToken)
+        where T : class
+    {
+        if (consent.Mistake is { } mistake)
+            return new(new(null, mistake), Outlook.Harmless);
+        if (live.Find(name) is not { } cluster)
+            return new(Answers.NoCluster<T>(name), Outlook.Harmless);
+        await using var turn =
+            await turns.TakeAsync(cluster.Head.Id, consent.IsStrict ? LongestWait : LongestWaitToWarn, cancellationToken);
+        if (turn is null && consent.IsStrict)
+        {
+            return new(Answers.Not<T>(Codes.Conflict,
+                $"Nothing was changed, because other requests have kept the cluster busy for {LongestWait.TotalSeconds:0} s. Try again."),
+                Outlook.Harmless);
+        }
+
+        if (turn is { IsShared: true })
+            await CatchUpAsync(cluster, cancellationToken);
+        var outlook = consent.IsStrict
+            ? await predict(cluster, cancellationToken)
+            : await TryAsync(cancel => predict(cluster, cancel), cancellationToken);
+        return new(outlook is not null && consent.Refusal(outlook) is { } refusal ? new(null, refusal) : await act(cluster), outlook);
+    }
+
+    /// <summary>The notification of what another portal has admitted may still be on its way.</summary>
+    private async Task CatchUpAsync(LiveCluster cluster, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if ((await revisions.VersionAsync(cluster.Head.Name, cancellationToken))?.Version > cluster.Head.Version)
+                await loader.ReadClustersAsync(cluster.Head.Id, CancellationToken.None);
+            await runner.ReadAsync([cluster.Head.Id], cancellationToken);
+        }
+        catch (Exception e) when (Database.IsAway(e))
+        {
+            // Memory is the best there is.
+        }
+    }
+
+    /// <summary>A prediction that fails or takes long must not keep an operator from acting. Null: it gave no result.</summary>
+    private async Task<Outlook?> TryAsync(Func<CancellationToken, Task<Outlook>> predict, CancellationToken aborted)
+    {
+        using var limit = new CancellationTokenSource(LongestForWarning, time);
+        var cancel = limit.Token;
+        try
+        {
+            return await Task.Run(() => predict(cancel), cancel).WaitAsync(cancel);
+        }
+        catch (Exception e) when (!aborted.IsCancellationRequested)
+        {
+            NotPredicted(log, e is OperationCanceledException ? null : e);
+            return null;
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The impact of a request could not be predicted in time, so its response carries no warning")]
+    private static partial void NotPredicted(ILogger log, Exception? e);
+}
