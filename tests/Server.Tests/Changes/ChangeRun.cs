@@ -10,7 +10,7 @@ namespace ClusterPortal.Server.Tests.Changes;
 /// <summary>
 /// One seeded administrator: edits, typos, actions and rollbacks among host faults, each compared with what clients saw.
 /// </summary>
-internal sealed class ChangeRun
+internal sealed partial class ChangeRun
 {
     private const int Steps = 6;
 
@@ -76,6 +76,8 @@ internal sealed class ChangeRun
             };
             next();
         }
+
+        Overlap();
     }
 
     /// <summary>
@@ -87,8 +89,8 @@ internal sealed class ChangeRun
             return;
         var (isStaged, before) = (_random.OneIn(2), _portal.Topology);
         var (plan, guarantees) = Begin(edit.What + (isStaged ? ", staged" : ""), edit.Draft, action: null);
-        // Nothing starts on a node in maintenance, so a rollback may be unable to undo an announced stop.
-        var restorable = _clients.FindAll(client => !before.Nodes.Any(node => node.Maintenance)
+        // Nothing starts on a node in maintenance, so a rollback cannot undo an announced stop there.
+        var restorable = _clients.FindAll(client => !before.Nodes.Any(node => node.Name == client.Node && node.Maintenance)
             || !plan.Any(impact => client.IsSubjectOf(impact) && impact.Effect == ImpactEffect.Stop));
         var (harm, began) = (Make(edit.Draft, isStaged), _cluster.Elapsed);
         Require(guarantees.NothingUnannounced());

@@ -32,6 +32,7 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     [InlineData(6570)]
     [InlineData(7416)] // the rollback of a failed append below a dependent group
     [InlineData(8079)]
+    [InlineData(8088)]
     [InlineData(9493)] // the end of a maintenance beside a dependent group
     public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None));
 

@@ -16,6 +16,7 @@ internal sealed record Mutant
             new() { Baseline = b => b with { Running = [.. b.Running.Intersect(b.Ran!, StringComparer.Ordinal)] } },
         ["the watch ends before the first monitor"] =
             new() { Baseline = b => b with { Staging = b.Staging with { FirstMonitors = default } } },
+        ["a plan ignores the actions that were admitted before it"] = new() { Status = status => status with { Operations = [] } },
         ["starts take no time in a plan"] = new() { Status = WithoutDurations },
     };
 

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Trials;
@@ -12,7 +13,7 @@ namespace ClusterPortal.Server.Tests.Changes;
 /// <summary>
 /// The portal's own plan, rollout, actions and view over simulated agents. Only its database and connections are replaced.
 /// </summary>
-internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Prng random, Mutant mutant)
+internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology first, Prng random, Mutant mutant)
 {
     private readonly Dictionary<string, NodeStatus> _nodes = new(StringComparer.Ordinal);
     private readonly List<ClusterTopology> _revisions = [first];
@@ -40,6 +41,7 @@ internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Pr
             At = now,
             Cluster = new(Guid.Empty, Topology.Name, _revisions.Count, "", Pictures.Now),
             Topology = Topology,
+            Operations = [.. _operations],
             Nodes = [.. Topology.Nodes.Select(node => _nodes.GetValueOrDefault(node.Name) ?? new() { Name = node.Name })],
         };
     }
@@ -47,29 +49,27 @@ internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Pr
     /// <summary>Null: the portal would not accept the action.</summary>
     public ActionPlan? Prepare(OperationRequest action) => new ActionPlanner(action, Status()).Plan().Value;
 
-    public Outlook Plan(ClusterTopology draft, OperationRequest? action)
-    {
-        var delta = new TopologyDelta(Topology, draft);
-        var review = new DraftReview { Lacking = [.. SimulatedHosts.Lacking(draft, delta.Resources)] };
-        var forecast = new Forecast(mutant.Status(Status()), delta, action, review);
-        return forecast.WithoutPrediction() ?? forecast.Predict().Outlook;
-    }
+    public Outlook Plan(ClusterTopology draft, OperationRequest? action) => Plan(draft, action, Status());
 
     public void Apply(ClusterTopology draft)
     {
         Commit(draft);
-        _released = null;
-        Give(cluster.Machines);
+        EndRollout();
     }
 
     /// <summary>Returns why it was rolled back; null if it was not.</summary>
     public string? RollOut(ClusterTopology draft)
     {
-        var before = Topology;
-        var rollout = new Rollout(mutant.Baseline(TrialBaseline.Of(Status(), before, draft, _revisions.Count + 1)));
-        Commit(draft);
-        _released = new(StringComparer.Ordinal);
-        while (true)
+        Stage(draft);
+        return Continue(pauses: () => false);
+    }
+
+    /// <summary>As a portal that has just taken the rollout over. It returns early, with null, once it is to pause.</summary>
+    public string? Continue(Func<bool> pauses)
+    {
+        var baseline = StoredJson.Read<TrialBaseline>(_context);
+        var rollout = new Rollout(baseline);
+        while (_released is not null && !pauses())
         {
             var status = Status();
             switch (rollout.Next(ClusterView.Of(status), _released, status.At))
@@ -80,17 +80,18 @@ internal sealed class SimulatedPortal(Cluster cluster, ClusterTopology first, Pr
                     Give(nodes.Select(node => cluster[node]));
                     break;
                 case RolloutStep.Release:
-                    _released = null;
-                    Give(cluster.Machines);
+                    EndRollout();
                     return null;
                 case RolloutStep.RollBack back:
-                    Apply(before);
+                    Apply(Previous);
                     return back.Harm.ToString();
                 default:
                     cluster.Run(Rollout.LookEvery);
                     break;
             }
         }
+
+        return null;
     }
 
     /// <summary>Returns once the portal would call the action done or failed; then with its error.</summary>

@@ -1,0 +1,95 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Planning;
+using ClusterPortal.Server.Trials;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>Requests that overlap. The simulation has one thread, which stands in for the cluster's turn.</summary>
+internal sealed partial class SimulatedPortal
+{
+    /// <summary>Those that are running, newest first.</summary>
+    private readonly List<ClusterOperation> _operations = [];
+
+    /// <summary>The rollout's baseline, as it is stored.</summary>
+    private string _context = "";
+
+    /// <summary>The number of the revision that the rollout started from.</summary>
+    private int _base;
+
+    public bool IsOnTrial => _released is not null;
+
+    public ClusterTopology Previous => _revisions[_base - 1];
+
+    /// <param name="seen">Its reports may be a moment old, as they are on another portal.</param>
+    public Outlook Plan(ClusterTopology draft, OperationRequest? action, ClusterStatus seen)
+    {
+        var situation = SituationOf(seen);
+        var review = new DraftReview { Lacking = [.. SimulatedHosts.Lacking(draft, new TopologyDelta(situation.Due, draft).Resources)] };
+        return OutlookOf(Forecast.IsForAgents(action) ? situation.OfAction(action!) : situation.OfChange(draft, review, action));
+    }
+
+    public Outlook PlanCancellation() => OutlookOf(SituationOf(Status()).OfCancellation(Previous));
+
+    public void Stage(ClusterTopology draft)
+    {
+        _context = StoredJson.Write(mutant.Baseline(TrialBaseline.Of(Status(), Topology, draft, _revisions.Count + 1)));
+        _base = _revisions.Count;
+        Commit(draft);
+        _released = new(StringComparer.Ordinal);
+        Add(OperationKind.Apply, "", request: null);
+    }
+
+    /// <summary>The database is restored from before the rollout. It recovers the revision from the nodes, but not the operation.</summary>
+    public void ForgetRollout() => _operations.RemoveAll(operation => operation.Kind == OperationKind.Apply);
+
+    /// <summary>Starts an action without waiting for it, as for an operator who presses Ctrl-C.</summary>
+    /// <returns>Follows it to its end.</returns>
+    public Action Start(OperationRequest action, ActionPlan plan)
+    {
+        var operation = Add(action.Kind, plan.Subject, plan.Command is null ? null : action);
+        if (plan.Change is { } change)
+            Apply(change(Topology));
+        foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
+            Command(machine, action);
+        return () =>
+        {
+            Act(action, plan with { Command = null, Change = null, ThroughWithin = Rollout.LookEvery });
+            _operations.Remove(operation);
+        };
+    }
+
+    private ClusterOperation Add(string kind, string subject, OperationRequest? request)
+    {
+        _operations.Insert(0, new()
+        {
+            Id = Guid.NewGuid(),
+            Kind = kind,
+            Subject = subject,
+            By = "operator",
+            StartedAt = Pictures.Now + cluster.Elapsed + TimeSpan.FromTicks(_operations.Count),
+            State = OperationState.Running,
+            Request = request,
+        });
+        return _operations[0];
+    }
+
+    private void EndRollout()
+    {
+        _released = null;
+        ForgetRollout();
+        Give(cluster.Machines);
+    }
+
+    private Situation SituationOf(ClusterStatus seen)
+    {
+        var now = Status();
+        var status = now with { Nodes = [.. now.Nodes.Select(node => seen.Nodes.FirstOrDefault(n => n.Name == node.Name) ?? node)] };
+        return new(mutant.Status(status), Topology, _revisions.Index().ToDictionary(r => r.Index + 1L, r => r.Item),
+            node => _released?.Contains(node) == false ? _base : _revisions.Count);
+    }
+
+    private static Outlook OutlookOf(Forecast forecast) => forecast.WithoutPrediction() ?? forecast.Predict().Outlook;
+}
