@@ -14,8 +14,12 @@ internal sealed class RunningCheck
     /// <param name="earlier">The VIP's checks in the previous revision. An unchanged one keeps its history.</param>
     public RunningCheck(ClientCheck declared, ClusterTopology topology, string node, IEnumerable<RunningCheck> earlier)
     {
-        var service = declared.Service ?? new VirtualService { Name = declared.Group.Name, Address = declared.Address,
-            Port = declared.Port };
+        var service = declared.Service ?? new VirtualService
+        {
+            Name = declared.Group.Name,
+            Address = declared.Address,
+            Port = declared.Port
+        };
 
         // A longer wait would delay the alarm.
         var check = declared.Check with { TimeoutMs = Math.Min(declared.Check.TimeoutMs, topology.Timing.DeadtimeMs + 1_000) };
