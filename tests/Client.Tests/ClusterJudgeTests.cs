@@ -132,8 +132,8 @@ public sealed class ClusterJudgeTests
     }
 
     [Fact]
-    public void A_fallback_server_still_answers() =>
-        Assert.NotEqual("service-dead", Word(With(Samples.Healthy(), n => n with
+    public void A_fallback_server_is_not_the_service() =>
+        Assert.Equal("service-dead", Word(With(Samples.Healthy(), n => n with
         {
             Report = n.Report! with
             {

@@ -65,9 +65,9 @@ public sealed partial class SentenceTests : Circuit
     }
 
     [Theory]
-    [InlineData("en", "192.168.2.254 moved from lvs-master to lvs-backup 41 s ago.")]
-    [InlineData("zh-Hans", "41 秒前，192.168.2.254 从 lvs-master 切换到 lvs-backup。")]
-    public void A_move_is_one_sentence(string culture, string told)
+    [InlineData("en", "192.168.2.254 moved from lvs-master to lvs-backup 40 s ago.")]
+    [InlineData("zh-Hans", "40 秒前，192.168.2.254 从 lvs-master 切换到 lvs-backup。")]
+    public void A_move_is_one_sentence_dated_by_its_arrival(string culture, string told)
     {
         Use(culture);
         Assert.Equal(told, L.Move(Samples.Story(), Samples.Now, []));
