@@ -26,6 +26,9 @@ public sealed record ClientPath(Link Link, ulong Received)
     /// <value>A router is between this host and the address.</value>
     public bool IsRouted { get; init; }
 
+    /// <value>That router, if its address is of the same family.</value>
+    public IPAddress? Gateway { get; init; }
+
     /// <value>This host's address on <see cref="Link"/>; null: it would use one of another interface.</value>
     public IPAddress? Source { get; init; }
 }

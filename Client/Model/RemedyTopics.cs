@@ -37,7 +37,7 @@ public static class RemedyTopics
         ProblemCode.GroupTwice or ProblemCode.QuorumTwice => "address-twice",
         ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",
         ProblemCode.GroupIncomplete => ProblemCode.GroupFailed,
-        ProblemCode.PartlyServed => ProblemCode.NotServed,
+        ProblemCode.PartlyServed or ProblemCode.LinkSilent => ProblemCode.NotServed,
         ProblemCode.ConditionFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,

@@ -31,7 +31,10 @@ public static class Sentences
             : Words.Fill(sentence.Value, data);
     }
 
-    public static string Title(this IStringLocalizer localizer, Verdict verdict) => localizer.Say($"Verdict_{verdict.Word}_Title", verdict.Data);
+    public static string Title(this IStringLocalizer localizer, Verdict verdict) =>
+        localizer[$"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}"] is { ResourceNotFound: false } qualified
+            ? qualified.Value
+            : localizer.Say($"Verdict_{verdict.Word}_Title", verdict.Data);
 
     public static string Sentence(this IStringLocalizer localizer, Verdict verdict)
     {
@@ -39,6 +42,8 @@ public static class Sentences
         var sentence = verdict.Data.TryGetValue("warning", out var warning)
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);
+        if (verdict.Data.TryGetValue("clients", out var clients))
+            sentence += " " + localizer.Say("VerdictClients_" + clients, verdict.Data);
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;

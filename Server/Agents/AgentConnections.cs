@@ -61,6 +61,9 @@ public sealed class AgentConnection(AgentRecord agent, HubCallerContext context)
     /// <value>What it was told last; null: it takes no pace.</value>
     public ReportPace? Pace { get; set; }
 
+    /// <value>Of a probe: its URL, and the hash of the revision whose targets it was given last.</value>
+    internal (Uri? Url, string? Hash) Probing { get; set; }
+
     /// <summary>
     /// Nothing is pushed before this: the agent may be ahead of the portal. Returns the head that the welcome is made of.
     /// </summary>

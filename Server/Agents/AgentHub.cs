@@ -74,7 +74,11 @@ public sealed class AgentHub(
         // A probe is no member: it gets neither keys nor revisions.
         var bare = new AgentWelcome(reception.HeadOf(agent).Name, agent.Node, NoKeys, Revision: null, agents.LastSequence(agent.Id));
         if (agent.IsProbe)
+        {
+            Me.Probing = (hello.ProbeUrl, null);
             return bare;
+        }
+
         if (!await reception.AdmitAsync(agent, hello, Context.ConnectionAborted))
             return bare with { WantsState = true };
         Me.Pace ??= hello.TakesPace ? ReportPace.EverySecond : null;
@@ -88,14 +92,11 @@ public sealed class AgentHub(
     {
         ArgumentNullException.ThrowIfNull(report);
         var me = Active();
-        if (me.Agent.IsProbe || live.Find(me.Agent.ClusterId) is not { } cluster)
+        if (live.Find(me.Agent.ClusterId) is not { } cluster)
             return Task.CompletedTask;
-        var whole = arbiter.WithWarning(me, cluster.Redactor.Clean(me.Joiner.Join(report) with { Node = me.Agent.Node }));
-        var now = time.GetUtcNow();
-        var isNews = cluster.Reported(whole, now);
-        me.Latest = (new(whole, now), me.Latest.Changes + (isNews ? 1 : 0), now);
-        if (isNews)
-            connections.Changed.Give();
+        if (me.Agent.IsProbe)
+            return TakeFromProbeAsync(me, cluster, report);
+        Publish(me, cluster, arbiter.WithWarning(me, cluster.Redactor.Clean(me.Joiner.Join(report) with { Node = me.Agent.Node })));
         reception.Reported(cluster.Head, report);
         if (me.HasOvertaken(report))
             Context.Abort(); // a peer handed it a revision as it connected: its next hello sorts that out
@@ -126,6 +127,37 @@ public sealed class AgentHub(
         if (events.Count > MaxEvents)
             throw new HubException($"{events.Count} events at once; at most {MaxEvents} are taken.");
         return await store.StoreAsync(Me.Agent, events);
+    }
+
+    private void Publish(AgentConnection me, LiveCluster cluster, NodeReport report)
+    {
+        var now = time.GetUtcNow();
+        var isNews = cluster.Reported(report, now);
+        me.Latest = (new(report, now), me.Latest.Changes + (isNews ? 1 : 0), now);
+        if (isNews)
+            connections.Changed.Give();
+    }
+
+    /// <summary>Only its observations are taken, and none if a node has since been given its name.</summary>
+    private Task TakeFromProbeAsync(AgentConnection me, LiveCluster cluster, NodeReport report)
+    {
+        var head = cluster.Head;
+        if (report.Observations is null || head.Topology.Nodes.Any(node => node.Name == me.Agent.Node))
+            return Task.CompletedTask;
+        Publish(me, cluster, cluster.Redactor.Clean(new NodeReport
+        {
+            Node = me.Agent.Node,
+            Incarnation = report.Incarnation,
+            Sequence = report.Sequence,
+            At = report.At,
+            AgentVersion = report.AgentVersion,
+            RevisionNumber = report.RevisionNumber,
+            Observations = [.. report.Observations.Where(seen => seen is { Group: not null, Addresses: not null })],
+        }));
+        if (me.Probing.Hash == head.Revision.Hash)
+            return Task.CompletedTask;
+        me.Probing = (me.Probing.Url, head.Revision.Hash);
+        return Clients.Caller.SetTargets(ProbeTargets.Of(head.Revision.Number, head.Topology, me.Probing.Url));
     }
 
     private async Task ClaimAsync(AgentConnection me, AgentHello hello)

@@ -55,7 +55,7 @@ public static class AlertRecovery
     private static bool IsServedAgain(string subject, ClusterView view) =>
         view.Served.All.Where(one => (one.Service ?? one.Group) == subject).All(one => one.State == ServedState.Served)
         || (view.Status.Nodes.All(node => !node.Enrolled || view.IsReporting(node.Name))
-            && !view.Reports.SelectMany(report => report.Observations ?? []).Any(seen => (seen.Service ?? seen.Group) == subject
+            && !view.Observers.SelectMany(report => report.Observations ?? []).Any(seen => (seen.Service ?? seen.Group) == subject
                 && seen is { Worked: true, State: not (ObservationState.Answered or ObservationState.Local) }));
 
     /// <summary>A check has passed, or no service checks it any more.</summary>

@@ -18,6 +18,8 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
     public const int ShownEvents = 200;
     public const int ShownStories = 20;
 
+    private const int MostProbes = 16;
+
     /// <value>Rises with everything that people want to see at once; not with counters.</value>
     public long News { get; init; } = 1;
 
@@ -128,6 +130,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Readiness = Readiness,
         Topology = Shown,
         Nodes = [.. Head.Topology.Nodes.Select(n => StatusOf(n.Name))],
+        Probes = Probes() is [_, ..] probes ? probes : null,
         RecentEvents = History.Newest(ShownEvents),
         Failovers = Stories,
         Operations = Operations,
@@ -135,6 +138,13 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         Demonstration = Demonstration,
         PortalTrouble = PortalTrouble,
     };
+
+    /// <summary>Whoever is connected and reports, but is not enrolled as a node.</summary>
+    private List<NodeStatus> Probes() =>
+    [
+        .. Reports.Keys.Where(name => !EnrolledNodes.Contains(name) && IsConnected(name) && Head.Topology.Nodes.All(n => n.Name != name))
+            .Order(StringComparer.Ordinal).Take(MostProbes).Select(name => StatusOf(name) with { Enrolled = true }),
+    ];
 
     /// <summary>Its agent may not know yet that it is no node any more.</summary>
     private bool IsLeaving(string node) =>

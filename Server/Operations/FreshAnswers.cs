@@ -40,7 +40,7 @@ internal sealed class FreshAnswers(ClusterView before)
     {
         ServedState.NotServed => true,
         ServedState.Served => one.At < _arrivals[one.Group].At,
-        _ => now.Status.At - _arrivals[one.Group].At < FirstRound || now.Reports.SelectMany(report => report.Observations ?? [])
+        _ => now.Status.At - _arrivals[one.Group].At < FirstRound || now.Observers.SelectMany(report => report.Observations ?? [])
             .Any(seen => seen.Group == one.Group && seen.State == ObservationState.Pending),
     };
 }

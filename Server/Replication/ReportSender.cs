@@ -79,7 +79,7 @@ public sealed partial class ReportSender(
     private async Task<int> ShareAsync(CancellationToken cancellationToken)
     {
         _turn = (_turn % int.MaxValue) + 1;
-        var own = connections.All.Where(c => !c.Agent.IsProbe).ToList();
+        var own = connections.All.Where(c => !c.Agent.IsProbe || c.Latest.Heard is not null).ToList();
         var due = own.Select(c => (Connection: c, c.Latest, Sent: _sent.GetValueOrDefault(c)))
             .Where(c => c.Latest.Heard is { } heard && (c.Sent?.Changes != c.Latest.Changes || AreCountersDue(c.Connection, heard, c.Sent)))
             .OrderBy(c => c.Sent?.Changes == c.Latest.Changes).ThenBy(c => c.Sent?.ArrivedAt).Take(MostPerTurn).ToList();

@@ -141,7 +141,7 @@ internal sealed class TrialJudge
 
     /// <summary>A test that has worked and now misses its answers soon passes again, or becomes the problem <c>not-served</c>.</summary>
     private IEnumerable<TrialFinding> OfClientTests() =>
-        from report in _view.Reports
+        from report in _view.Observers
         from seen in report.Observations ?? []
         where seen is { State: ObservationState.Pending, Worked: true, Addresses: [_, ..] } && _running.Contains(seen.Group)
         select new TrialFinding(FindingKind.Pending, $"{seen.Service ?? seen.Addresses[0]} has stopped answering {report.Node}");

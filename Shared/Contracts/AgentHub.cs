@@ -31,6 +31,9 @@ public interface IAgentClient
     /// <summary>For the rest of this connection. Only for an agent that said <see cref="AgentHello.TakesPace"/>.</summary>
     Task SetPace(ReportPace pace) => Task.CompletedTask;
 
+    /// <summary>Only for a probe whose reports have <see cref="NodeReport.Observations"/>.</summary>
+    Task SetTargets(ProbeTargets targets) => Task.CompletedTask;
+
     /// <summary>An operator's command; the answer says what came of it.</summary>
     Task<CommandResult> Execute(AgentCommand command);
 }
@@ -49,6 +52,9 @@ public sealed record AgentHello(string AgentVersion, string Incarnation, long Re
 
     /// <value>The agent understands <see cref="IAgentClient.SetPace"/>.</value>
     public bool TakesPace { get; init; }
+
+    /// <value>The URL that a probe requests to measure downtime.</value>
+    public Uri? ProbeUrl { get; init; }
 }
 
 /// <param name="LastEventSequence">The highest sequence of this agent that the portal has stored.</param>

@@ -44,6 +44,9 @@ public sealed record ClusterStatus
     /// <value>One for each node of the topology, in its order.</value>
     public required IReadOnlyList<NodeStatus> Nodes { get; init; }
 
+    /// <value>The connected probes that test the VIPs, by name, at most 16; null: none.</value>
+    public IReadOnlyList<NodeStatus>? Probes { get; init; }
+
     /// <value>Nodes that were taken out of the topology, and whose agents may not know it yet: they could still count themselves in.</value>
     public IReadOnlyList<string> Leaving { get; init; } = [];
 

@@ -15,6 +15,7 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(HeldState))]
 [JsonSerializable(typeof(AgentHello))]
 [JsonSerializable(typeof(AgentWelcome))]
+[JsonSerializable(typeof(ProbeTargets))]
 [JsonSerializable(typeof(AgentCommand))]
 [JsonSerializable(typeof(CommandResult))]
 [JsonSerializable(typeof(CutOverAnswer))]

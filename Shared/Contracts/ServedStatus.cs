@@ -15,11 +15,14 @@ public sealed record ServedStatus
 
     public required ServedState State { get; init; }
 
-    /// <value>The nodes that get an answer.</value>
+    /// <value>The nodes and probes that get an answer.</value>
     public IReadOnlyList<string> AnsweredFor { get; set; } = [];
 
-    /// <value>The nodes that no longer get one.</value>
+    /// <value>Those that no longer get one.</value>
     public IReadOnlyList<string> FailsFor { get; set; } = [];
+
+    /// <value>Those among <see cref="AnsweredFor"/> that miss many answers.</value>
+    public IReadOnlyList<string> LossyFor { get; set; } = [];
 
     /// <value>By the portal's clock: the last answer, or else the last report of a failure. Null while it is unverified.</value>
     public DateTimeOffset? At { get; init; }

@@ -16,6 +16,9 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>The node's interface has a carrier, but receives no frames from anyone.</value>
     public bool LinkSilent { get; init; }
 
+    /// <value>The test was steady, and now keeps missing answers, each time too briefly to fail.</value>
+    public bool Lossy { get; init; }
+
     /// <value>The node reaches the VIP without a router.</value>
     public bool OnLink { get; init; }
 

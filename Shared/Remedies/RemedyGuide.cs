@@ -50,7 +50,7 @@ public static class RemedyGuide
             [$"If a stop failed: {CleanUp(Group, Node)} If a lost node may still run the group: {ConfirmFenced(Node)}"],
         ProblemCode.AddressNowhere => [CheckInterface(Node)],
         ProblemCode.NotServed => [CheckOwner(Node)],
-        ProblemCode.PartlyServed => [CheckObserver(Node)],
+        ProblemCode.PartlyServed or ProblemCode.LinkSilent => [CheckObserver(Node)],
         ProblemCode.GroupFailed => [CleanUp(Group, Node)],
         ProblemCode.GroupIncomplete => [FixAppended],
         ProblemCode.CloneIncomplete => [Wait],

@@ -18,6 +18,7 @@ public sealed class ClusterView
     private static readonly PerSnapshot<ClusterView> Views = new((status, now) => new(status, now));
 
     private readonly Dictionary<string, NodeStatus> _current;
+    private readonly List<NodeStatus> _probes;
     private readonly Dictionary<string, GroupView> _groups;
     private readonly ILookup<string, string> _holders;
     private IReadOnlyList<ServiceView>? _services;
@@ -33,6 +34,7 @@ public sealed class ClusterView
         var current = Freshness.Current(status, now);
         _current = current.ToDictionary(node => node.Name, StringComparer.Ordinal);
         Reports = current.ConvertAll(node => node.Report!);
+        _probes = [.. (status.Probes ?? []).Where(probe => Freshness.IsFresh(probe, now))];
         var quorate = Reports.Where(r => r.Membership.Quorate && !r.IsObserving()).ToList();
         HasQuorum = quorate.Count > 0;
         Deciding = HasQuorum ? quorate : Reports;
@@ -59,6 +61,9 @@ public sealed class ClusterView
 
     /// <value>The current reports, in the order of the topology. See <see cref="Freshness"/>.</value>
     public IReadOnlyList<NodeReport> Reports { get; }
+
+    /// <value>The current reports of the nodes and the probes.</value>
+    public IEnumerable<NodeReport> Observers => Reports.Concat(_probes.Select(probe => probe.Report!));
 
     /// <value>A reporting node has quorum.</value>
     public bool HasQuorum { get; }
@@ -159,7 +164,8 @@ public sealed class ClusterView
 
     /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
     internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>
-        at is { } moment && moment != default && moment <= report.At && _current.TryGetValue(report.Node, out var node)
+        at is { } moment && moment != default && moment <= report.At
+        && (_current.GetValueOrDefault(report.Node) ?? _probes.Find(probe => probe.Name == report.Node)) is { } node
             ? Freshness.Before(node, report.At - moment)
             : null;
 

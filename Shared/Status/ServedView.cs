@@ -4,7 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Status;
 
-/// <summary>What clients get from each VIP and virtual service of the wanted groups, according to the nodes that test them.</summary>
+/// <summary>What clients get from each VIP and virtual service of the wanted groups, according to their observers.</summary>
 public sealed class ServedView
 {
     private readonly ILookup<string, ServedStatus> _vips;
@@ -12,10 +12,16 @@ public sealed class ServedView
 
     internal ServedView(ClusterView view)
     {
-        var seen = view.Reports.SelectMany(report => (report.Observations ?? []).Select(result => new Sighting(report, result)))
+        var seen = view.Observers.SelectMany(report => (report.Observations ?? []).Select(result => new Sighting(report, result)))
             .SelectMany(sighting => sighting.Result.Addresses, (sighting, address) => (address, sighting))
             .ToLookup(one => one.address, one => one.sighting, StringComparer.Ordinal);
-        All = [.. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen))];
+        var dead = view.Services.Where(service => service.Outage(view.Status.Cluster.Revision) is ServiceView.OnFallback)
+            .Select(service => service.Declared.Name).ToHashSet(StringComparer.Ordinal);
+        All =
+        [
+            .. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen))
+                .Select(one => one is { State: ServedState.Served, Service: { } name } && dead.Contains(name) ? OnFallback(one) : one),
+        ];
         _vips = All.Where(one => one.Service is null).ToLookup(one => one.Group, StringComparer.Ordinal);
         _services = All.Where(one => one.Service is not null).ToLookup(one => one.Service!, StringComparer.Ordinal);
     }
@@ -49,9 +55,18 @@ public sealed class ServedView
     public static int Rank(ServedStatus status) => status switch
     {
         { State: ServedState.NotServed } => 0,
-        { FailsFor.Count: > 0 } => 1,
+        { FailsFor.Count: > 0 } or { LossyFor.Count: > 0 } => 1,
         { State: ServedState.Unverified } => 2,
         _ => 3,
+    };
+
+    /// <summary>A client check may not be able to tell the fallback from the service.</summary>
+    private static ServedStatus OnFallback(ServedStatus answered) => answered with
+    {
+        State = ServedState.NotServed,
+        AnsweredFor = [],
+        Since = null,
+        Message = Sentence.Text($"Only its fallback answers."),
     };
 
     private static IEnumerable<ServedStatus> Of(ClusterView view, Group group, ILookup<string, Sighting> seen)

@@ -22,9 +22,11 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     /// <summary>ARP and ping can show that a service is down, but only its own check that it is up.</summary>
     public ServedStatus OfService(VirtualService service, ServedStatus vip)
     {
-        var own = Weigh(vip.Group, [.. seen.Where(s => s.Result.Service == service.Name)]);
+        var results = seen.Where(s => s.Result.Service == service.Name).ToList();
+        var own = Weigh(vip.Group, results);
         return own.State == ServedState.Unverified && IsUnreachable() ? vip
-            : service.ClientCheck is null ? Unverified(vip.Group, $"Only its VIP is tested. Set clientCheck to test the service.")
+            : service.ClientCheck is null && results.Count == 0
+                ? Unverified(vip.Group, $"Only its VIP is tested. Set clientCheck to test the service.")
             : own;
 
         bool IsUnreachable() => vip.State == ServedState.NotServed
@@ -46,23 +48,31 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (answered.Count + failed.Count == 0)
             return Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
         var (passing, failing) = (Nodes(answered), Nodes(failed));
-        var deciding = answered.Count > 0 ? answered : failed;
+        var lossy = Nodes(answered.FindAll(s => s.Result.Lossy));
+
+        // A probe stands where the clients are, so the nodes' answers do not make up for those that it misses.
+        var isServed = failed.Exists(IsProbe) ? answered.Exists(IsProbe) : answered.Count > 0;
+        var deciding = isServed ? answered : failed;
         var detail = Sentence.Reported(failed.MinBy(s => s.Result.Test)?.Result.Detail);
         return new()
         {
             Group = group,
-            State = answered.Count > 0 ? ServedState.Served : ServedState.NotServed,
+            State = isServed ? ServedState.Served : ServedState.NotServed,
             AnsweredFor = passing,
             FailsFor = failing,
+            LossyFor = lossy,
             At = deciding.Max(s => view.OnPortalClock(s.Report, s.Result.AnsweredAt ?? s.Report.At)),
             Since = deciding.Min(s => view.OnPortalClock(s.Report, s.Result.Since)),
             Message = Sentence.Text(answered.Count == 0 ? (Sentence)$"It no longer answers {Some(failing)}: {detail}."
                 : failed.Count > 0 ? (Sentence)$"It answers {Some(passing)}, but no longer {Some(failing)}: {detail}."
+                : lossy.Count > 0 ? (Sentence)$"It answers {Some(lossy)} only intermittently."
                 : strongest == ClientTest.Check ? (Sentence)$"Its client check passes on {Some(passing)}."
                 : strongest == ClientTest.Echo ? (Sentence)$"It answers ping from {Some(passing)}."
                 : $"It answers ARP or neighbour discovery from {Some(passing)}."),
         };
     }
+
+    private bool IsProbe(Sighting sighting) => !view.IsReporting(sighting.Node);
 
     private static List<string> Nodes(List<Sighting> results) => [.. results.Select(s => s.Node).Distinct(StringComparer.Ordinal)];
 

@@ -54,7 +54,6 @@ public sealed class ServedTests
             (Seen(("lb2", Lost with { Worked = false })), "never succeeded on lb2"),
             (Seen(("lb2", Lost with { Worked = false }), ("lb2", Echo(Answered) with { Test = ClientTest.Neighbour })), "never succeeded"),
             (Seen(("lb1", Echo(Local)), ("web1", Lost with { Worked = false })), "never succeeded on web1"),
-            (Seen(("lb1", Echo(Local)), ("lb2", Lost with { LinkSilent = true })), "receives nothing on its own link"),
             (Seen(("lb2", Echo(Unable) with { Detail = "eth0 has no carrier" })), "lb2 cannot test it: eth0 has no carrier"),
             (Seen(("lb2", Echo(Pending))), "waiting"),
         ];
@@ -62,8 +61,51 @@ public sealed class ServedTests
         {
             var view = ClusterView.Of(one.Status);
             Assert.Equal((ServedState.Unverified, "healthy"), (view.Served.All[0].State, view.Verdict.Word));
+            Assert.Equal(("unverified", Vip + ", http"), (view.Verdict.Data["clients"], view.Verdict.Data["unverified"]));
             Assert.Contains(one.Reason, view.Served.All[0].Message, StringComparison.Ordinal);
         });
+    }
+
+    [Fact]
+    public void An_observer_with_a_silent_link_proves_no_outage_and_is_a_problem_itself()
+    {
+        var view = ClusterView.Of(Seen(("lb1", Echo(Local)), ("lb2", Lost with { LinkSilent = true })));
+        Assert.Equal((ServedState.Unverified, "link-silent:lb2", "warn"),
+            (view.Served.All[0].State, Assert.Single(view.Problems).Key, view.Verdict.Grade));
+    }
+
+    [Fact]
+    public void Probes_outweigh_nodes_while_they_report_and_agree()
+    {
+        var status = Seen(("lb2", Echo(Answered)));
+        var outage = Assert.Single(ClusterView.Of(status with { Probes = [Probe("office", Lost)] }).Problems);
+        Assert.Equal("192.0.2.100 is not served. It answers lb2, but no longer office: no echo reply.", outage.Message);
+        Assert.Equal("degraded", Word(status with { Probes = [Probe("office", Lost), Probe("shop", Echo(Answered))] }));
+        Assert.Equal("healthy", Word(status with { Probes = [Probe("office", Lost with { Worked = false })] }));
+        Assert.Equal("healthy", Word(status with { Probes = [Probe("office", Lost) with { ReportedAt = Pictures.Now.AddMinutes(-1) }] }));
+
+        static NodeStatus Probe(string name, VipObservation seen) =>
+            Healthy.Nodes[0] with { Name = name, Report = TestAgent.Report(name, 1) with { Observations = [seen] } };
+    }
+
+    [Fact]
+    public void A_probe_gets_the_checks_without_secrets_or_commands_and_its_own_URL_if_that_leads_to_a_VIP()
+    {
+        Assert.Equal([("http", 80, null)], Checks(Checked(new())));
+        Assert.Equal([("http", 80, "/a?b")], Checks(Checked(new()), $"http://{Vip}/a?b"));
+        Assert.Equal([(null, 81, "/"), ("http", 80, null)], Checks(Checked(new()), $"http://{Vip}:81"));
+        Assert.Empty(Checks(Plain, "http://192.0.2.9/"));
+        Assert.Empty(Checks(Checked(new() { Password = "hunter2" })));
+        Assert.Empty(Checks(OfGroup(new() { Port = 80, Request = "/?token=hunter2" })));
+        Assert.Empty(Checks(OfGroup(new() { Type = CheckType.Command, Command = ["/bin/true"] })));
+
+        static List<(string?, int, string?)> Checks(ClusterTopology topology, string? url = null)
+        {
+            var given = ProbeTargets.Of(1, topology, url is null ? null : new(url)).Topology;
+            Assert.Empty(given.Nodes);
+            Assert.DoesNotContain("hunter2", CanonicalJson.Write(given), StringComparison.Ordinal);
+            return [.. ClientCheck.Of(given, given.Groups[0]).Select(one => (one.Service?.Name, one.Port, one.Check.Request))];
+        }
     }
 
     [Fact]

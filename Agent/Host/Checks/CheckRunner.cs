@@ -60,6 +60,7 @@ public static class CheckRunner
         CheckType.Ping => PingAsync(attempt),
         CheckType.Command => CommandCheck.RunAsync(attempt),
         CheckType.Negotiate when negotiate => NegotiateAsync(attempt),
+        CheckType.Connect when attempt.Target.IsHalfOpen => HalfOpenCheck.RunAsync(attempt),
         // As ldirectord: there is nothing to connect to with UDP.
         _ => attempt.Target.Protocol == IpvsProtocol.Udp ? PingAsync(attempt) : ConnectAsync(attempt),
     };

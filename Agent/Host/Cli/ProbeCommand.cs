@@ -4,8 +4,11 @@ using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Probing;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Settings;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Verification;
+using ClusterPortal.Agent.Linux.Reach;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
@@ -17,14 +20,18 @@ internal static class ProbeCommand
     public static Command Build(TimeProvider time)
     {
         var (directory, config) = (AgentCommandLine.StateDirOption(), SettingsOption.Create());
-        var target = new Option<Uri>("--target") { Description = "e.g. http://192.168.2.254/lvs_testpage.html", Required = true, CustomParser = ParseTarget };
+        var target = new Option<Uri>("--target")
+        {
+            Description = "A URL whose downtime is measured, e.g. http://192.168.2.254/lvs_testpage.html",
+            CustomParser = ParseTarget,
+        };
         var interval = new Option<int>("--interval-ms") { Description = "Milliseconds between requests, 1 to 60,000.", DefaultValueFactory = _ => 20 };
         interval.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 1 or > 60_000)
                 result.AddError("--interval-ms must be 1 to 60000.");
         });
-        var command = new Command("probe", "Send requests to a virtual service continuously, and report downtime to the portal.")
+        var command = new Command("probe", "Test the cluster's VIPs as a client, and report the results and downtime to the portal.")
         {
             directory, config, target, interval,
         };
@@ -32,7 +39,7 @@ internal static class ProbeCommand
         {
             using var stop = new StopSignals();
             var settings = SettingsOption.ReadAndReport(parsed.GetValue(config), parsed.GetRequiredValue(directory));
-            await RunAsync(parsed.GetRequiredValue(directory), settings, parsed.GetRequiredValue(target),
+            await RunAsync(parsed.GetRequiredValue(directory), settings, parsed.GetValue(target),
                 TimeSpan.FromMilliseconds(parsed.GetValue(interval)), time, stop.Token);
             return ExitCodes.Ok;
         });
@@ -48,7 +55,7 @@ internal static class ProbeCommand
     }
 
     private static async Task RunAsync(
-        string directory, AgentSettings settings, Uri target, TimeSpan interval, TimeProvider time, CancellationToken stop)
+        string directory, AgentSettings settings, Uri? target, TimeSpan interval, TimeProvider time, CancellationToken stop)
     {
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
@@ -56,14 +63,17 @@ internal static class ProbeCommand
         using var key = state.ReadKey() ?? throw AgentStart.NotEnrolled(state);
         using var events = new EventLog(() => EventSpool.Open(state.EventsFolder), new HybridClock(time), time, loggers.CreateLogger("event"));
         events.Open();
-        using var probe = new ClientProbe(target, interval, events);
+        using var probe = target is null ? null : new ClientProbe(target, interval, events);
+        using var disk = new Worker("disk");
+        using var verifier =
+            new VipVerifier(identity.Node, new LinuxVipClient(), new(state, disk), time, () => { }, loggers.CreateLogger<VipVerifier>());
         var incarnation = AgentStart.NewIncarnation();
         events.Emit(EventKind.AgentStarted, EventSeverity.Info, ("version", AgentVersion.Text), ("incarnation", incarnation.ToString("x16", provider: null)));
-        var duties = new ProbeDuties(identity, incarnation.ToString("x16", provider: null), probe.Watch, time);
-        probe.Start();
-        SystemdNotify.Ready("probing " + target);
+        var duties = new ProbeDuties(identity, incarnation.ToString("x16", provider: null), probe, verifier, time);
+        probe?.Start();
+        SystemdNotify.Ready("probing " + (target?.ToString() ?? "the VIPs"));
         var link = SettingsOption.PortalOf(settings, state, identity) is { } portal
-            ? new PortalLink(identity, portal, key, events, new(duties, duties, duties), loggers, time)
+            ? new PortalLink(identity, portal, key, events, new(duties, duties, duties) { SetTargets = duties.SetTargets }, loggers, time)
                 .RunAsync(stop)
             : Task.CompletedTask;
         await Task.Delay(Timeout.InfiniteTimeSpan, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

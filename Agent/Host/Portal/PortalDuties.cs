@@ -11,6 +11,9 @@ public sealed record PortalDuties(IStatusSource Status, IRevisionReceiver Revisi
 
     /// <value>Takes <see cref="PortalAccepted"/> and <see cref="PortalRevoked"/>.</value>
     public Action<NodeInput> Judged { get; init; } = static _ => { };
+
+    /// <value>Only a probe is given targets.</value>
+    public Action<ProbeTargets> SetTargets { get; init; } = static _ => { };
 }
 
 public interface IStatusSource

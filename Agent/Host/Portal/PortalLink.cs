@@ -104,6 +104,7 @@ public sealed partial class PortalLink(
         connection.On<RevisionEnvelope>(nameof(IAgentClient.ApplyRevision), duties.Revisions.ApplyRevision);
         connection.On<KeyRing>(nameof(IAgentClient.ApplyKeys), duties.Revisions.ApplyKeys);
         connection.On<AgentCommand, CommandResult>(nameof(IAgentClient.Execute), duties.Commands.ExecuteAsync);
+        connection.On(nameof(IAgentClient.SetTargets), duties.SetTargets);
         var pacer = new ReportPacer();
         connection.On<ReportPace>(nameof(IAgentClient.SetPace), pacer.Follow);
         await connection.StartAsync(cancellationToken);

@@ -51,6 +51,8 @@ public sealed class ClientProbe : IDisposable
         _thread = new Thread(Run) { Name = "probe", IsBackground = true };
     }
 
+    public Uri Target => _target;
+
     public GapWatch Watch { get; } = new();
 
     private TimeSpan Patience => _interval * 3 > ShortestPatience ? _interval * 3 : ShortestPatience;

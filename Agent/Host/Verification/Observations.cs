@@ -40,6 +40,7 @@ internal sealed class Observations(TimeProvider time)
             Service = alike.Key.Service,
             Worked = alike.Key.Worked,
             LinkSilent = alike.Key.LinkSilent,
+            Lossy = alike.Key.Lossy,
             OnLink = alike.Key.OnLink,
             Since = wall - (now - alike.Max(row => row.Record.Since)),
             Detail = Sentence.TextOrNull(alike.Key.Detail),
@@ -57,12 +58,12 @@ internal sealed class Observations(TimeProvider time)
             _ => false,
         };
         _next.Add(new(vip.Text, record,
-            new(vip.Group, service, record.Test, state, record.Worked, isSilent, record.OnLink, record.Detail)));
+            new(vip.Group, service, record.Test, state, record.Worked, isSilent, record.OnLink, record.IsLossy, record.Detail)));
     }
 
     private readonly record struct Row(string Address, TestRecord Record, Result Result);
 
     private readonly record struct Result(
         string Group, string? Service, ClientTest Test, ObservationState State, bool Worked, bool LinkSilent, bool OnLink,
-        Sentence? Detail);
+        bool Lossy, Sentence? Detail);
 }

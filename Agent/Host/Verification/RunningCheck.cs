@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Checks.Protocols;
@@ -23,12 +24,24 @@ internal sealed class RunningCheck
 
         // A longer wait would delay the alarm.
         var check = declared.Check with { TimeoutMs = Math.Min(declared.Check.TimeoutMs, topology.Timing.DeadtimeMs + 1_000) };
-        Target = new CheckTarget(service, new RealServer { Address = declared.Address, Port = declared.Port, Check = check });
+        var roles = topology.Nodes.FirstOrDefault(one => one.Name == node)?.Roles ?? [];
+        var balanced = Balanced(declared, topology);
+
+        // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
+        var hasTable = balanced.Count > 0 && roles.Contains(NodeRole.Director);
+        Target = new CheckTarget(service, new RealServer { Address = declared.Address, Port = declared.Port, Check = check })
+        {
+            IsHalfOpen = hasTable,
+        };
         Service = declared.Service?.Name;
         var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(declared.Check, ContractJson.Default.HealthCheck));
         var key = $"{declared.Address} check {Service} {Target.Protocol} {declared.Port} {Convert.ToHexString(hash, 0, 4)}";
         Record = earlier.FirstOrDefault(old => old.Record.Key == key)?.Record ?? new(key, ClientTest.Check);
-        Obstacle = ObstacleOn(topology.Nodes.FirstOrDefault(one => one.Name == node)?.Roles ?? [], declared, topology);
+        if (hasTable && Target is not
+            { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Tcp, Server.AddressFamily: AddressFamily.InterNetwork })
+            Obstacle = $"its own IPVS table would take the connection";
+        else if (roles.Contains(NodeRole.RealServer) && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq)))
+            Obstacle = $"behind NAT, the replies to a real server bypass the director";
     }
 
     public CheckTarget Target { get; }
@@ -43,17 +56,10 @@ internal sealed class RunningCheck
 
     public int UnderWay { get; set; }
 
-    private static Sentence? ObstacleOn(IReadOnlyList<NodeRole> roles, ClientCheck check, ClusterTopology topology)
-    {
-        var balanced = IpvsCompiler.ServicesOf(topology, check.Group).Where(service => check.Check.Type != CheckType.Ping
+    private static List<VirtualService> Balanced(ClientCheck check, ClusterTopology topology) =>
+    [
+        .. IpvsCompiler.ServicesOf(topology, check.Group).Where(service => check.Check.Type != CheckType.Ping
             && (service.Address is null || IPAddress.Parse(service.Address).Equals(IPAddress.Parse(check.Address)))
-            && (service.Port == 0 || service.Port == check.Port)).ToList();
-
-        // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
-        if (balanced.Count > 0 && roles.Contains(NodeRole.Director))
-            return $"its own IPVS table would take the connection";
-        return roles.Contains(NodeRole.RealServer) && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq))
-            ? (Sentence)$"behind NAT, the replies to a real server bypass the director"
-            : null;
-    }
+            && (service.Port == 0 || service.Port == check.Port)),
+    ];
 }

@@ -11,6 +11,8 @@ internal sealed class TestRecord(string key, ClientTest test)
     /// <summary>One lost packet changes nothing.</summary>
     private const int LeastMisses = 2;
 
+    private readonly LossWindow _loss = new();
+    private Sentence? _failure;
     private string? _path;
     private Instant? _aliveAt;
     private int _misses;
@@ -29,6 +31,10 @@ internal sealed class TestRecord(string key, ClientTest test)
 
     public bool OnLink { get; private set; }
 
+    public bool IsLossy => _loss.IsLossy;
+
+    public bool IsMissing => _misses > 0;
+
     public Sentence? Detail { get; private set; }
 
     /// <value>When the present run of answers or of misses began.</value>
@@ -42,8 +48,11 @@ internal sealed class TestRecord(string key, ClientTest test)
         State != ObservationState.Failed && _misses > 0 && (_misses < LeastMisses || now - _aliveAt!.Value >= grace);
 
     /// <summary>This node does not run the test now. It remembers that the test has worked.</summary>
-    public void Suspend(ObservationState? state, Sentence? why = null) =>
+    public void Suspend(ObservationState? state, Sentence? why = null)
+    {
         (State, Detail, Since, OnLink, _path, _aliveAt, _misses) = (state, why, null, false, null, null, 0);
+        _loss.Clear();
+    }
 
     /// <summary>Before each attempt. What worked through one interface or router says nothing about another.</summary>
     public void Use(ClientPath path, Instant now)
@@ -60,7 +69,10 @@ internal sealed class TestRecord(string key, ClientTest test)
     /// <param name="grace">How long answers may be missing.</param>
     public void Note(Instant began, Instant now, Sentence? failure, TimeSpan grace)
     {
-        if (_aliveAt is not { } aliveAt || began < aliveAt)
+        if (_aliveAt is not { } aliveAt)
+            return;
+        _loss.Note(began, answered: failure is null);
+        if (began < aliveAt)
             return;
         if (failure is null)
         {
@@ -69,8 +81,26 @@ internal sealed class TestRecord(string key, ClientTest test)
         }
         else if (++_misses >= LeastMisses)
         {
-            Since = _misses == LeastMisses ? aliveAt : Since;
-            (State, Detail) = now - aliveAt >= grace ? (ObservationState.Failed, failure) : (ObservationState.Pending, null);
+            (Since, _failure) = (_misses == LeastMisses ? aliveAt : Since, failure);
+            Expire(now, grace);
+        }
+    }
+
+    /// <summary>Also while attempts hang, so that their timeouts do not delay the alarm.</summary>
+    public void Expire(Instant now, TimeSpan grace)
+    {
+        if (_misses < LeastMisses)
+            return;
+        if (now - _aliveAt!.Value >= grace)
+        {
+            // An outage is reported as such, and is not counted as loss afterwards.
+            (State, Detail) = (ObservationState.Failed, _failure);
+            if (!IsLossy)
+                _loss.Clear();
+        }
+        else if (!IsLossy)
+        {
+            State = ObservationState.Pending;
         }
     }
 }

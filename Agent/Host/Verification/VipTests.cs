@@ -86,8 +86,10 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
         }
 
         var broadcasts = 0;
-        var answers = client.Ask(questions.ConvertAll(q =>
-            q.Query.IsEcho || ++broadcasts <= MostBroadcasts ? q.Query : q.Query with { To = q.Vip.Hardware }), AnswerWait);
+        var queries = questions.ConvertAll(q =>
+            q.Query.IsEcho || ++broadcasts <= MostBroadcasts ? q.Query : q.Query with { To = q.Vip.Hardware });
+        queries.AddRange(ToRouters(questions.Where(q => q.Record.IsMissing).Select(q => q.Query.Path)));
+        var answers = client.Ask(queries, AnswerWait);
         var now = clock();
         foreach (var ((query, vip, record), answer) in questions.Zip(answers))
         {
@@ -101,6 +103,11 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
         if (_links.Count > 2 * Vips.Count)
             _links = _links.Where(link => Vips.Any(vip => vip.Link == link.Value)).ToDictionary(); // interfaces come and go
     }
+
+    /// <summary>Behind a router, a link may be silent only because the VIP is. The router's reply shows that it works.</summary>
+    private IEnumerable<VipQuery> ToRouters(IEnumerable<ClientPath> paths) => paths
+        .Where(path => path.Gateway is { } router && !_declared.Contains(router) && CanResolve(path with { IsRouted = false }))
+        .DistinctBy(path => path.Gateway).Take(MostBroadcasts).Select(path => new VipQuery(path.Gateway!, path, IsEcho: false));
 
     private static Sentence Silence(VipQuery query) =>
         query.IsEcho ? NoEchoReply : query.Address.AddressFamily == AddressFamily.InterNetworkV6 ? NoAdvertisement : NoArpReply;

@@ -91,6 +91,8 @@ internal sealed partial class VipVerifier : IDisposable
 
     private void Start(RunningCheck check, Instant began)
     {
+        if (check.UnderWay > 0)
+            check.Record.Expire(began, _tests.Grace);
         if (check.UnderWay == MostUnderWay)
             return;
         check.UnderWay++;

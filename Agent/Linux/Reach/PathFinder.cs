@@ -24,7 +24,7 @@ internal sealed class PathFinder(NetlinkClient netlink)
         if (route.Type == Local)
             return Over(HomeOf(address) ?? route.Index) is { } home ? home with { IsLocal = true } : null;
         var source = route.Source is { } own && HomeOf(own) == route.Index ? own : null;
-        return Over(route.Index) is { } path ? path with { IsRouted = route.HasGateway, Source = source } : null;
+        return Over(route.Index) is { } path ? path with { IsRouted = route.HasGateway, Gateway = route.Gateway, Source = source } : null;
     }
 
     private int? HomeOf(IPAddress own) => _homes.TryGetValue(own, out var index) ? index : _homes[own] = Find(own, TableEntry)?.Index;
@@ -83,7 +83,7 @@ internal sealed class PathFinder(NetlinkClient netlink)
     {
         if (message.Type != RouteConstants.NewRoute)
             return null;
-        var (index, hasGateway, source) = (0, false, (IPAddress?)null);
+        var (index, hasGateway, source, gateway) = (0, false, (IPAddress?)null, (IPAddress?)null);
         foreach (var attribute in message.Attributes(sizeof(RouteHeader)))
         {
             hasGateway |= attribute.Type is RouteConstants.RouteGateway or RouteConstants.RouteVia;
@@ -91,10 +91,12 @@ internal sealed class PathFinder(NetlinkClient netlink)
                 index = attribute.Read<int>();
             else if (attribute.Type == PreferredSource)
                 source = attribute.Address;
+            else if (attribute.Type == RouteConstants.RouteGateway)
+                gateway = attribute.Address;
         }
 
-        return new(message.Header<RouteHeader>().Type, index, hasGateway, source);
+        return new(message.Header<RouteHeader>().Type, index, hasGateway, source, gateway);
     }
 
-    private sealed record FoundRoute(byte Type, int Index, bool HasGateway, IPAddress? Source);
+    private sealed record FoundRoute(byte Type, int Index, bool HasGateway, IPAddress? Source, IPAddress? Gateway);
 }

@@ -15,10 +15,12 @@ internal static class Wording
     public static string Of<T>(T value) where T : struct, Enum =>
         value is OperationState.RolledBack ? "rolled-back" : value.ToString().ToLowerInvariant();
 
-    public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
+    public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
+        ?? Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
 
     public static string Sentence(Verdict verdict) =>
         Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data)
+        + (verdict.Data.TryGetValue("clients", out var clients) ? " " + Say("VerdictClients", clients, verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     public static string Reason(string word) => Find("Reason_" + word) ?? word;

@@ -11,25 +11,44 @@ internal static class ServedRules
     /// <summary>The findings of the other rules, and these, which have them as causes.</summary>
     public static IEnumerable<Finding> After(ClusterView view, IReadOnlyList<Finding> known)
     {
-        var failing = view.Served.All.Where(one => one.FailsFor.Count > 0).ToList();
+        var failing = view.Served.All.Where(one => one.FailsFor.Count > 0 || one is { State: ServedState.Served, LossyFor.Count: > 0 })
+            .ToList();
         var vips = failing.Where(one => one.Service is null).ToLookup(one => (one.Address, one.State));
 
         // A service whose VIP is down is no second problem.
         var own = failing.Where(one => one.Service is null || !vips.Contains((one.Address, one.State)));
-        return [.. known, .. own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], known))];
+        List<Finding> causes = [.. known, .. SilentLinks(view)];
+        return [.. causes, .. own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], causes))];
     }
+
+    /// <summary>
+    /// Such a node proves no outage, but all is not well either: it could not serve the VIP, or in a pair the owner cannot send.
+    /// </summary>
+    private static IEnumerable<Finding> SilentLinks(ClusterView view) =>
+        from report in view.Deciding
+        let seen = report.Observations?.FirstOrDefault(one =>
+            one is { State: ObservationState.Failed, LinkSilent: true, Worked: true, Addresses: [var vip, ..] } && view.HoldersOf(vip).Any()
+            && view.Served.OfGroup(one.Group) is { State: not ServedState.NotServed })
+        where seen is not null
+        select new Finding(ProblemCode.LinkSilent, Warning, SubjectKind.Node, report.Node,
+            $"{report.Node} no longer receives any frame on the interface that leads to {seen.Addresses[0]}, although it has a carrier.",
+            ProblemRemedies.CheckObserver(report.Node))
+        {
+            Nodes = [report.Node],
+            Since = view.OnPortalClock(report, seen.Since),
+        };
 
     private static Finding Of(ClusterView view, List<ServedStatus> alike, IReadOnlyList<Finding> known)
     {
         var first = alike[0];
         var (what, isDown) = (first.Service ?? Some(alike.Select(one => one.Address!)), first.State == ServedState.NotServed);
         var owners = alike.SelectMany(one => view.HoldersOf(one.Address!)).Distinct(StringComparer.Ordinal).ToList();
-        var observers = alike.SelectMany(one => one.FailsFor).Distinct(StringComparer.Ordinal).ToList();
+        var observers = alike.SelectMany(one => one.FailsFor.Concat(one.LossyFor)).Distinct(StringComparer.Ordinal).ToList();
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
-                : $"Not every node reaches {what}. {Sentence.Reported(first.Message)}",
+                : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
             !isDown ? ProblemRemedies.CheckObserver(Some(observers))
                 : owners.Count > 0 ? ProblemRemedies.CheckOwner(Some(owners)) : ProblemRemedies.FixCauses)
         {

@@ -20,7 +20,7 @@ internal static class VerdictRules
         ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
         ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
-        ProblemCode.CloneIncomplete, ProblemCode.PartlyServed,
+        ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.TablesDiffer,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
         ProblemCode.ServersUnreachable, ProblemCode.HostUnready,
@@ -49,12 +49,24 @@ internal static class VerdictRules
                 data["reason"] = "not-balanced";
         }
 
+        if (word is "healthy" or "on-standby" or "node-lost" && data.GetValueOrDefault("reason") != "not-balanced")
+            AddEvidence(view.Served.All, data);
         if (word is ProblemCode.NoQuorum or "split" && view.Reports.Any(r => !r.Membership.Quorate && r.Addresses.Any(IsAnycast)))
             data["reason"] = "active-active";
         var grade = worst is null ? "good"
             : word is "blind" or "waiting-for-agents" ? "unknown"
             : worst.Severity == ProblemSeverity.Critical ? "bad" : "warn";
         return new(grade, word, data);
+    }
+
+    /// <summary>The absence of a known fault does not show that clients are served. Only an observer's answer does.</summary>
+    private static void AddEvidence(IReadOnlyList<ServedStatus> all, Dictionary<string, string> data)
+    {
+        var open = all.Where(one => one.State != ServedState.Served).Select(one => one.Service ?? one.Address!).ToList();
+        if (open.Count > 0)
+            (data["clients"], data["unverified"]) = ("unverified", Some(open));
+        else if (all.Count > 0)
+            (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(one => one.AnsweredFor).Distinct(StringComparer.Ordinal)));
     }
 
     private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };

@@ -117,14 +117,49 @@ public sealed class VipTestsTests : IVipClient
     [Fact]
     public void A_director_does_not_check_a_service_that_its_own_table_would_balance()
     {
+        var page = new HealthCheck { Type = CheckType.Negotiate, Service = "http" };
         var topology = With(vips: 1);
         _tests.Follow(topology with
         {
             Groups = [topology.Groups[0] with { Resources = [.. topology.Groups[0].Resources, new DirectorResource { Name = "table" }] }],
-            VirtualServices = [new() { Name = "http", Group = "web", Address = "10.78.0.1", Port = 80, ClientCheck = new() }],
+            VirtualServices = [new() { Name = "http", Group = "web", Address = "10.78.0.1", Port = 80, ClientCheck = page }],
         });
         Rounds(1, answered: true);
         Assert.Equal(ObservationState.Unable, Assert.Single(_observations.Entries, entry => entry.Service == "http").State);
+    }
+
+    [Fact]
+    public void Many_short_gaps_are_loss_once_the_test_was_steady_and_two_failovers_are_not()
+    {
+        Gaps(10, length: 2);
+        Assert.False(Echo.Lossy);
+        Rounds(12, answered: true);
+        Gaps(2, length: 4);
+        Assert.False(Echo.Lossy);
+        Gaps(2, length: 1);
+        Assert.True(Echo.Lossy);
+        Assert.Equal(ObservationState.Failed, Rounds(5, answered: false)[^1]);
+        Rounds(12, answered: true);
+        Assert.False(Echo.Lossy);
+
+        void Gaps(int count, int length)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                Rounds(length, answered: false);
+                Rounds(1, answered: true);
+            }
+        }
+    }
+
+    [Fact]
+    public void An_observer_asks_its_router_only_while_it_misses_answers()
+    {
+        _path = Direct with { IsRouted = true, Gateway = IPAddress.Parse("10.78.200.1") };
+        Rounds(2, answered: true);
+        Assert.True(Assert.Single(_asked).IsEcho);
+        Rounds(2, answered: false);
+        Assert.Equal(_path.Gateway, Assert.Single(_asked, query => !query.IsEcho).Address);
     }
 
     public IReadOnlyList<ClientPath?> PathsTo(IReadOnlyList<IPAddress> addresses) =>

@@ -68,6 +68,14 @@ public sealed class ReportedFaultTests
             Conditions = [Failing with { Kind = ConditionReport.RoutingKind, RulesOut = true }],
         }),
         ["PingReport.Reachable"] = ("ping-group-down", r => r with { Pings = [new("gateway", Reachable: false, null)] }),
+        ["VipObservation.Lossy"] = ("partly-served", r => r with
+        {
+            Observations = [new("vip", ClientTest.Echo, ObservationState.Answered) { Addresses = [Vip], Lossy = true }],
+        }),
+        ["VipObservation.LinkSilent"] = ("link-silent", r => r with
+        {
+            Observations = [new("vip", ClientTest.Echo, ObservationState.Failed) { Addresses = [Vip], Worked = true, LinkSilent = true }],
+        }),
         ["VipObservation.State VipObservation.Worked ObservationState.Failed"] = ("not-served", r => r with
         {
             Observations = [new("vip", ClientTest.Echo, ObservationState.Failed) { Addresses = [Vip], Worked = true }],
@@ -130,7 +138,7 @@ public sealed class ReportedFaultTests
             "ResourceReport: Detail", "ConditionReport: Detail", "FenceReport: Detail", "PreflightFinding: Detail",
         ]),
         ("The node is no observer. If no other is, the VIP is unverified for this reason.",
-            ["ObservationState: Unable", "VipObservation: LinkSilent Detail"]),
+            ["ObservationState: Unable", "VipObservation: Detail"]),
         ("The state of its group follows it.", ["ResourceReport: State", "MembershipReport: MayRun Removed"]),
         ("The rules for nodes and quorum read it in all reports together. ScenarioViewTests compares them with the hosts.",
             ["PeerReport: Up", "MembershipReport: Votes VotesNeeded VotesTotal Coordinator ViewInstalled"]),

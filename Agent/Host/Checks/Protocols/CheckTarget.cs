@@ -58,6 +58,9 @@ public sealed class CheckTarget
     /// <value>Where the check goes.</value>
     public IPEndPoint Server { get; }
 
+    /// <value>A connect check has to bypass this host's IPVS table.</value>
+    public bool IsHalfOpen { get; init; }
+
     /// <value>What the answer must match; null: anything will do.</value>
     public Regex? Receive => Check.Receive is { Length: > 0 } ? Expressions.GetValue(Check, static c => CheckPattern.Compile(c.Receive!)) : null;
 
