@@ -20,18 +20,23 @@ public static class OlderAgents
         ArgumentNullException.ThrowIfNull(after);
         ArgumentNullException.ThrowIfNull(status);
         return TooManyGroups(before, after, status) ?? Unreadable(before, after, status) ?? TooNew(before, after, status)
-            ?? UnknownClientCheck(before, after, status);
+            ?? NewInFourth(before, after, status);
     }
 
-    private static PortalError? UnknownClientCheck(ClusterTopology before, ClusterTopology after, ClusterStatus status)
+    private static PortalError? NewInFourth(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
         var older = status.Nodes.Where(n => n is { Enrolled: true, Report.Observations: null }).Select(n => n.Name).ToList();
-        return older.Count == 0 || Has(before) || !Has(after) ? null
-            : PortalError.Of(Codes.Conflict,
-                $"Agents older than 0.4.0 cannot read clientCheck. Upgrade {string.Join(", ", older)} first.");
+        var added = older.Count == 0 ? "" : string.Join(", ", Fields(after).Except(Fields(before), StringComparer.Ordinal));
+        return added.Length == 0 ? null
+            : PortalError.Of(Codes.Conflict, $"Agents older than 0.4.0 cannot read {added}. Upgrade {string.Join(", ", older)} first.");
 
-        static bool Has(ClusterTopology topology) => topology.Groups.Any(group => group.ClientCheck is not null)
-            || topology.VirtualServices.Any(service => service.ClientCheck is not null);
+        static IEnumerable<string> Fields(ClusterTopology topology)
+        {
+            if (ClientCheck.IsIn(topology))
+                yield return "clientCheck";
+            if (topology.Groups.Any(group => group.MoveWhenNotServed is not null))
+                yield return "moveWhenNotServed";
+        }
     }
 
     private static PortalError? TooNew(ClusterTopology before, ClusterTopology after, ClusterStatus status)

@@ -22,6 +22,8 @@ internal static class KnownConditions
     {
         if (topology.Groups.FirstOrDefault(group => group.Name == report.Group) is not { } group)
             return null;
+        if (report.Kind == ConditionReport.ServedKind)
+            return group.MoveWhenNotServed == true ? report.Kind : null;
         return report.Kind is ConditionReport.HostKind or ConditionReport.RoutingKind
             ? JsonSerializer.Serialize(group.Resources.FirstOrDefault(r => r.Name == report.Name)!, ContractJson.Default.Resource)
             : JsonSerializer.Serialize(GroupConditions.Of(group).FirstOrDefault(c => c.Name == report.Name)!,

@@ -212,7 +212,7 @@ public sealed class Prediction
                 Move(group, action.Target);
                 break;
             case OperationKind.Cleanup:
-                _cluster.Nodes.Where(n => n.Name == (action.Node ?? n.Name)).ToList().ForEach(n => n.Take(new CleanupRequested(group)));
+                _cluster.Nodes.Where(n => n.Name == (action.Node ?? n.Name)).ToList().ForEach(n => CleanUp(n, group));
                 break;
             case OperationKind.Restart:
                 _cluster.Nodes.Where(n => n.Answers(group)).ToList().ForEach(n => n.Take(new RestartRequested(group)));
@@ -221,6 +221,14 @@ public sealed class Prediction
                 _cluster.Nodes.Where(n => n.Name != target).ToList().ForEach(n => n.Take(new FenceRequested(target)));
                 break;
         }
+    }
+
+    private void CleanUp(VirtualNode node, string group)
+    {
+        List<ConditionReport> conditions = [.. ReportOf(node.Name)?.Conditions ?? []];
+        if (conditions.RemoveAll(one => one.Group == group && one.Kind == ConditionReport.ServedKind) > 0)
+            node.Take(KnownConditions.Of(conditions, _topology, _topology));
+        node.Take(new CleanupRequested(group));
     }
 
     private void Move(string group, string? target) => _cluster.Reports().Where(r => r.Membership.Coordinator == r.Node)

@@ -13,12 +13,15 @@ public sealed record ConditionReport
     /// <summary>The kind of what a routed VIP needs of the routing daemon. It rules a node out only while another can announce.</summary>
     public const string RoutingKind = "routing";
 
+    /// <summary>The kind and name of the mark on a node that has yielded an unserved group. That node remains the last resort.</summary>
+    public const string ServedKind = "served";
+
     public required string Group { get; init; }
 
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>script, process, systemd, interface, file, host or routing.</value>
+    /// <value>script, process, systemd, interface, file, host, routing or served.</value>
     public required string Kind { get; init; }
 
     public ConditionState State { get; init; }

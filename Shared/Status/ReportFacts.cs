@@ -49,6 +49,7 @@ public static class ReportFacts
     {
         ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
+            || report.Conditions.Any(c => c.Group == group && c.Kind == ConditionReport.ServedKind)
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }
 

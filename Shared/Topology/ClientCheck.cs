@@ -20,6 +20,12 @@ public sealed record ClientCheck(Group Group, VirtualService? Service, HealthChe
     public static bool IsTested(Group group) =>
         group is { Disabled: false, Unmanaged: not true, ClientCheck: not { Type: CheckType.Off } };
 
+    public static bool IsIn(ClusterTopology topology)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        return topology.Groups.Any(group => group.ClientCheck is not null) || topology.VirtualServices.Any(s => s.ClientCheck is not null);
+    }
+
     /// <summary>The checks of a group and of the services that it directs.</summary>
     public static IEnumerable<ClientCheck> Of(ClusterTopology topology, Group group)
     {

@@ -53,6 +53,9 @@ public sealed record Group
     /// <value>What the other nodes ask of its first VIP, besides ARP and ping. The type off ends all its client tests.</value>
     public HealthCheck? ClientCheck { get; init; }
 
+    /// <value>True: the group leaves its owner when no other node gets an answer from it any more.</value>
+    public bool? MoveWhenNotServed { get; init; }
+
     /// <summary>All of it are clones: it runs on every member that may, and is never moved.</summary>
     [JsonIgnore]
     public bool OnEveryMember => Resources.Count > 0 && Resources.All(resource => resource.OnEveryMember);

@@ -35,10 +35,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
-    /// For a group with a routed VIP: the node cannot announce it. That travels as the lowest weight and not as a state, because the
-    /// node remains the last resort.
+    /// The node cannot announce a routed VIP of the group, or clients got no answer from it. That travels as the lowest weight and not
+    /// as a state, because the node remains the last resort.
     /// </summary>
-    public bool IsUnrouted => Weight == -MostWeight;
+    public bool IsLastResort => Weight == -MostWeight;
 
     /// <summary>By group. A group that is eligible and has no weight is left out.</summary>
     public static IReadOnlyDictionary<string, Eligibility> Of(ClusterTopology topology, IEnumerable<ConditionReport> conditions)
@@ -55,13 +55,13 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     {
         EligibilityState.Faulted => GroupConditions.Of(group).ElementAtOrDefault(Cause)?.Name,
         EligibilityState.Unready => group.Resources.ElementAtOrDefault(Cause)?.Name,
-        _ => IsUnrouted ? BgpRouting.VipsOf(group).FirstOrDefault()?.Name : null,
+        _ => IsLastResort ? BgpRouting.VipsOf(group).FirstOrDefault()?.Name ?? ConditionReport.ServedKind : null,
     };
 
     private static Eligibility Of(Group group, List<ConditionReport> conditions)
     {
         var weight = (int)Math.Clamp(conditions.Sum(condition => (long)condition.Weight), -MostWeight, MostWeight);
-        if (conditions.RemoveAll(condition => condition is { RulesOut: true, Kind: ConditionReport.RoutingKind }) > 0)
+        if (conditions.RemoveAll(one => one is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.ServedKind }) > 0)
             weight = -MostWeight;
         if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)
             return new(EligibilityState.Faulted, weight, Position(GroupConditions.Of(group).Select(c => c.Name), fault.Name));

@@ -96,7 +96,7 @@ public static class Planner
 
         var lastResort = Array.TrueForAll(obstacles, found => found.Count > 0);
         var retryAt = lastResort ? AdmitRetries(input, group, obstacles) : Instant.Never;
-        RuleOutUnrouted(group, obstacles, followers);
+        RuleOutLastResorts(group, obstacles, followers);
         if (group.Declared.Resources.Any(resource => resource is PrimaryResource))
             RuleOutWorse(obstacles, node => -group.At(node).Eligibility.Weight, ObstacleKind.PromotionScore, spared: group.Owner);
         RuleOutWorse(obstacles, node => -input.Nodes[node].PingScore, ObstacleKind.PingLost);
@@ -172,19 +172,21 @@ public static class Planner
     }
 
     /// <summary>
-    /// A node that cannot announce routed VIPs yields to one that can. The owner yields only to a steady one, so the failure or return
+    /// A node that clients do not reach yields to one without that fault. The owner yields only to a steady one, so the failure or return
     /// of a router that all nodes share moves nothing.
     /// </summary>
-    private static void RuleOutUnrouted(GroupFacts group, List<Obstacle>[] obstacles, IEnumerable<GroupFacts> followers)
+    private static void RuleOutLastResorts(GroupFacts group, List<Obstacle>[] obstacles, IEnumerable<GroupFacts> followers)
     {
-        var routed = followers.Prepend(group).Where(one => !one.Declared.Disabled && BgpRouting.VipsOf(one.Declared).Any()).ToList();
-        if (routed.Count == 0)
+        var watched = followers.Prepend(group)
+            .Where(one => !one.Declared.Disabled && (one.Declared.MoveWhenNotServed == true || BgpRouting.VipsOf(one.Declared).Any()))
+            .ToList();
+        if (watched.Count == 0)
             return;
         var hasSteady = Enumerable.Range(0, obstacles.Length)
-            .Any(node => obstacles[node].Count == 0 && Unrouted(node) == 0 && IsReady(group, node, followers));
-        RuleOutWorse(obstacles, Unrouted, ObstacleKind.Host, spared: hasSteady ? -1 : group.Owner);
+            .Any(node => obstacles[node].Count == 0 && Unreached(node) == 0 && IsReady(group, node, followers));
+        RuleOutWorse(obstacles, Unreached, ObstacleKind.Host, spared: hasSteady ? -1 : group.Owner);
 
-        int Unrouted(int node) => routed.Count(one => one.At(node).Eligibility.IsUnrouted);
+        int Unreached(int node) => watched.Count(one => one.At(node).Eligibility.IsLastResort);
     }
 
     private static int Score(PlacementInput input, GroupFacts group, int node) =>

@@ -51,6 +51,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly Director _director;
     private readonly PingWatch _pings;
     private readonly VipVerifier? _verifier;
+    private readonly UnservedGroups _unserved;
     private readonly ReplicaWatch _replicas;
     private readonly ConditionWatch _conditions;
     private readonly NotifyRunner _hooks;
@@ -92,7 +93,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         };
         _fencing = new NodeFencing(parts, Events, _board, () => _conditions?.LookSoon(), () => _leftOvers.Left.Count > 0);
         _machine = ComposeMachineWatch(parts);
-        (_pings, _verifier) = (new PingWatch(parts.Ping, Events, PostToLoop), ComposeVerifier(parts));
+        (_pings, _verifier, _unserved) = (new PingWatch(parts.Ping, Events, PostToLoop), ComposeVerifier(parts), ComposeUnserved());
         _conditions = ComposeConditions(parts, copies);
         copies.ScoreChanged = _conditions.LookNow;
         _hooks = new NotifyRunner(node, () => Memory.Topology, () => _conditions.Reports, Events, records);
@@ -100,18 +101,18 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates, _delivery);
         _observer = ComposeObserver(parts);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
-        var commands = new NodeCommands(Memory, _loop, _board, _director, Events.Flaps, time);
+        var commands = new NodeCommands(Memory, _loop, _board, _director, Events.Flaps, _unserved, time);
         var status = ComposeStatus(parts, commands);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
             new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _gate, Events, _diskWatch, log);
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
-        _relayClient = new RelayClient(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
+        _relayClient = ComposeRelayClient();
         var cluster = new ClusterCommands(status, commands, _relayClient);
         var cutOver = ComposeCutOver(parts, commands);
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
         Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
             new DraftChecker(kernel, _keeper.Ownership, time) { Probes = parts.ProbesVips },
-            () => NodeFiles.Collect(state.Path, state.Secrets), () => Memory.Redactor);
+            () => NodeFiles.Collect(state.Path, state.Secrets), () => Memory.Redactor, _unserved);
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 
@@ -158,6 +159,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop.Dispose();
         _pings.Dispose();
         _verifier?.Dispose();
+        _unserved.Dispose();
         _replicas.Dispose();
         _newVips.Dispose();
         _delivery.Dispose();
@@ -186,6 +188,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private VipVerifier? ComposeVerifier(DaemonParts parts) => parts.VipClient is not { } open ? null
         : new(parts.Identity.Node, open(), new(parts.State, _disk), parts.Time, _board.Changed, parts.Loggers.CreateLogger<VipVerifier>());
+
+    private RelayClient ComposeRelayClient() => new(() => Memory.Keys, message => _loop.Current?.Post(message), () => LeaseClock.Now);
+
+    private UnservedGroups ComposeUnserved() => new(ComposeRelayClient(), () => Duties.Status.Report(), () => _conditions.LookSoon());
 
     private Observer ComposeObserver(DaemonParts parts) =>
         new(parts, Memory, _inheritance, _director, _programs, Events) { Accepted = _newVips.Accepted, Ownership = _keeper.Ownership };
@@ -227,7 +233,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             Rating = copies.Rate,
             Access = _fencing.Unfencing.Look,
-            Delivery = groups => _delivery.Conditions(groups).Concat(_director.DeadServices(groups)),
+            Delivery = groups => _delivery.Conditions(groups).Concat(_director.DeadServices(groups)).Concat(_unserved.Conditions(groups)),
         };
     }
 
@@ -297,6 +303,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Relayed = (message, now) =>
         {
             _relayClient.Take(message);
+            _unserved.Relay.Take(message);
             return _relayServer.Take(message, now);
         },
         Directing = _director.Directing,
@@ -318,6 +325,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
             _verifier?.Follow(topology);
+            _unserved.Follow(topology);
         }
 
         _board.Changed();

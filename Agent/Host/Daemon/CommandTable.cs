@@ -10,13 +10,14 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Every verb of the agent, with its handler for each sender: the portal, the control socket and other members.</summary>
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
-    Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles, Func<Redactor> secrets)
-    : ICommandExecutor
+    Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles, Func<Redactor> secrets,
+    UnservedGroups unserved) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
         new("status", Socket: call => control.Status(call.Request.AskPeers, call.PortalState)),
         new(ClusterCommands.ReportVerb, Socket: _ => control.Report(), Member: _ => cluster.Report()),
+        new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
         new("ipvs-list", Socket: _ => control.ListTable()),
         new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true)),
         new("online", Portal: _ => cutOver.OnlineFromPortalAsync(), Socket: call => control.Online(call.Request.Force)),

@@ -11,6 +11,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
 {
     /// <summary>Commands and answers are encrypted, because a report quotes the output of resource programs.</summary>
     public static ParcelSeal Seal { get; } = new("clusterportal relay", longest: 16 * 1024 * 1024);
+
+    /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
+    public IReadOnlyList<string>? BacksOff { get; init; }
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -49,12 +49,14 @@ internal static class GroupRules
         ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Condition)> failing) =>
         from alike in failing.GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
+        let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
             ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => detail is null
                 ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
                 : $"Condition {alike.Key} of {@group.Name} fails on {some}: {detail}"),
-            ProblemRemedies.FixCondition(Names(nodes)))
+            hasYielded ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : ProblemRemedies.FixCondition(Names(nodes)))
         {
+            Action = hasYielded ? new(OperationKind.Cleanup, Group: @group.Name) : null,
             Nodes = nodes,
             Since = alike.Min(f => view.OnPortalClock(f.Report, f.Condition.Since)),
             Data = [("group", @group.Name), ("condition", alike.Key)],

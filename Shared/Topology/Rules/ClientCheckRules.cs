@@ -12,6 +12,13 @@ internal static class ClientCheckRules
         var places = new List<string>();
         foreach (var (i, group) in topology.Groups.Index())
         {
+            if (group.MoveWhenNotServed == true
+                && (group.OnEveryMember || group.ClientCheck is { Type: CheckType.Off } || !group.Resources.Any(r => r is IpResource)))
+            {
+                findings.Warning($"/groups/{i}/moveWhenNotServed", "no-effect",
+                    $"moveWhenNotServed has no effect on a clone, or on a group without a VIP that is tested. Remove it.");
+            }
+
             if (group.ClientCheck is not { } check || check.Type == CheckType.Off)
                 continue;
             places.Add($"/groups/{i}/clientCheck");

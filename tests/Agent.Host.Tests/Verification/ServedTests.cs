@@ -5,6 +5,23 @@ namespace ClusterPortal.Agent.Host.Tests.Verification;
 public sealed class ServedTests
 {
     [RootFact]
+    public void A_group_that_opts_in_leaves_a_node_that_does_not_answer_and_fails_back_only_after_cleanup()
+    {
+        using var cluster = new TruthCluster(nodes: 3, ipv6: false, hasCheck: true, moves: true);
+        cluster.WaitForOwner(1);
+        cluster.WaitUntilServed();
+        var repair = cluster.HangServer(fillQueue: false);
+        cluster.WaitForOwner(2);
+        cluster.WaitUntilServed();
+        Assert.Contains("10.88.0.50 stopped answering b, c while it ran there", cluster.Status(), StringComparison.Ordinal);
+        Assert.Contains("cleanup web", cluster.Status(), StringComparison.Ordinal);
+
+        repair();
+        cluster.Order(3, new Control.ControlRequest("cleanup", Group: "web"));
+        cluster.WaitForOwner(1);
+    }
+
+    [RootFact]
     public void A_move_to_a_node_whose_firewall_drops_the_port_is_critical_also_after_the_agents_restart()
     {
         using var pair = new TruthCluster(nodes: 2, ipv6: false, hasCheck: true);

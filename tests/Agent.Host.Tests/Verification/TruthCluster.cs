@@ -12,7 +12,7 @@ internal sealed class TruthCluster : AgentCluster
 {
     public const int DeadtimeMs = 3_000;
 
-    public TruthCluster(int nodes, bool ipv6, bool hasCheck)
+    public TruthCluster(int nodes, bool ipv6, bool hasCheck, bool? moves = null)
         : base(nodes)
     {
         (IsIPv6, HasCheck, Vip) = (ipv6, hasCheck, ipv6 ? IPAddress.Parse("fd88::50") : AgentCluster.Vip);
@@ -34,6 +34,8 @@ internal sealed class TruthCluster : AgentCluster
                 {
                     Name = "web",
                     Resources = [new IpResource { Name = "vip", Address = Vip.ToString(), Interface = "eth0" }],
+                    MoveWhenNotServed = moves,
+                    Failback = moves == true ? new() { Mode = FailbackMode.On } : null,
                     ClientCheck = hasCheck
                         ? new() { Type = CheckType.Negotiate, Service = "http", Request = "/", Receive = "served" } : null,
                 },

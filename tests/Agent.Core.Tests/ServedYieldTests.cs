@@ -1,0 +1,55 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Tests;
+
+/// <summary>Nodes that poll every 2 s, under a placement that prefers the first node without a mark.</summary>
+public sealed class ServedYieldTests
+{
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    public void A_fault_on_every_node_gives_one_move_and_then_ever_rarer_ones(int nodes, bool failback)
+    {
+        var moves = Day(nodes, failback, (_, _) => false);
+        Assert.InRange(moves[0].Second, 8, 10);
+        Assert.All(moves.Zip(moves.Skip(1)), pair => Assert.True(pair.Second.Second - pair.First.Second >= 298, $"{pair}"));
+        Assert.InRange(moves.Count(move => move.Second > 43_200), 1, 5);
+        Assert.Equal(nodes, moves.Select(move => move.To).Distinct().Count());
+    }
+
+    [Fact]
+    public void A_group_that_is_served_does_not_return_to_the_broken_node() =>
+        Assert.Equal(1, Assert.Single(Day(2, failback: true, (node, _) => node == 1)).To);
+
+    [Fact]
+    public void A_repaired_node_is_tried_again_without_an_operator_when_the_other_breaks() =>
+        Assert.Equal([1, 0], Day(2, failback: false, (node, second) => node == (second < 3_600 ? 1 : 0)).Select(move => move.To));
+
+    private static List<(int Second, int To)> Day(int count, bool failback, Func<int, int, bool> answers)
+    {
+        var nodes = Enumerable.Range(0, count).Select(_ => new ServedYield("web")).ToList();
+        var (moves, owner) = (new List<(int, int)>(), 0);
+        for (var second = 0; second < 86_400; second += 2)
+        {
+            var now = new Instant(second * TimeSpan.TicksPerSecond);
+            foreach (var node in nodes)
+            {
+                var isServed = answers(owner, second);
+                var facts = new ServedFacts(node == nodes[owner], isServed ? null : Sentence.Verbatim("no answer"), isServed,
+                    PeerBacksOff: nodes.Exists(peer => peer != node && peer.IsBackingOff(now)),
+                    OwnerIsStuck: nodes[owner].IsBackingOff(now) && nodes.TrueForAll(one => one.Mark is not null));
+                node.Take(facts, now, TimeSpan.FromSeconds(8));
+                var free = nodes.FindIndex(one => one.Mark is null);
+                var target = failback ? Math.Max(free, 0) : nodes[owner].Mark is null || free < 0 ? owner : free;
+                if (target != owner)
+                    moves.Add((second, owner = target));
+            }
+        }
+
+        return moves;
+    }
+}
