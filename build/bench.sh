@@ -5,7 +5,8 @@ benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.d
 
 bench() {
   case ${1:-} in
-    all | failover | addresses | loss | routed | agent | ipvs | web | connections | checks | real-server | import | dashboard | portal)
+    all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
+      import | dashboard | portal)
       "bench_${1/-/_}" "${@:2}" ;;
     *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
   esac
@@ -38,7 +39,7 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- failover addresses loss agent checks routed real-server ipvs web
+  [ $# -gt 0 ] || set -- failover addresses loss agent observer checks routed real-server ipvs web
   prepare_bench
   [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
   build_programs
@@ -136,6 +137,11 @@ bench_agent() {
   [ $# -gt 0 ] || [ -n "${PORTAL_FIGURES:-}" ] || set -- 2 5 16
   prepare_bench
   dotnet "$benchmarks" agent "$@"
+}
+
+bench_observer() {
+  prepare_bench
+  dotnet "$benchmarks" observer
 }
 
 # A planned move of many VIPs, IPv4 and IPv6, beside keepalived.

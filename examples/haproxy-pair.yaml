@@ -18,5 +18,6 @@ groups:
   - name: proxy
     resources:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
+    clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499 }
     conditions:
       - { kind: process, name: haproxy, process: haproxy, intervalMs: 500, fall: 2, nodes: [lb1, lb2] }

@@ -8,7 +8,7 @@ namespace ClusterPortal.Shared.Contracts;
 /// <param name="Topology">Only the timing, the VIPs and their client checks.</param>
 public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
 {
-    /// <param name="url">The probe's own. If it leads to a VIP, it becomes this probe's check of that service, or else of the group.</param>
+    /// <param name="url">The probe's own. If it leads to a VIP, it becomes its check of that service, or else of the group.</param>
     public static ProbeTargets Of(long revision, ClusterTopology topology, Uri? url)
     {
         ArgumentNullException.ThrowIfNull(topology);
@@ -22,7 +22,8 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
             if (own is not null && ReferenceEquals(group, declared) && ClientCheck.VipOf(group, own.Address) is { } vip)
             {
                 var service = IpvsCompiler.ServicesOf(topology, group).FirstOrDefault(one =>
-                    one is { Protocol: IpvsProtocol.Tcp, Address: { } address } && one.Port == own.Port && ClientCheck.IsSame(address, vip));
+                    one is { Protocol: IpvsProtocol.Tcp, Address: { } address } && one.Port == own.Port
+                    && ClientCheck.IsSame(address, vip));
                 checks.RemoveAll(one => one.Service?.Name == service?.Name);
                 checks.Add(new(group, service, own, vip));
             }

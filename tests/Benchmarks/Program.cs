@@ -47,6 +47,9 @@ switch (args)
     case ["figures", var page]:
         FiguresPage.Update(page);
         return 0;
+    case ["observer"]:
+        ObserverBenchmark.Run();
+        return 0;
     case ["loss"]:
         LossBenchmark.Run();
         return 0;
@@ -78,6 +81,6 @@ switch (args)
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
             + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS RUNS | starts COUNT | ipvs BARE-LOOP "
-            + "| echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
+            + "| observer | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

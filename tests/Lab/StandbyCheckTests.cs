@@ -30,7 +30,8 @@ public sealed class StandbyCheckTests
         {
             var vip = new RealServer { Address = Cluster.Vip, Check = new() { Port = port } };
             var target = new CheckTarget(service, vip) { IsHalfOpen = isHalfOpen };
-            var outcome = await cluster.Network["d2"].Do(() => CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, default));
+            var outcome = await cluster.Network["d2"]
+                .Do(() => CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, default));
             return outcome.Detail.ToString();
         }
     }

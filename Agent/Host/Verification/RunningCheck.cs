@@ -40,7 +40,8 @@ internal sealed class RunningCheck
         if (hasTable && Target is not
             { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Tcp, Server.AddressFamily: AddressFamily.InterNetwork })
             Obstacle = $"its own IPVS table would take the connection";
-        else if (roles.Contains(NodeRole.RealServer) && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq)))
+        else if (roles.Contains(NodeRole.RealServer)
+            && balanced.Exists(s => s.RealServers.Any(r => r.Forwarding == ForwardingMethod.Masq)))
             Obstacle = $"behind NAT, the replies to a real server bypass the director";
     }
 

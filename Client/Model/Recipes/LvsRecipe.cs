@@ -33,6 +33,7 @@ public class LvsRecipe : Recipe
             Check = answers.Get(Check) is { Length: > 0 } path
                 ? new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = path }
                 : new HealthCheck(),
+            ClientCheck = Number(answers.Get(Port)) > 0 ? new() : null,
             RealServers =
             [
                 .. Servers(answers).Select(s => new RealServer

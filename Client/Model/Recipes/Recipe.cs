@@ -86,6 +86,10 @@ public abstract class Recipe
 
     protected static IpResource Vip(RecipeAnswers answers) => Ip("vip", answers.Get(RecipeField.Vip));
 
+    /// <summary>A redirect or a request to sign in is an answer too.</summary>
+    protected static HealthCheck PageCheck(string path) =>
+        new() { Type = CheckType.Negotiate, Service = "http", Request = path, Statuses = "200-499" };
+
     /// <summary>Text that is not a number becomes an invalid port, which validation reports.</summary>
     protected static int Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : -1;

@@ -39,6 +39,7 @@ public sealed class WebNfsRecipe : Recipe
             MigrationThreshold = 3,
             FailureTimeoutMs = 600_000,
             Resources = [Vip(answers), .. WebServer(answers)],
+            ClientCheck = PageCheck("/"),
         };
         return cluster with { Groups = [web] };
     }

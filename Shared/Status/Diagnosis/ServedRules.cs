@@ -27,8 +27,8 @@ internal static class ServedRules
     private static IEnumerable<Finding> SilentLinks(ClusterView view) =>
         from report in view.Deciding
         let seen = report.Observations?.FirstOrDefault(one =>
-            one is { State: ObservationState.Failed, LinkSilent: true, Worked: true, Addresses: [var vip, ..] } && view.HoldersOf(vip).Any()
-            && view.Served.OfGroup(one.Group) is { State: not ServedState.NotServed })
+            one is { State: ObservationState.Failed, LinkSilent: true, Worked: true, Addresses: [var vip, ..] }
+            && view.HoldersOf(vip).Any() && view.Served.OfGroup(one.Group) is { State: not ServedState.NotServed })
         where seen is not null
         select new Finding(ProblemCode.LinkSilent, Warning, SubjectKind.Node, report.Node,
             $"{report.Node} no longer receives any frame on the interface that leads to {seen.Addresses[0]}, although it has a carrier.",

@@ -66,7 +66,7 @@ internal static class VerdictRules
         if (open.Count > 0)
             (data["clients"], data["unverified"]) = ("unverified", Some(open));
         else if (all.Count > 0)
-            (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(one => one.AnsweredFor).Distinct(StringComparer.Ordinal)));
+            (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(s => s.AnsweredFor).Distinct(StringComparer.Ordinal)));
     }
 
     private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };

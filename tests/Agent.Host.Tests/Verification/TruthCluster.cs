@@ -109,6 +109,9 @@ internal sealed class TruthCluster : AgentCluster
             string.Join("; ", addresses.Select(address => $"ip neighbour del {address} dev eth0"))))
         .Aggregate((all, one) => all + one);
 
+    public Action HidePage() =>
+        Shell(Owner, $"mv {PathOf("www/index.html")} {PathOf("hidden")}", $"mv {PathOf("hidden")} {PathOf("www/index.html")}");
+
     public Action StopServer()
     {
         var host = Owner;

@@ -35,7 +35,15 @@ internal sealed record TruthFault(string Name, Func<TruthCluster, Action> Begin)
             new("the server is stopped", c => c.StopServer()) { NeedsCheck = true },
             new("the server hangs", c => c.HangServer(fillQueue: false)) { NeedsCheck = true },
             new("the server's accept queue is full", c => c.HangServer(fillQueue: true)) { NeedsCheck = true },
-            new("the switch loses the frames of the owner's port", c => c.Detach(c.Owner)) { NeedsWitness = true },
+            new("the switch loses the frames of the owner's port", c => c.Detach(c.Owner)),
+            new("the owner's interface sends nothing", c => c.Filter(c.Owner, "netdev", "egress device eth0", "drop"))
+                { NeedsWitness = true },
+            new("nftables rewrites the port", c => c.Filter(c.Owner, "inet", "prerouting", "tcp dport 80 tcp dport set 81"))
+                { NeedsCheck = true },
+            new("large replies are lost", c => c.Filter(c.Owner, "inet", outHook, "oif eth0 meta length gt 150 drop"))
+                { NeedsCheck = true },
+            new("the owner routes the clients to its other network", c => c.Route(c.Owner, $"{c.Clients} dev eth1")),
+            new("the server has lost its page", c => c.HidePage()) { NeedsCheck = true },
             new("all hosts have a stale neighbour entry for the VIP", c => c.Mislead([.. c.Others], [c.Vip.ToString()])),
             new("the owner has stale neighbour entries", c => c.Mislead([c.Owner], [.. c.Others.Select(c.AddressOf)])),
             new("the client alone has a stale neighbour entry", c => c.Mislead([c.Network.Client], [c.Vip.ToString()]))

@@ -82,7 +82,8 @@ public sealed class ReportedFaultTests
         }),
         ["FenceReport.Ok"] = ("fence-device-down", r => r with { FenceDevices = [new("pdu", Ok: false, "timed out", r.At)] }),
         ["PreflightFinding.Grade"] = ("host-unready", r => r with { Preflight = [new(PreflightCheck.Resources, "bad", "no app")] }),
-        ["CutOverReport.Observing"] = ("observing", r => In(r, GroupState.Stopped) with { CutOver = new() { Observing = true } }),
+        ["CutOverReport.Observing"] =
+            ("observing", r => In(r, GroupState.Stopped) with { CutOver = new() { Observing = true, Groups = ["vip"] } }),
         ["TableReport.Kind TableKind.Memory"] = ("not-balanced", r => r with { Table = r.Table with { Kind = TableKind.Memory } }),
         ["TableReport.Drift"] = ("table-drift", r => r with { Table = r.Table with { Drift = ["weight is 5, wanted 1"] } }),
         ["ServiceReport.Refused"] = ("table-refused", r => Row(r, row => row with { Refused = ["no such scheduler"] })),

@@ -16,9 +16,10 @@ public sealed class RealProbeTests(ITestOutputHelper output)
         await File.WriteAllTextAsync(folder["index.html"], "served");
         var (owner, client) = (cluster.Network.Host(1), cluster.Network.Host(cluster.Network.Client));
         using var server = new Child(["ip", "netns", "exec", owner, "busybox", "httpd", "-f", "-p", "80", "-h", folder["."]]);
-        using var answer = await cluster.Api.PostAsJsonAsync("enrollment-tokens", new { cluster = "real", node = "office", kind = "probe" });
+        using var answer =
+            await cluster.Api.PostAsJsonAsync("enrollment-tokens", new { cluster = "real", node = "office", kind = "probe" });
         var token = (await answer.Content.ReadFromJsonAsync<CreatedEnrollmentToken>())!.Secret;
-        await Enrolment.EnrollAsync(StateDirectory.Open(folder["state"]), cluster.Address, token, "office", "probe", CancellationToken.None);
+        await Enrolment.EnrollAsync(StateDirectory.Open(folder["state"]), cluster.Address, token, "office", "probe", default);
         using var probe = new Child(
         [
             "ip", "netns", "exec", client, .. AgentProgram.Command, "probe", "--state-dir", folder["state"],

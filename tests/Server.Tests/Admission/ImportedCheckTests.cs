@@ -1,0 +1,77 @@
+using System.Net.Http.Json;
+using System.Text;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Admission;
+
+[Collection(PortalCollection.Name)]
+public sealed class ImportedCheckTests(PortalFixture portal)
+{
+    [Theory]
+    [InlineData("/usr/bin/curl -f http://127.0.0.1:8080/health", 8080)]
+    [InlineData("/usr/bin/curl -k https://localhost/", 443)]
+    [InlineData("/bin/nc -z localhost 6443", 6443)]
+    [InlineData("/bin/nc -z localhost 3306", null)]
+    [InlineData("/usr/bin/curl http://127.0.0.10/", null)]
+    [InlineData("/usr/bin/curl http://localhost:99999/", null)]
+    [InlineData("/usr/bin/killall -0 haproxy", null)]
+    public void An_import_checks_the_ports_that_its_files_name(string script, int? port)
+    {
+        var report = Importer.Read(Request("web", script));
+        Assert.DoesNotContain(report.Problems, problem => problem.Severity == "error");
+        Assert.Equal(port, report.Topology!.Groups[0].ClientCheck?.Port);
+        Assert.Equal([80], report.Topology.VirtualServices.Where(s => s.ClientCheck is not null).Select(s => s.Port));
+    }
+
+    [Fact]
+    public async Task An_older_agent_gets_an_imported_cluster_without_its_client_checks()
+    {
+        var name = "c" + Guid.NewGuid().ToString("N")[..8];
+        using var admin = portal.Admin();
+        (await admin.PostAsJsonAsync("/api/v1/import", Request(name, "/bin/nc -z localhost 443"))).EnsureSuccessStatusCode();
+        var imported = await TopologyAsync();
+        Assert.True(ClientCheck.IsIn(imported));
+
+        await using var older = await TestAgent.ConnectAsync(portal, name, imported.Nodes[0].Name);
+        await older.HelloAsync();
+        await older.ReportAsync(TestAgent.Report(imported.Nodes[0].Name, 1) with { RevisionNumber = 0, Observations = null });
+        await Wait.UntilAsync(async () => !ClientCheck.IsIn(await TopologyAsync()), () => "the checks stay");
+        Assert.DoesNotContain("clientCheck", (await older.HelloAsync()).Revision!.Document, StringComparison.Ordinal);
+
+        async Task<ClusterTopology> TopologyAsync() =>
+            (await admin.GetFromJsonAsync<ClusterStatus>($"/api/v1/clusters/{name}/status"))!.Topology;
+    }
+
+    private static ImportRequest Request(string name, string script) => new()
+    {
+        Name = name,
+        AcceptSplitRisk = true,
+        Files = [new("keepalived.conf", Encoding.UTF8.GetBytes($$"""
+            vrrp_script up {
+                script "{{script}}"
+            }
+            vrrp_instance web {
+                interface eth0
+                virtual_router_id 7
+                unicast_src_ip 192.0.2.11
+                unicast_peer {
+                    192.0.2.12
+                }
+                virtual_ipaddress {
+                    192.0.2.100/24
+                }
+                track_script {
+                    up
+                }
+            }
+            {{Service(80, "protocol TCP")}}
+            {{Service(53, "protocol UDP")}}
+            {{Service(81, "persistence_timeout 60")}}
+            """))],
+    };
+
+    private static string Service(int port, string option) =>
+        $"virtual_server 192.0.2.100 {port} {{\nlb_algo rr\nlb_kind DR\n{option}\nreal_server 192.0.2.21 {port} {{\nweight 1\n}}\n}}";
+}
