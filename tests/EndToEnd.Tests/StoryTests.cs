@@ -129,7 +129,8 @@ public sealed class StoryTests(Demonstration demonstration)
         var phases = page.GetByRole(AriaRole.Table, new() { Name = "Phases of the failover" });
         foreach (var phase in new[] { "detect", "take over", "announce", "first reply" })
             await Assertions.Expect(phases.GetByRole(AriaRole.Rowheader, new() { Name = phase })).ToBeVisibleAsync();
-        await Assertions.Expect(page.Locator(".last")).ToContainTextAsync(new Regex(@"\d ms", RegexOptions.None, TimeSpan.FromSeconds(1)));
+        await Assertions.Expect(page.Locator(".last"))
+            .ToContainTextAsync(new Regex(@"Downtime: [\d.]+ m?s", RegexOptions.None, TimeSpan.FromSeconds(1)));
         await Assertions.Expect(page.Locator(".verdict")).ToContainTextAsync("Quorum 3 of 4 votes");
         await session.PictureAsync("failover");
         await demonstration.ServedByAsync(Lab.Backup);

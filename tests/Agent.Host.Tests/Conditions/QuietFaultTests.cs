@@ -35,6 +35,7 @@ public sealed class QuietFaultTests : IDisposable
         IpResource[] added = [Vip with { Name = "own", Address = "198.51.100.1" }, Vip with { Name = "typo", Address = "10.88.0.51" }];
 
         _hosts.Revise(1, _topology with { Groups = [group with { Resources = [Vip, added[0], added[1] with { PrefixLength = 8 }] }] });
+        _hosts.WaitForStarts(1, 3);
         _hosts.Until(() => Problem(1, "route-shadowed:a/10.0.0.0/8") is not null, "the prefix is no problem");
         Assert.Single(_hosts.Report(1).Warnings, warning => NodeWarning.CodeOf(warning) == "route-shadowed");
 
@@ -70,6 +71,14 @@ public sealed class QuietFaultTests : IDisposable
         _hosts.Until(() => _hosts.TryReport(1)?.Groups is [{ State: GroupState.Started }], "the group does not start");
     }
 
-    private ClusterProblem? Problem(int host, string key) =>
-        ProblemText.View(_topology!, _hosts.Report(host), PeerReports.None).Problems.FirstOrDefault(problem => problem.Key == key);
+    /// <summary>A new revision restarts the agent, so its report is waited for.</summary>
+    private NodeReport Report(int host)
+    {
+        NodeReport? report = null;
+        _hosts.Until(() => (report = _hosts.TryReport(host)) is not null, "the agent does not answer");
+        return report!;
+    }
+
+    private ClusterProblem? Problem(int host, string key) => ProblemText.View(_topology!, Report(host), PeerReports.None).Problems
+        .FirstOrDefault(problem => ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item) == key);
 }

@@ -123,7 +123,7 @@ internal sealed class TruthCluster : AgentCluster
     {
         var end = Shell(Owner, $"kill -STOP {ServerOn(Owner)}", $"kill -CONT {ServerOn(Owner)}");
         if (fillQueue)
-            Run(Network.Client, $"timeout 0.5 bash -c 'for i in $(seq 32); do exec {{fd}}<>/dev/tcp/{Vip}/80; done'; true");
+            Run(Network.Client, $"timeout 0.5 bash -c 'for i in $(seq 32); do exec {{fd}}<>/dev/tcp/{Vip}/80; done' || true");
         return end;
     }
 
