@@ -107,7 +107,8 @@ public sealed partial class ClusterNode
         _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
         _groups.Revisions.Apply();
-        _groups.Inherited.AdoptRunning(start.LeftRunning);
+        _groups.Proven.Restore(stored?.Proven ?? []);
+        _groups.Inherited.AdoptRunning(start);
         _groups.Inherited.AdoptUnknown(start.Unstopped);
         _mayRunLeaselessUntil = now + quarantine + _cluster.Initdead;
         _nextKeepalive = now;
@@ -343,6 +344,8 @@ public sealed partial class ClusterNode
         if (_replicas.Advance())
             Persist(wanted: true);
         _groups.Advance();
+        if (_groups.Proven.Update(Revision))
+            Persist(wanted: true);
         if (_removed.Update(_fencer, _groups.Table))
             Persist(wanted: true);
         _groups.Clones.Advance(_hadLease && !_evicted && _views.Installed ? LeaseEnd : Instant.Past);
@@ -393,6 +396,7 @@ public sealed partial class ClusterNode
             AbsentNodes = _absent.Records,
             Watchdogs = _watchdogs.Records,
             Replicas = _replicas.ToStore,
+            Proven = _groups.Proven.Stored,
             Removed = _removed.Stored,
             Nodes = _removed.Nodes,
             Dismissal = _dismissal.Stored,
@@ -411,19 +415,20 @@ public sealed partial class ClusterNode
         if (_views.Accepted.Id.IsNone)
             return true;
         var proposer = _views.Accepted.Id.Proposer;
-        var orders = _coordinator.Orders;
+        var (orders, appends) = (_coordinator.Orders, true);
         if (!_views.Coordinates)
         {
             if (!_peers.Up.Contains(proposer) || _peers[proposer].Last is not { } last
                 || last.Accepted != _views.Accepted || last.Incarnation != _views.Accepted.Id.ProposerIncarnation)
                 return true;
-            orders = last.Orders;
-            if (last.Revision == Revision && last.Boot == 0) // later releases name their boot
+            (orders, appends) = (last.Orders, last.Boot != 0); // the releases after 0.1.0 name their boot
+            if (last.Revision == Revision && !appends)
                 _groups.Orders.RestartUnextended(orders);
         }
 
-        return orders.Length == 0
-            || _groups.Orders.Obey(orders, _views.Accepted.Id.Term, StartsUntil, _grants.LeaseEndIn(_views.Accepted.Id));
+        var view = _views.Accepted;
+        return orders.Length == 0 || _groups.Orders.Obey(orders, new OrderContext(
+            view.Id.Term, StartsUntil, _grants.LeaseEndIn(view.Id), appends, _quorum.RunsWithoutQuorum ? _cluster.Nodes : view.Members));
     }
 
     /// <summary>The next timer that no packet can extend.</summary>

@@ -88,7 +88,7 @@ public sealed class AgentDaemonTests : IDisposable
         daemon.Start();
         Wait.Until(() => kernel.Answers(Address(1)));
 
-        Assert.True(daemon.Replacement.GivePlace(replacesFilter: false).Ok);
+        Assert.True(daemon.Replacement.GivePlace(new("take-over")).Ok);
         Assert.False(daemon.Replacement.TryKeepPlace());
         Assert.Contains("stopping", daemon.Replacement.Restart().Error, StringComparison.Ordinal);
         Assert.False(kernel.Answers(Address(1)));

@@ -31,7 +31,7 @@ public sealed partial class AgentProcess
             Conditions = [.. _machine.Conditions.Concat(HostConditions).Select(condition => new ConditionReport
             {
                 Group = condition.Key,
-                Name = "check",
+                Name = LackingResource(condition.Key, condition.Value) ?? "check",
                 Kind = condition.Value.State == EligibilityState.Unready ? ConditionReport.HostKind : "script",
                 State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
                 RulesOut = condition.Value.RulesOut,
@@ -41,4 +41,7 @@ public sealed partial class AgentProcess
             Warnings = _machine.DiskFails ? [.. report.Warnings, NodeWarning.StateUnwritable] : report.Warnings,
         };
     }
+
+    private string? LackingResource(string group, Eligibility sum) => sum.State != EligibilityState.Unready ? null
+        : _machine.Topology.Groups.FirstOrDefault(declared => declared.Name == group)?.Resources.ElementAtOrDefault(sum.Cause)?.Name;
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Simulation.Hosts;
@@ -46,7 +47,11 @@ public sealed partial class AgentProcess
         _needs = new HostNeeds(_addresses.Places, () => null);
         _gate = new VipFilterControl(_filter, _addresses, this);
         _groups = new GroupRunner(_addresses, _gate, _addresses, _programs,
-            new RunnerPorts(OnLoop, Answer, (_, _) => { }) { Serving = served => _served[served.Group] = served });
+            new RunnerPorts(OnLoop, Answer, (_, _) => { })
+            {
+                Serving = served => _served[served.Group] = served,
+                Running = machine.Record,
+            });
         Decisions = new DecisionChecker(this);
         _pump = Pump;
         Enqueue(new FilterChanged(_filter.IsComplete));
@@ -91,11 +96,13 @@ public sealed partial class AgentProcess
     }
 
     /// <summary>Groups whose services an earlier life left running.</summary>
-    public void Find(IReadOnlyList<string> leftRunning, IReadOnlyList<UnstoppedGroup> unstopped)
+    public void Find(NodeStart start)
     {
+        ArgumentNullException.ThrowIfNull(start);
+        var (leftRunning, unstopped) = (start.LeftRunning, start.Unstopped);
         foreach (var group in _machine.Topology.Groups.Where(group => unstopped.Any(left => left.Group == group.Name)))
             _groups.FindUnstopped(group);
-        foreach (var group in _machine.Topology.Groups.Where(group => leftRunning.Contains(group.Name)))
+        foreach (var group in FoundGroups.AsLeft(start.Topology, start.Unedited).Groups.Where(group => leftRunning.Contains(group.Name)))
             _groups.Find(group);
         Begin(leftRunning);
     }
@@ -178,10 +185,10 @@ public sealed partial class AgentProcess
         foreach (var group in running)
             _orders[group] = (0, GroupState.Started);
         _gate.Install(_machine.Topology, _machine.Name);
-        if (_machine.Link == LinkState.Up)
-            return;
-        LookAtHost();
-        LinkChanged();
+        if (_machine.Link != LinkState.Up || _cluster.Troubles.MissingInterface is not null)
+            LookAtHost();
+        if (_machine.Link != LinkState.Up)
+            LinkChanged();
     }
 
     private void OnLoop(Action action)
@@ -394,7 +401,8 @@ public sealed partial class AgentProcess
         AcceptsRelease = false,
         Groups =
         [
-            .. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default, StagesOn = null }),
+            .. packet.Groups.Select(word => word with { Migration = default, Eligibility = default, Probe = default, StagesOn = null })
+                .Select(word => word with { Proven = 0, ResumesUnedited = false }),
         ],
     };
 

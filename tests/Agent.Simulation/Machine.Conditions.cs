@@ -33,16 +33,19 @@ public sealed partial class Machine
         foreach (var (group, host) in Agent.HostConditions)
         {
             var declared = sums.GetValueOrDefault(group);
-            if (declared.State == EligibilityState.Eligible || (host.RulesOut && !declared.RulesOut))
+            if (declared.State == EligibilityState.Eligible || Precedes(host, declared))
                 sums[group] = host with { Weight = declared.Weight };
         }
 
         foreach (var (group, scored) in Eligibility.Of(Topology, PromotionReports))
         {
             var other = sums.GetValueOrDefault(group);
-            sums[group] = scored.RulesOut && !other.RulesOut ? scored : other with { Weight = scored.Weight };
+            sums[group] = Precedes(scored, other) ? scored : other with { Weight = scored.Weight };
         }
 
         Agent.Enqueue(new ConditionsChanged(sums));
     }
+
+    private static bool Precedes(Eligibility lack, Eligibility other) =>
+        lack.RulesOut && (!other.RulesOut || (other.State == EligibilityState.Unready && lack.Cause < other.Cause));
 }

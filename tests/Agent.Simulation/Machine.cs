@@ -9,6 +9,8 @@ namespace ClusterPortal.Agent.Simulation;
 /// <summary>A machine: clock, kernel, disk, and an agent while one runs.</summary>
 public sealed partial class Machine(Cluster cluster, int index, string name)
 {
+    /// <summary>By group: the agents' records in /run.</summary>
+    private readonly SortedDictionary<string, Group> _runs = new(StringComparer.Ordinal);
     private int _revision;
     private uint _boot;
 
@@ -93,6 +95,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         cluster.Trace.Write(name, $"POWER OFF");
         EndAgent();
         Kernel.Clear();
+        _runs.Clear();
         Powered = false;
     }
 
@@ -126,9 +129,11 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         if (!Powered || Agent is not null || _predecessor is not null || !Declared)
             return;
         Leaving = false;
-        var start = Start() with { LeftRunning = LeftRunning() };
+        var unedited = FoundGroups.Unedited(Topology, name, _runs.Values.Where(run => WatchdogTimeout == TimeSpan.Zero && AllRun(run)));
+        var asLeft = FoundGroups.AsLeft(Topology, unedited);
+        var start = Start() with { LeftRunning = LeftRunning(asLeft), Unedited = unedited };
         start = start with { Unstopped = Unstopped(start.LeftRunning) };
-        var services = Topology.Groups
+        var services = asLeft.Groups
             .Where(group => start.LeftRunning.Contains(group.Name) || start.Unstopped.Any(left => left.Group == group.Name))
             .SelectMany(ServicesOf).Where(Kernel.Services.Contains).ToList();
         Kernel.Clear();
@@ -136,15 +141,19 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         cluster.Trace.Add(6, index, (long)start.Incarnation);
         cluster.Trace.Write(name, $"agent starts, {(object?)_disk ?? "no state on disk"}");
         Agent = new AgentProcess(cluster, this, start);
-        Agent.Find(start.LeftRunning, start.Unstopped);
+        Agent.Find(start);
         if (PortalAnswer is { } answer)
             Agent.Enqueue(answer);
         TellConditions();
     }
 
     /// <summary>A watchdog would not be fed for them.</summary>
-    private IReadOnlyList<string> LeftRunning() => WatchdogTimeout > TimeSpan.Zero ? [] : FoundGroups.ToAdopt(Topology,
-        Topology.Groups.Where(group => ServicesOf(group) is { Count: > 0 } services && services.TrueForAll(Kernel.Services.Contains)));
+    private IReadOnlyList<string> LeftRunning(ClusterTopology asLeft) =>
+        WatchdogTimeout > TimeSpan.Zero ? [] : FoundGroups.ToAdopt(asLeft, asLeft.Groups.Where(AllRun));
+
+    private bool AllRun(Group group) => ServicesOf(group) is { Count: > 0 } services && services.TrueForAll(Kernel.Services.Contains);
+
+    internal void Record(Group run) => _runs[run.Name] = run;
 
     /// <summary>Groups with a resource that cannot be stopped. With a watchdog the agent joins only if it did not start them.</summary>
     private List<UnstoppedGroup> Unstopped(IReadOnlyList<string> leftRunning) =>

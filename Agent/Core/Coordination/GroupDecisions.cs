@@ -57,10 +57,12 @@ internal sealed class GroupDecisions(
         var declared = group.Declared;
         if (members.ReportOf(group.Owner, group.Name) is not { State: GroupState.Starting, ObeyedTerm: 0 } report)
             return null;
-        if (report.Hash != group.Order.HashOf(declared))
+        var isAsDeclared = report.Hash == group.Order.HashOf(declared);
+        if (!isAsDeclared && !members.Defers(group.Owner, report))
             return For(WaitReason.Revision, group.Owner);
+        // If the owner stops the group meanwhile, the order starts the declared services, which it may never have held.
         var wait = members.Conflict(declared, group.Owner)
-            ?? proof.Missing(declared with { Resources = [.. declared.Resources.Where(resource => resource.EndsWithLease)] });
+            ?? proof.Missing(declared with { Resources = [.. declared.Resources.Where(resource => resource.EndsWithLease || !isAsDeclared)] });
         if (wait is null)
             orders.Start(group, group.Owner);
         return wait;

@@ -90,6 +90,7 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
     /// A deferred edit can outlast this node's memory of the revision that the group runs by. The member would have stopped the group if
     /// the current revision gave one of its resources to another, so it holds up no start.
     /// </summary>
-    private bool Defers(int member, GroupEntry report) => report.State == GroupState.Started && RevisionOf(member) == cluster.Revision
+    public bool Defers(int member, GroupEntry report) =>
+        (report.State == GroupState.Started || report.ResumesUnedited) && RevisionOf(member) == cluster.Revision
         && cluster.Group(report.Group) is { } group && (group.Unmanaged == true || cluster.Declared(member) is { Maintenance: true });
 }

@@ -12,6 +12,9 @@ public sealed record RunnerPorts(Action<Action> OnLoop, Action<NodeInput> Answer
 {
     /// <value>Must not block.</value>
     public Action<ServedVips> Serving { get; init; } = _ => { };
+
+    /// <value>Records what a group with a service runs now, for an agent that follows a crash. Must not block.</value>
+    public Action<Group> Running { get; init; } = _ => { };
 }
 
 /// <summary>
@@ -119,7 +122,8 @@ public sealed partial class GroupRunner(
         ArgumentNullException.ThrowIfNull(topology);
         lease.End = handover.LeaseEnd;
         Adopt([.. handover.Groups.Where(g => g.State == GroupState.Started)
-            .Join(topology.Groups, g => g.Group, group => group.Name, (g, group) => (group, g.Attempt), StringComparer.Ordinal)]);
+            .Join(topology.Groups, g => g.Group, group => group.Name, (g, group) => (g.RunsAs ?? group, g.Attempt),
+                StringComparer.Ordinal)]);
     }
 
     public void Renew(RenewLease renewal)
@@ -391,6 +395,9 @@ public sealed partial class GroupRunner(
             if (resource is not (IpResource or DirectorResource))
                 programs.Monitor(run.Group, resource, failure => ports.OnLoop(() => Failed(run, resource, failure)));
         }
+
+        if (run.Resources.Take(run.Started).Any(resource => !resource.EndsWithLease))
+            ports.Running(new Group { Name = run.Group, Resources = [.. run.Resources.Take(run.Started)] });
     }
 
     private void Failed(GroupRun run, Resource resource, Sentence error) =>

@@ -38,10 +38,10 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         foreach (var group in groups)
         {
             if (ipvsTrouble() is { } noIpvs && group.Resources.OfType<DirectorResource>().FirstOrDefault() is { } director)
-                lacking.TryAdd(group.Name, (director.Name, noIpvs));
+                Lack(group, director.Name, noIpvs);
             var vip = NewVip(group);
             if (vip is { State: ConditionState.Failing })
-                lacking.TryAdd(group.Name, (vip.Resource, vip.Detail));
+                Lack(group, vip.Resource, vip.Detail);
             if (lacking.TryGetValue(group.Name, out var lack))
             {
                 _lacked[group.Name] = (lack.Resource, now);
@@ -64,6 +64,13 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
         }
 
         return reports;
+
+        void Lack(Group group, string resource, Sentence trouble)
+        {
+            if (!lacking.TryGetValue(group.Name, out var known)
+                || group.Resources.TakeWhile(other => other.Name != known.Resource).Any(earlier => earlier.Name == resource))
+                lacking[group.Name] = (resource, trouble);
+        }
     }
 
     /// <summary>Null when the need is met.</summary>

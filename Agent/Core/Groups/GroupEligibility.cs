@@ -19,12 +19,12 @@ internal sealed class GroupEligibility(StepContext step, LocalGroups groups, Gro
         _latest = conditions.Groups;
         foreach (var group in groups.All)
         {
-            var (before, now) = (group.Eligibility, Of(group.Name));
+            var (wasUnready, before, now) = (group.IsUnready, group.Conditions, Of(group.Name));
             if (before == now)
                 continue;
-            group.Eligibility = now;
+            group.Conditions = now;
             step.Changed = true;
-            if (before.State != EligibilityState.Unready || now.State == before.State)
+            if (before.State != EligibilityState.Unready || (now.State == before.State && (group.IsUnready || !wasUnready)))
                 continue;
             group.HostReadyAgainAt = step.Now;
             if ((group.Idle || group.State == GroupState.Stopping) && group.Failures is { FenceMe: false, StopsEverywhere: false })

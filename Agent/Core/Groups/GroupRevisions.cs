@@ -22,7 +22,7 @@ internal sealed class GroupRevisions(
             if (IsCorrected(group, declared))
                 failures.Cleanup(group.Name);
             probes.Configure(group, declared);
-            (group.Declared, group.Eligibility) = (declared, eligibility.Of(declared.Name));
+            (group.Declared, group.Conditions) = (declared, eligibility.Of(declared.Name));
             group.Failures.Threshold = Backoff.Threshold(declared);
         }
 
@@ -46,7 +46,8 @@ internal sealed class GroupRevisions(
         }
 
         var (common, held) = (CommonStart(group, declared), group.KeptCount);
-        var runs = group.IsLive || group.Phase is GroupPhase.AwaitingMigration;
+        var runs = group.IsLive || group.Phase is GroupPhase.AwaitingMigration
+            || (group.Phase is GroupPhase.LeftRunning && MayDefer(group));
         if (common == held && (common == declared.Resources.Count || (runs && common > 0)))
             return;
         if (common > held)

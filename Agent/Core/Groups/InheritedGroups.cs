@@ -1,47 +1,59 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
 /// <summary>The groups that one process of the agent leaves to the next, in a planned restart or after a crash.</summary>
-internal sealed class InheritedGroups(StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control)
+internal sealed class InheritedGroups(
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupRevisions revisions)
 {
+    private readonly List<LocalGroup> _unedited = [];
     private bool _hasUnissuedStops;
 
-    /// <summary>Null while a group is in transition or differs from its declaration: the next process could not know what runs.</summary>
+    /// <summary>Null while a group is in transition: the next process could not know what runs.</summary>
     public IReadOnlyList<GroupHandover>? HandOver()
     {
         var handovers = new List<GroupHandover>(groups.All.Length);
         foreach (var group in groups.All)
         {
-            if ((!group.Idle && group.State != GroupState.Started) || groups.IsIncomplete(group) || group.Migration.Report != default
-                || group is { DeferredRestart: not null } or { Established.FailedAppend: not null } or { DeferredEdit: not null })
+            if ((!group.Idle && group.State != GroupState.Started) || group.Migration.Report != default || group.DeferredRestart is not null)
                 return null;
+            var differs = groups.IsIncomplete(group) || group is { Established.FailedAppend: not null } or { DeferredEdit: not null };
             handovers.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,
                 group.Obeyed.Number, group.Failures.Count, group.Failures.At, Sentence.TextOrNull(group.Failures.Error))
             {
-                Eligibility = group.Eligibility,
+                Eligibility = group.Conditions,
+                RunsAs = differs ? new Group { Name = group.Name, Resources = [.. group.Resources.Take(group.Established.Count)] } : null,
             });
         }
 
         return handovers;
     }
 
-    /// <summary>A started group has its declared resources; otherwise the previous process would have stopped it.</summary>
     public void TakeOver(IReadOnlyList<GroupHandover> handovers)
     {
         foreach (var handover in handovers)
-            groups.Get(handover.Group).InitFrom(handover, cluster.Group(handover.Group)?.Resources ?? []);
+        {
+            var group = groups.Get(handover.Group);
+            group.InitFrom(handover, (handover.RunsAs ?? cluster.Group(handover.Group))?.Resources ?? []);
+            if (handover.RunsAs is not null)
+                _unedited.Add(group);
+        }
     }
 
     /// <summary>These count as running from the first heartbeat on, so nobody starts them elsewhere.</summary>
-    public void AdoptRunning(IReadOnlyList<string> leftRunning)
+    public void AdoptRunning(NodeStart start)
     {
-        foreach (var name in leftRunning)
+        foreach (var name in start.LeftRunning)
         {
-            if (cluster.Group(name) is { } declared)
-                groups.Get(name).InitRunning(declared.Resources, step.Now);
+            if (cluster.Group(name) is not { } declared)
+                continue;
+            var unedited = start.Unedited.FirstOrDefault(group => group.Name == name);
+            groups.Get(name).InitRunning((unedited ?? declared).Resources, step.Now);
+            if (unedited is not null)
+                _unedited.Add(groups.Get(name));
         }
     }
 
@@ -57,9 +69,12 @@ internal sealed class InheritedGroups(StepContext step, ClusterConfig cluster, L
         }
     }
 
-    /// <summary>In the first step, because the constructor cannot have effects.</summary>
-    public void StopUnknown()
+    /// <summary>Defers edits again and stops unknown groups. In the first step, because the constructor cannot have effects.</summary>
+    public void Reconcile()
     {
+        foreach (var group in _unedited)
+            revisions.Follow(group);
+        _unedited.Clear();
         if (_hasUnissuedStops)
             control.IssueStops();
         _hasUnissuedStops = false;

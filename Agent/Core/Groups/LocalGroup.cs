@@ -88,9 +88,38 @@ internal sealed class LocalGroup(string name)
     public (ulong Term, uint Number) Obeyed { get; set; }
 
     /// <summary>Its latest declaration.</summary>
-    public Group? Declared { get; set; }
+    public Group? Declared
+    {
+        get;
+        set
+        {
+            field = value;
+            SetProven(ProvenHash);
+        }
+    }
 
-    public Eligibility Eligibility { get; set; }
+    /// <summary>Of the resources with which it last served on any node; 0: unknown.</summary>
+    public uint ProvenHash { get; private set; }
+
+    /// <summary>The length of its <see cref="ProvenPart"/>; null: the declaration has no such part.</summary>
+    public int? ProvenCount { get; private set; }
+
+    public uint EstablishedHash => Established.Count >= Resources.Count ? _hash : GroupHash.Of([.. Resources.Take(Established.Count)]);
+
+    /// <summary>What its conditions add up to for the whole declaration.</summary>
+    public Eligibility Conditions { get; set; }
+
+    /// <summary>The host lacks something that a start needs. What only an appended resource needs does not count.</summary>
+    public bool IsUnready => Conditions is { State: EligibilityState.Unready, Cause: var cause }
+        && !(cause >= ProvenCount && cause < Declared?.Resources.Count);
+
+    /// <summary>A node that can run only the proven part may take the group over, but no failback goes to it.</summary>
+    public Eligibility Eligibility => Idle && Conditions.State == EligibilityState.Unready && !IsUnready
+        ? new(Conditions.HidesPending ? EligibilityState.Pending : EligibilityState.Settling, Conditions.Weight)
+        : Conditions with { HidesPending = false };
+
+    /// <summary>It was left running with other resources than are declared, which only an unmanaged group may be.</summary>
+    public bool ResumesUnedited => Phase is LeftRunning && (DeferredEdit is not null || Resources.Count < Declared?.Resources.Count);
 
     /// <summary>When the host last regained what the group needs, such as a carrier.</summary>
     public Instant? HostReadyAgainAt { get; set; }
@@ -110,6 +139,8 @@ internal sealed class LocalGroup(string name)
     public GroupEntry Report => new(Name, State, Obeyed.Term, Obeyed.Number, ReportedFailures)
     {
         Hash = Idle ? 0 : _hash,
+        Proven = ProvenCount is null ? 0 : ProvenHash,
+        ResumesUnedited = ResumesUnedited,
         Eligibility = ReportedEligibility,
         Migration = Migration.Report,
         Probe = Probe.Report,
@@ -126,11 +157,18 @@ internal sealed class LocalGroup(string name)
         : Failures.Count;
 
     /// <summary>
-    /// A failback would start the whole group, with the resource that fails. Every coordinator that appends postpones it while the
-    /// owner's conditions are pending.
+    /// An older agent would start the whole group in a failback, with the resource that fails. Every coordinator that appends postpones
+    /// a failback while the owner's conditions are pending.
     /// </summary>
     private Eligibility ReportedEligibility =>
         Established.FailedAppend is null || Eligibility.RulesOut ? Eligibility : Eligibility with { State = EligibilityState.Pending };
+
+    /// <summary>It serves, here or on a peer, with the resources that have this hash.</summary>
+    public void Prove(uint hash)
+    {
+        if (hash != ProvenHash)
+            SetProven(hash);
+    }
 
     public ChangeGroup BeginStart(IReadOnlyList<Resource> resources, Instant leaseEnd, Instant now)
     {
@@ -284,11 +322,19 @@ internal sealed class LocalGroup(string name)
             GroupState.Failed => new Failed(),
             _ => new Stopped(),
         };
-        (Attempt, Resources, Eligibility) = (handover.Attempt, resources, handover.Eligibility);
+        (Attempt, Resources, Conditions) = (handover.Attempt, resources, handover.Eligibility);
         Obeyed = (handover.ObeyedTerm, handover.ObeyedNumber);
         Notified = Phase is Running ? NotifyEvent.Start : null;
         Failures.Restore(handover.FailCount, Failures.Resource, handover.FailedAt);
         Failures.Error = handover.Error is null ? null : Sentence.Verbatim(handover.Error);
+    }
+
+    /// <summary>A clone does not fail over, and a disabled group has no service to keep.</summary>
+    private void SetProven(uint hash)
+    {
+        var declared = Declared is { Disabled: false, OnEveryMember: false } ? Declared.Resources : [];
+        ProvenHash = declared.Count > 0 ? hash : 0;
+        ProvenCount = hash != 0 && GroupHash.Covered(hash, declared) is > 0 and var count && count < declared.Count ? count : null;
     }
 
     private ChangeGroup BeginChange(GroupChange change, EstablishedResources established, Instant now)

@@ -26,8 +26,9 @@ internal sealed class NodeGroups
         _results = new GroupResults(step, cluster, Table, Control, _failures, Revisions);
         Retries = new AppendRetries(step, self, peers, Table, Control);
         Migrations = new GroupMigrations(step, cluster, self, peers, Table, Control);
-        Orders = new OrderFollower(step, cluster, Table, Control, Migrations);
-        Inherited = new InheritedGroups(step, cluster, Table, Control);
+        Orders = new OrderFollower(step, cluster, Table, Control, Migrations, new FormerVips(cluster, peers));
+        Inherited = new InheritedGroups(step, cluster, Table, Control, Revisions);
+        Proven = new ProvenParts(peers, Table);
         Clones = new Clones(step, cluster, self, peers, Table, Control);
         Notifications = new Notifications(step, cluster, Table, _eligibility, handover);
     }
@@ -47,6 +48,8 @@ internal sealed class NodeGroups
     public OrderFollower Orders { get; }
 
     public InheritedGroups Inherited { get; }
+
+    public ProvenParts Proven { get; }
 
     public Clones Clones { get; }
 
@@ -76,7 +79,7 @@ internal sealed class NodeGroups
     /// <summary>What needs neither an order nor a lease.</summary>
     public void Advance()
     {
-        Inherited.StopUnknown();
+        Inherited.Reconcile();
         _failures.ClearExpired();
         foreach (var group in Table.All)
         {

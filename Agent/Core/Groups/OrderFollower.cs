@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Groups;
 
@@ -10,18 +11,18 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// start needs a lease that rests on grants given in that view.
 /// </summary>
 internal sealed class OrderFollower(
-    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupMigrations migrations)
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupMigrations migrations, FormerVips formerVips)
 {
     /// <summary>False if an order cannot be obeyed yet. The next evaluation tries again.</summary>
-    public bool Obey(ImmutableArray<Order> orders, ulong term, Instant leaseEnd, Instant leaseEndInView)
+    public bool Obey(ImmutableArray<Order> orders, OrderContext context)
     {
-        var all = true;
+        var (all, term) = (true, context.Term);
         foreach (var order in orders)
         {
             if (groups.Find(order.Group) is not { } group || !IsNewer(term, order.Number, group.Obeyed))
                 continue;
-            if (migrations.Obey(group, order, leaseEnd)
-                ?? (order.Target == cluster.Self ? TryRun(group, order.Hash, leaseEnd, leaseEndInView) : Stop(group)))
+            if (migrations.Obey(group, order, context.LeaseEnd)
+                ?? (order.Target == cluster.Self ? TryRun(group, order.Hash, context) : Stop(group)))
             {
                 group.Obeyed = (term, order.Number);
                 step.Changed = true;
@@ -51,8 +52,9 @@ internal sealed class OrderFollower(
     private static bool IsNewer(ulong term, uint number, (ulong Term, uint Number) obeyed) =>
         term > obeyed.Term || (term == obeyed.Term && number > obeyed.Number);
 
-    private bool TryRun(LocalGroup group, uint hash, Instant leaseEnd, Instant leaseEndInView)
+    private bool TryRun(LocalGroup group, uint hash, OrderContext context)
     {
+        var (leaseEnd, leaseEndInView) = (context.LeaseEnd, context.LeaseEndInView);
         var hasLease = leaseEndInView > step.Now && leaseEnd > step.Now;
         switch (group.State)
         {
@@ -66,10 +68,24 @@ internal sealed class OrderFollower(
                 return true;
             case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
                 // In the coordinator's revision, the same name may stand for other resources.
-                return GroupHash.Of(declared.Resources) == hash && control.TryStart(group, declared, leaseEnd);
+                return GroupHash.Of(declared.Resources) == hash
+                    && (!group.ResumesUnedited || formerVips.AreFree(group, declared, context.PossibleHolders))
+                    && control.TryStart(group, FirstStep(group, declared, context), leaseEnd);
             default:
                 return false;
         }
+    }
+
+    /// <summary>What a start order starts. The coordinator appends the rest, whose failure then stops nothing.</summary>
+    private static Group FirstStep(LocalGroup group, Group declared, OrderContext context)
+    {
+        if (group.ResumesUnedited)
+            return declared with { Resources = group.Resources };
+        // A service that was left running must stay part of the group.
+        return context.CoordinatorAppends && group.ProvenCount is { } count
+            && (group.Idle || declared.Resources.Skip(count).All(resource => resource.EndsWithLease))
+            ? declared with { Resources = [.. declared.Resources.Take(count)] }
+            : declared;
     }
 
     private bool Stop(LocalGroup group)

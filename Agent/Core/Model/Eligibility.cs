@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -32,6 +33,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
 
     public const int MostCause = ushort.MaxValue;
 
+    /// <summary>The state is Unready, and another condition has no result yet. Heartbeats do not carry this.</summary>
+    [JsonIgnore]
+    public bool HidesPending { get; init; }
+
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
@@ -65,9 +70,15 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
             weight = -MostWeight;
         if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)
             return new(EligibilityState.Faulted, weight, Position(GroupConditions.Of(group).Select(c => c.Name), fault.Name));
-        if (conditions.Find(condition => condition.RulesOut) is { } lack)
-            return new(EligibilityState.Unready, weight, Position(group.Resources.Select(r => r.Name), lack.Name));
-        if (conditions.Exists(condition => condition.State == ConditionState.Pending))
+        var isPending = conditions.Exists(condition => condition.State == ConditionState.Pending);
+        var lacks = conditions.Where(c => c.RulesOut).Select(c => Position(group.Resources.Select(r => r.Name), c.Name)).ToList();
+        if (lacks.Count > 0) // the resources before the cause may start, so it is the first; one that is no resource concerns them all
+        {
+            var cause = lacks.MinBy(position => position < group.Resources.Count ? position : -1);
+            return new(EligibilityState.Unready, weight, cause) { HidesPending = isPending };
+        }
+
+        if (isPending)
             return new(EligibilityState.Pending, weight);
         var settling = conditions.Exists(condition => condition.State == ConditionState.Settling);
         return new(settling ? EligibilityState.Settling : EligibilityState.Eligible, weight);

@@ -14,6 +14,12 @@ public readonly record struct GroupEntry(string Group, GroupState State, ulong O
     /// </summary>
     public uint Hash { get; init; }
 
+    /// <summary>The hash of the group's <see cref="ProvenPart"/>; 0: the sender knows of no appended resource that has not run.</summary>
+    public uint Proven { get; init; }
+
+    /// <summary>An earlier incarnation left it running with a deferred edit, and its addresses wait for an order.</summary>
+    public bool ResumesUnedited { get; init; }
+
     /// <summary>What the sender's conditions for the group add up to.</summary>
     public Eligibility Eligibility { get; init; }
 

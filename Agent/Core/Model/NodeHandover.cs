@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -54,4 +55,16 @@ public sealed record GroupHandover(string Group, GroupState State, uint Attempt,
 {
     /// <value>Holds until the new process has looked at the conditions itself.</value>
     public Eligibility Eligibility { get; init; }
+
+    /// <value>What runs, if an edit is deferred or an appended resource has not started. Agents before 0.4.0 do not read it.</value>
+    [JsonIgnore]
+    public Group? RunsAs { get; init; }
+
+    /// <value><see cref="RunsAs"/> in the topology's own JSON.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RunsAsJson
+    {
+        get => RunsAs is null ? null : JsonSerializer.Serialize(RunsAs, ContractJson.Default.Group);
+        init => RunsAs = value is null ? null : JsonSerializer.Deserialize(value, ContractJson.Default.Group);
+    }
 }

@@ -64,6 +64,8 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
 
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
 
+    public IReadOnlyList<ProvenPart> Proven { get; init; } = [];
+
     public IReadOnlyList<RemovedNode> Removed { get; init; } = [];
 
     /// <value>Those of the topology when <see cref="Removed"/> was written.</value>

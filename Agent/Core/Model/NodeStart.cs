@@ -34,6 +34,9 @@ public sealed record NodeStart
     /// </value>
     public IReadOnlyList<string> LeftRunning { get; init; } = [];
 
+    /// <value>Groups with a deferred edit, and the resources that the earlier incarnation ran.</value>
+    public IReadOnlyList<Group> Unedited { get; init; } = [];
+
     /// <value>They are stopped, or become blocked. The node votes and runs other groups meanwhile.</value>
     public IReadOnlyList<UnstoppedGroup> Unstopped { get; init; } = [];
 

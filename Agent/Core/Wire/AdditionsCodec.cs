@@ -43,10 +43,11 @@ internal static class AdditionsCodec
         ReplicaDataCodec.Write(ref writer, packet.Replicas);
         WatchdogCodec.Write(ref writer, packet.Watchdogs);
         GroupDetailsCodec.WriteStaging(ref writer, nodes, packet.Groups);
+        GroupDetailsCodec.WriteEdits(ref writer, packet.Groups);
     }
 
     /// <summary>Reads to the end of the packet.</summary>
-    /// <param name="groups">Those of the body. Their conditions, migrations, probes, restarts and staging are filled in.</param>
+    /// <param name="groups">Those of the body. Their details are filled in.</param>
     public static Additions Read(ref WireReader reader, ref NodeTableReader nodes, List<GroupEntry> groups)
     {
         var read = new Additions { Moves = [], Fenced = [], Replicas = [], Watchdogs = [] };
@@ -58,7 +59,7 @@ internal static class AdditionsCodec
             last = tag;
             var length = (int)reader.Number(HeartbeatCodec.MaxLength);
             if (length == 0 && tag is <= HeartbeatAdditions.Migrations or HeartbeatAdditions.Probes or HeartbeatAdditions.Restarts
-                or HeartbeatAdditions.Staging)
+                or HeartbeatAdditions.Staging or HeartbeatAdditions.Edits)
                 reader.Refuse(HeartbeatCodec.Malformed); // an empty list is left out
             var end = reader.Position + length;
             ReadOne(ref reader, ref nodes, groups, tag, end, ref read);
@@ -91,6 +92,7 @@ internal static class AdditionsCodec
             case HeartbeatAdditions.ReplicaData: read.Replicas = ReplicaDataCodec.Read(ref reader, read.Replicas, end); break;
             case HeartbeatAdditions.Watchdogs: read.Watchdogs = WatchdogCodec.Read(ref reader, end); break;
             case HeartbeatAdditions.Staging: GroupDetailsCodec.ReadStaging(ref reader, ref nodes, groups, end); break;
+            case HeartbeatAdditions.Edits: GroupDetailsCodec.ReadEdits(ref reader, groups, end); break;
             default: reader.Take(end - reader.Position); break;
         }
     }
@@ -118,4 +120,5 @@ internal static class HeartbeatAdditions
     public const byte ReplicaData = 13;
     public const byte Watchdogs = 14;
     public const byte Staging = 16;
+    public const byte Edits = 17;
 }

@@ -134,6 +134,31 @@ internal static class GroupDetailsCodec
         }
     }
 
+    public static void WriteEdits(ref WireWriter writer, ImmutableArray<GroupEntry> groups)
+    {
+        var start = writer.Written;
+        for (var i = 0; i < groups.Length; i++)
+        {
+            if (groups[i] is { Proven: 0, ResumesUnedited: false })
+                continue;
+            writer.Byte((byte)i);
+            writer.Number(groups[i].Proven);
+            writer.Byte((byte)(groups[i].ResumesUnedited ? 1 : 0));
+        }
+
+        writer.Wrap(HeartbeatAdditions.Edits, start);
+    }
+
+    public static void ReadEdits(ref WireReader reader, List<GroupEntry> groups, int end)
+    {
+        for (var group = -1; TryNext(ref reader, groups.Count, end, ref group);)
+        {
+            groups[group] = groups[group] with { Proven = (uint)reader.Number(uint.MaxValue), ResumesUnedited = reader.Below(2) == 1 };
+            if (groups[group] is { Proven: 0, ResumesUnedited: false })
+                reader.Refuse(HeartbeatCodec.Malformed);
+        }
+    }
+
     /// <summary>Reads the next position, which must be above the last. False at the end, and once the packet is refused.</summary>
     private static bool TryNext(ref WireReader reader, int groups, int end, ref int position)
     {

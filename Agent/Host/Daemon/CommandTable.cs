@@ -43,7 +43,7 @@ internal sealed class CommandTable(
 
         // Between the two processes of a restart in place. This take-over is not the one of a cut-over.
         new("incarnation", Socket: _ => control.Incarnation()),
-        new("take-over", Socket: call => replacement.AskedForPlace(call.Request.ReplacesFilter)),
+        new("take-over", Socket: call => replacement.AskedForPlace(call.Request)),
     ];
 
     /// <summary>From the portal.</summary>

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Fencing;
 using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
@@ -36,10 +37,10 @@ internal sealed class LoopLifecycle(
     public string? WatchdogRefusal => _watchdogRefusal;
 
     /// <param name="handover">From the process that this one replaces.</param>
-    /// <param name="leftRunning">Groups that an earlier run of the agent left running.</param>
+    /// <param name="leftOvers">What an earlier run of the agent has left.</param>
     /// <param name="adoption">Of a node that has observed until now.</param>
-    public void Begin(ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, IReadOnlyList<string> leftRunning,
-        IReadOnlyList<UnstoppedGroup> unstopped, Adoption? adoption)
+    public void Begin(
+        ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, LeftOverPrograms leftOvers, Adoption? adoption)
     {
         if (memory.Keys is { } keys)
             parts.Packets.Use(keys, memory.RetiredKeys);
@@ -63,8 +64,9 @@ internal sealed class LoopLifecycle(
             Persisted = memory.Core,
             Standby = memory.Standby || adoption is { Owners.Count: > 0 },
             Handover = handover,
-            LeftRunning = [.. leftRunning.Union(adoption?.Groups ?? [], StringComparer.Ordinal)],
-            Unstopped = unstopped,
+            LeftRunning = [.. leftOvers.Running.Union(adoption?.Groups ?? [], StringComparer.Ordinal)],
+            Unedited = leftOvers.Unedited,
+            Unstopped = leftOvers.Unstopped,
             Watchdog = _watchdog?.ResetsWithin ?? TimeSpan.Zero,
             AddressesLinger = parts.Gate.Supported ? TimeSpan.Zero : AddressKeeper.Linger,
             Boot = _boot,

@@ -92,31 +92,33 @@ internal sealed partial class Replacement(
     }
 
     // What the next process would find of such a group is not known.
-    private string Unsettled() => board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
+    private string Unsettled(bool resumesUnedited) =>
+        board.Latest?.Groups.FirstOrDefault(g => g.State is GroupState.Blocked) is { } blocked
         ? $"The group {blocked.Group} is blocked here: {blocked.Error}. Fix the cause first, then run cleanup."
-        : board.Latest?.Groups.Any(g => g is { State: GroupState.Started, RunsUpTo: not null } or { DeferredEdit: not null }) == true
+        : !resumesUnedited
+            && board.Latest?.Groups.Any(g => g is { State: GroupState.Started, RunsUpTo: not null } or { DeferredEdit: not null }) == true
             ? "A group runs here with other resources than the topology declares. See status, and complete or roll back that change."
         : "A group is being started or stopped here. Try again when that is done.";
 
-    public ControlResponse AskedForPlace(bool replacesFilter)
+    public ControlResponse AskedForPlace(ControlRequest next)
     {
         if (!StandIn.Here && LeaseClock.Now.Ticks > Volatile.Read(ref _replaceableUntil))
             return new ControlResponse(false,
                 Error: $"Another agent already runs on the state directory {stateDirectory}. Stop it first, or give another --state-dir.");
-        return GivePlace(replacesFilter);
+        return GivePlace(next);
     }
 
-    public ControlResponse GivePlace(bool replacesFilter)
+    public ControlResponse GivePlace(ControlRequest next)
     {
         lock (_place)
-            return _stopping ? Stopping : HandOver(replacesFilter);
+            return _stopping ? Stopping : HandOver(next);
     }
 
-    private ControlResponse HandOver(bool replacesFilter)
+    private ControlResponse HandOver(ControlRequest next)
     {
         StandIn.Rehearse();
         RealTime.TryRaise(RealTime.BelowTheLoop); // until the next process speaks nobody renews the lease
-        if (EndLoop(out var handover) is { } refusal)
+        if (EndLoop(next.ResumesUnedited, out var handover) is { } refusal)
         {
             RealTime.Lower();
             return new ControlResponse(false, Error: refusal);
@@ -125,9 +127,9 @@ internal sealed partial class Replacement(
         _given = true;
         loop.Current?.Dispose();
         // An older version would never renew the filter, and its VIPs would stay blocked. It adds them again behind its own.
-        if (!replacesFilter && keeper.RemoveAll(LongestRemoval))
+        if (!next.ReplacesFilter && keeper.RemoveAll(LongestRemoval))
             gate.Remove();
-        else if (!replacesFilter)
+        else if (!next.ReplacesFilter)
             LogFilterStays();
         loop.PassWatchdogOn();
         events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced"));
@@ -136,18 +138,18 @@ internal sealed partial class Replacement(
     }
 
     /// <summary>Null when the loop has ended and the writers are paused. Otherwise why not, and everything goes on.</summary>
-    private string? EndLoop(out NodeHandover? handover)
+    private string? EndLoop(bool resumesUnedited, out NodeHandover? handover)
     {
         handover = null;
         if (loop.Current is { Withdrawn: true })
             return "This node has left the cluster because of its disk. The agent restarts by itself when the disk works again.";
         for (var until = LeaseClock.Now + LongestWait; writers.TryPause(until + LongestPause);)
         {
-            if (loop.Current is not { } current || (handover = current.GivePlace(LongestPause)) is not null)
+            if (loop.Current is not { } current || (handover = current.GivePlace(LongestPause, resumesUnedited)) is not null)
                 return null;
             writers.Resume();
             if (LeaseClock.Now >= until)
-                return Unsettled();
+                return Unsettled(resumesUnedited);
         }
 
         return StandIn.DiskIsBusy;

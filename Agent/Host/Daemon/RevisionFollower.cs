@@ -132,7 +132,7 @@ internal sealed partial class RevisionFollower(
         if (topology.Nodes.All(n => n.Name != memory.Identity.Node))
             LogNotNamed(memory.Identity.Node, revision.Number);
         else if (settled)
-            loop.Begin(topology, revision, _handover, leftOvers.Running, leftOvers.Unstopped, observer.Adoption);
+            loop.Begin(topology, revision, _handover, leftOvers, observer.Adoption);
     }
 
     // Packed here: it takes milliseconds that the loop does not have.

@@ -1,6 +1,7 @@
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Relay;
@@ -45,7 +46,7 @@ public sealed partial class AgentLoop : IDisposable
     private Instant _reportAt = LeaseClock.Now;
     private Instant _reportedAt = LeaseClock.Now;
     private long _allocatedByReports;
-    private TaskCompletionSource<NodeHandover>? _placeWanted;
+    private (TaskCompletionSource<NodeHandover> Given, bool ResumesUnedited)? _placeWanted;
     private bool _nothingLeft;
     private bool _diskFails;
     private bool _filterIsComplete;
@@ -74,7 +75,11 @@ public sealed partial class AgentLoop : IDisposable
         parts.Packets.IsNode = sender => _node.IsNode(sender);
         _groups = new GroupRunner(
             parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
-            new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing) { Serving = parts.Serving });
+            new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing)
+            {
+                Serving = parts.Serving,
+                Running = parts.Programs.Record,
+            });
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
         _thread = new Thread(Run) { Name = "loop", IsBackground = true };
@@ -137,13 +142,14 @@ public sealed partial class AgentLoop : IDisposable
     /// Ends this loop between two steps and answers what another process needs to go on from there; null, and the loop goes on, when something is being
     /// started or stopped here all that time. From any thread.
     /// </summary>
-    public NodeHandover? GivePlace(TimeSpan longest)
+    /// <param name="resumesUnedited">The next process reads <see cref="GroupHandover.RunsAs"/>.</param>
+    public NodeHandover? GivePlace(TimeSpan longest, bool resumesUnedited)
     {
         var given = new TaskCompletionSource<NodeHandover>();
         _inbox.Post(() =>
         {
             _inputs.Enqueue(new RestartPlanned());
-            _placeWanted = given;
+            _placeWanted = (given, resumesUnedited);
         });
         if (given.Task.Wait(longest))
             return given.Task.Result;
@@ -198,12 +204,15 @@ public sealed partial class AgentLoop : IDisposable
     // What an earlier life of this agent left.
     private void ClearUp()
     {
+        var asLeft = FoundGroups.AsLeft(_topology, _start.Unedited);
+        if (_start.Unedited.Count > 0) // the new filter does not cover a VIP that a deferred edit removes
+            LeftOvers.Clear(_parts.Inheritance.Others(asLeft), _start.Name, _parts.Kernel, _parts.Keeper.Ownership, _parts.Events, _log);
         _parts.Gate.Install(_topology, _start.Name, _own?.Addresses);
         _parts.Gate.Rehearse();
         var others = _parts.Inheritance.Others(_topology);
         LeftOvers.Clear(others, _start.Name, _parts.Kernel, _parts.Keeper.Ownership, _parts.Events, _log);
         _parts.Keeper.Rehearse(VipFilterControl.VipsOf(others, _start.Name));
-        foreach (var group in _topology.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
+        foreach (var group in asLeft.Groups.Where(g => _start.LeftRunning.Contains(g.Name, StringComparer.Ordinal)))
             _groups.Find(group);
         foreach (var group in _topology.Groups.Where(g => _start.Unstopped.Any(left => left.Group == g.Name)))
             _groups.FindUnstopped(group);
@@ -229,11 +238,12 @@ public sealed partial class AgentLoop : IDisposable
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
             _handedOver.Set(); // the last word is on its way
-        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver() is { } handover)
+        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver() is { } handover
+            && (wanted.ResumesUnedited || handover.Groups.All(group => group.RunsAs is null)))
         {
             _ending = true;
             _parts.Kernel.Gate.Release(); // else this process would undo what the next one installs
-            wanted.SetResult(handover);
+            wanted.Given.SetResult(handover);
         }
 
         // Each turn anew: a loop that hangs lets the machine be reset.

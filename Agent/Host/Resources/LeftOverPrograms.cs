@@ -28,6 +28,7 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     private readonly Worker _worker = new("left-overs");
     private volatile IReadOnlyList<string> _running = [];
     private volatile IReadOnlyList<UnstoppedGroup> _unstopped = [];
+    private volatile IReadOnlyList<Group>? _unedited;
 
     /// <summary>Null until the declared groups are being cleared: whether an agent may have started the group.</summary>
     private volatile Func<string, bool>? _wasStarted;
@@ -53,6 +54,9 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     /// <value>Groups whose services all run; complete once <see cref="Settled"/> is true.</value>
     public IReadOnlyList<string> Running => _running;
 
+    /// <inheritdoc cref="NodeStart.Unedited"/>
+    public IReadOnlyList<Group> Unedited => _unedited ?? [];
+
     /// <value>Groups whose stop the core takes over; complete once <see cref="Settled"/> is true.</value>
     public IReadOnlyList<UnstoppedGroup> Unstopped => _unstopped;
 
@@ -68,8 +72,11 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         ArgumentNullException.ThrowIfNull(topology);
         if (_gone || _looking)
             return _gone || JoinAnyway(topology);
+        TakeCorrectedCommands([.. topology.Groups.Where(g => Planner.IsCandidate(topology, g, node))]);
+        // Decided once: what the first pass has spared must reach the core, even if a revision ends the maintenance meanwhile.
+        _unedited ??= keep ? FoundGroups.Unedited(topology, node, programs.Started?.ReadRuns() ?? []) : [];
+        topology = FoundGroups.AsLeft(topology, _unedited);
         var mine = topology.Groups.Where(g => Planner.IsCandidate(topology, g, node)).ToList();
-        TakeCorrectedCommands(mine);
         if (!_droppedGone && Dropped(mine).Concat(UnrecordedStorage(topology.Groups.Except(mine))).ToList() is [_, ..] dropped)
         {
             _looking = true;

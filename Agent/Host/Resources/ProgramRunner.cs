@@ -203,6 +203,9 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         done(words.Count == resources.Count);
     });
 
+    /// <inheritdoc cref="StartedResources.SetRun"/>
+    public void Record(Group run) => Of(run.Name).Post(() => Started?.SetRun(run));
+
     /// <summary>What an earlier life of this agent may have left is stopped.</summary>
     /// <param name="done">On another thread: null when it does not run, or why that is not certain.</param>
     public void Clear(string group, Resource resource, Action<Sentence?> done) => Of(group).Post(() =>

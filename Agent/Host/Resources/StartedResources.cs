@@ -13,6 +13,9 @@ namespace ClusterPortal.Agent.Host.Resources;
 /// </summary>
 public sealed class StartedResources(string folder)
 {
+    /// <summary>Not .json, because older agents read every such file as a list of started services.</summary>
+    private const string RunSuffix = ".run";
+
     /// <summary>/run outlives the agent but, like the resources, not the boot; and a failover does not wait for a disk there.</summary>
     public static string FolderOf(Guid agent) => $"/run/clusterportal-started/{agent:N}";
 
@@ -23,6 +26,22 @@ public sealed class StartedResources(string folder)
         OnDisk(() => groups.AddRange(Directory.EnumerateFiles(folder, "*.json").Select(Read).OfType<Group>()));
         return groups;
     }
+
+    /// <summary>The groups of <see cref="SetRun"/> in which nothing else has been started since.</summary>
+    public IReadOnlyList<Group> ReadRuns() =>
+    [
+        .. from started in Read()
+           let run = Read(FileOf(started.Name, RunSuffix))
+           where run is not null && started.Resources.All(resource => run.Resources.Any(other => Planner.SameRun(resource, other)))
+           select run,
+    ];
+
+    /// <summary>Records a started group as a whole, with its VIPs, until its last service has stopped.</summary>
+    public void SetRun(Group run) => OnDisk(() =>
+    {
+        if (File.Exists(FileOf(run.Name, ".json")))
+            AtomicFile.WriteJson(FileOf(run.Name, RunSuffix), run, ContractJson.Default.Group);
+    });
 
     public void Add(string group, Resource resource) =>
         Change(group, started => started.Any(r => Planner.SameRun(r, resource)) ? started : [.. started, resource]);
@@ -50,15 +69,19 @@ public sealed class StartedResources(string folder)
         }
     }
 
+    private string FileOf(string group, string suffix) =>
+        Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(group))) + suffix);
+
     private void Change(string group, Func<IReadOnlyList<Resource>, IReadOnlyList<Resource>> change) => OnDisk(() =>
     {
-        var file = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(group))) + ".json");
+        var file = FileOf(group, ".json");
         var before = Read(file)?.Resources ?? [];
         var after = change(before);
         if (after.SequenceEqual(before, ReferenceEqualityComparer.Instance))
             return;
         if (after.Count == 0)
         {
+            File.Delete(FileOf(group, RunSuffix));
             File.Delete(file);
             return;
         }

@@ -54,6 +54,9 @@ public sealed record CoreState(
     /// <value>Null: none.</value>
     public IReadOnlyList<Core.Model.ReplicaRecord>? Replicas { get; init; }
 
+    /// <value>Null: none.</value>
+    public IReadOnlyList<ProvenPart>? Proven { get; init; }
+
     /// <value>Removed nodes that may still run something; null: none.</value>
     public IReadOnlyList<RemovedNode>? Removed { get; init; }
 

@@ -199,6 +199,7 @@ public sealed class AgentMemory
         AbsentNodes = core.LastLives ?? [],
         Watchdogs = core.Watchdogs ?? [],
         Replicas = core.Replicas ?? [],
+        Proven = core.Proven ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],
         Dismissal = core.DismissedAgent == Identity.AgentId ? core.Dismissal : null,

@@ -89,7 +89,8 @@ public static class StandIn
             RealTime.TryRaise(RealTime.BelowTheLoop);
             try
             {
-                var answer = ControlClient.Ask(state.Path, new ControlRequest("take-over") { ReplacesFilter = true });
+                var request = new ControlRequest("take-over") { ReplacesFilter = true, ResumesUnedited = true };
+                var answer = ControlClient.Ask(state.Path, request);
                 return JsonSerializer.Deserialize(answer.Text ?? "null", HandoverJson.Default.AgentHandover);
             }
             catch (AgentException e) when (e.Message == DiskIsBusy)

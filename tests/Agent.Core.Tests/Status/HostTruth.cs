@@ -41,7 +41,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
         if (group.Resources.Any(IsTwice) && view.Verdict.Grade == "good")
             yield return RunsTwice;
         if (!IsServed(group) && outage is null && !Has(ProblemCode.GroupIncomplete, group.Name) && !Has(ProblemCode.ClusterSilent, "")
-            && view.Members.All(view.IsReporting))
+            && view.Members.All(view.IsReporting) && !IsServedUnedited(group))
             yield return $"no problem says that {group.Name} is not served";
         if (outage is { Causes.Count: 0 } && !NamesItsCause(outage, group))
             yield return $"{outage.Key} names no cause: {outage.Message}";
@@ -125,8 +125,9 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
         machine.Agent?.Report().Groups.Any(g => g.FailCount > 0 || g.Error is not null
             || g.State is GroupState.Failed or GroupState.Blocked) == true;
 
-    private static bool HasFailingCondition(Machine machine, string group) => machine.Conditions.GetValueOrDefault(group).RulesOut
+    private bool HasFailingCondition(Machine machine, string group) => machine.Conditions.GetValueOrDefault(group).RulesOut
         || machine.Link != Execution.LinkState.Up
+        || Declared(group).Resources.Any(r => r is IpResource { Interface: { } name } && name == cluster.Troubles.MissingInterface)
         || machine.PromotionReports.Any(c => c.Group == group && c.State == ConditionState.Failing);
 
     private bool Has(string code, string subject) => view.Problems.Any(p => p.Code == code && p.Subject == subject);
@@ -134,6 +135,10 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
     private Group Declared(string group) => cluster.Topology.Groups.First(g => g.Name == group);
 
     private bool IsServed(Group group, bool byAgent = false) => cluster.AllMachines.Any(machine => Runs(machine, group, byAgent));
+
+    /// <summary>A host runs all of it as an earlier revision declared it, and a problem says that the edit waits there.</summary>
+    private bool IsServedUnedited(Group group) => view.Problems.Any(p => p.Code == NodeWarning.EditDeferred && p.Item == group.Name
+        && cluster.Revisions.SelectMany(r => r.Groups).Any(old => old.Name == group.Name && Runs(cluster[p.Subject], old, byAgent: true)));
 
     /// <param name="byAgent">What a dead agent has left behind, or what is still starting or already stopping, does not count.</param>
     private static bool Runs(Machine machine, Group group, bool byAgent) => group.Resources.All(resource => Has(machine, resource))

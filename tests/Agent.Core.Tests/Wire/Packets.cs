@@ -130,6 +130,8 @@ internal static class Packets
                 Eligibility = eligibility,
                 Migration = migration,
                 Restarting = fails % 3 == 1,
+                Proven = fails % 5 == 2 ? (uint)fails : 0,
+                ResumesUnedited = fails % 11 == 3,
                 StagesOn = fails % 7 == 1 ? parts.sender : null,
                 Probe = fails % 4 == 3 ? default : new ProbeEntry((ProbeState)(fails % 4), number, fails & ProbeEntry.AllCopies),
             })

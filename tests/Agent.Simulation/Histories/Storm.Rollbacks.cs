@@ -42,7 +42,19 @@ internal sealed partial class Storm
         var group = AnyGroup.Name;
         _policies = true;
         Publish($"{group} is unmanaged");
-        EditAndRollBack(group, resources => $"{ExtraAddress}, {resources}");
+        EditAndRollBack(group, resources => _random.OneIn(2) || !resources.Contains(", ", StringComparison.Ordinal)
+            ? $"{ExtraAddress}, {resources}"
+            : $"{ExtraAddress}, {resources.Split(", ", 2)[1]}", meanwhile: RestartAgents);
+    }
+
+    /// <summary>The story does not know the owner, so it takes each node with even odds.</summary>
+    private void RestartAgents()
+    {
+        foreach (var node in _cluster.Nodes.Where(_ => _cluster.HasServices && _random.OneIn(2)))
+        {
+            _tale.Say(_random.OneIn(3) ? $"restart the agent on {node}" : $"kill the agent on {node}");
+            _tale.Say($"start the agent on {node}");
+        }
     }
 
     private void RefuseStop(string resource)
@@ -54,7 +66,7 @@ internal sealed partial class Storm
         }
     }
 
-    private void EditAndRollBack(string group, Func<string, string> edit)
+    private void EditAndRollBack(string group, Func<string, string> edit, Action? meanwhile = null)
     {
         // One at a time, because they share their spare addresses.
         if (_editing)
@@ -62,6 +74,7 @@ internal sealed partial class Storm
         _editing = true;
         Publish($"group {group} of {edit(_cluster.Groups.Find(g => g.Name == group).Resources)}");
         _tale.Wait(UpTo(_random.OneIn(2) ? 10 : 100));
+        meanwhile?.Invoke();
         if (_random.OneIn(2)) // not those that name a last resource, which the edit may have removed
             _random.Pick(_kinds.FindAll(kind => kind != (Action)DisableResource && kind != (Action)Fail))();
         _tale.Wait(UpTo(20));

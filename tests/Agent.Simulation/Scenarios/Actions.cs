@@ -165,6 +165,7 @@ internal static class Actions
         known.Add("the routes are flushed on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].RemoveRoutes()));
         known.Add("the link goes down on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.NoCarrier)));
         known.Add("the interface is deleted on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.Missing)));
+        known.Add("no machine has an interface {name}", (s, a) => s.Cluster.Troubles.MissingInterface = a[0]);
         known.Add("the link is back on {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].SetLink(LinkState.Up)));
         known.Add("a migration takes {time...}", (s, a) => s.Cluster.Troubles.Migration = Words.Time(a[0]));
         known.Add("migrations fail", (s, _) => s.Cluster.Troubles.MigrationsFail = true);
