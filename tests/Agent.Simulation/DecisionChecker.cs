@@ -38,7 +38,7 @@ internal sealed class DecisionChecker(AgentProcess process)
             if (packet.Orders != _sent.Orders && (packet.Accepted, packet.Revision) == (_sent.Accepted, _sent.Revision))
                 Orders(packet);
             if (packet.Votes is { Agreed.Exclusive: false, Pending: null })
-                _byOwnVoteUntil = process.Machine.Now + packet.Lease;
+                _byOwnVoteUntil = process.Machine.Now + packet.Lease + LeaseMath.TimerAllowance; // a packet may leave that out
             if (packet.LeaseReleased)
                 _releasedAt = process.Machine.Now;
             _sent = packet;
