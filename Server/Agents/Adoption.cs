@@ -43,7 +43,7 @@ public sealed class Adoption(AdoptionStore store, ClusterLoader loader)
         if (adopted.Value is { } head)
         {
             await loader.ReadAgentsAsync(only: null, cancellationToken);
-            await loader.TakeAsync(head);
+            await loader.ReadClustersAsync(head.Id, cancellationToken); // with the secrets of earlier revisions, if it was deleted
         }
 
         return adopted.As(h => new EnrollResponse(id, h.Id, h.Name, request.Node, h.PortalKey, h.Keys));

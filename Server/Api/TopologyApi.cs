@@ -35,7 +35,7 @@ public static class TopologyApi
     }
 
     private static async Task<IResult> Put(
-        string cluster, HttpContext http, PlanService plans, LiveClusters live, AdmissionService admission,
+        string cluster, HttpContext http, PlanService plans, LiveClusters live, AdmissionService admission, TopologyService topologies,
         bool dryRun = false, bool trial = false, string? allow = null, string? accept = null)
     {
         var topology = await http.TopologyAsync();
@@ -44,7 +44,7 @@ public static class TopologyApi
         if (dryRun)
         {
             var plan = live.Find(cluster) is null && http.Request.Headers.IfNoneMatch == "*"
-                ? Answers.Ok(TopologyService.PlanCreation(topology.Value!))
+                ? Answers.Ok(await topologies.PlanCreationAsync(http.Actor(), topology.Value!, http.RequestAborted))
                 : await plans.PlanAsync(cluster, topology.Value!, askNodes: true, http.RequestAborted);
             return plan.Error is { } unplanned ? Problems.Of(unplanned) : TypedResults.Ok(plan.Value);
         }

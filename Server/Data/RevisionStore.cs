@@ -111,6 +111,15 @@ public sealed partial class RevisionStore(
         return result;
     }
 
+    /// <summary>A node that had an agent when a cluster of this name was deleted; null: none.</summary>
+    public async Task<string?> NodeOfDeletedAsync(string cluster, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        return await db.Agents.Where(a => a.Kind == AgentKinds.Agent && a.RevokedAt != null
+                && db.Clusters.Any(c => c.Id == a.ClusterId && c.Name == cluster && c.DeletedAt == a.RevokedAt))
+            .OrderByDescending(a => a.RevokedAt).ThenBy(a => a.Node).Select(a => a.Node).FirstOrDefaultAsync(cancellationToken);
+    }
+
     /// <summary>Ends a cluster and revokes its agents; its history stays. False: there is none, or another has changed it.</summary>
     public async Task<bool> DeleteAsync(string cluster, string etag, string by, CancellationToken cancellationToken)
     {

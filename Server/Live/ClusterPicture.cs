@@ -125,6 +125,7 @@ public sealed record ClusterPicture(ClusterHead Head, bool Demonstration)
         At = now,
         Cluster = Head.Info,
         RevisionHash = Head.Revision.Hash,
+        StagedFrom = Head.Trial?.Base.Number < Head.Revision.Number ? Head.Trial.Base.Number : null,
         UnknownRevisions = [.. Head.Unknown.Values.OrderBy(u => u.Node, StringComparer.Ordinal)],
         Alerts = Alerts,
         Readiness = Readiness,

@@ -51,8 +51,19 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
     }
 
     /// <summary>What <see cref="CreateAsync"/> would add, and which rules are broken.</summary>
-    public static TopologyPlan PlanCreation(ClusterTopology topology) =>
-        new(ProblemLimits.First(CreationProblems(topology)), TopologyDiff.Compute(before: null, topology));
+    public async Task<TopologyPlan> PlanCreationAsync(Actor actor, ClusterTopology topology, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+        var problems = CreationProblems(topology);
+        if (!HasErrors(problems) && actor.Rights.Everywhere != Rights.NoRole) // the warnings tell of other clusters
+        {
+            problems.InsertRange(0, Duplicates.Among(topology, live.All.Select(other => other.Head.Topology)));
+            if (await store.NodeOfDeletedAsync(topology.Name, cancellationToken) is { } node)
+                problems.Insert(0, Duplicates.OfDeleted(topology.Name, node));
+        }
+
+        return new(ProblemLimits.First(problems), TopologyDiff.Compute(before: null, topology));
+    }
 
     /// <summary>What would change, and which rules are broken. Changes nothing.</summary>
     public Answer<TopologyPlan> Plan(string cluster, ClusterTopology topology)

@@ -40,7 +40,7 @@ internal static class ReadinessReasons
             "fencing" => Unfenced(status, topology, plan.WaitingOn ?? lost),
             "maintenance" => InMaintenance(plan.WaitingOn ?? lost),
             "cleanup" => Failed(plan.WaitingOn ?? lost),
-            _ => Candidates(plan?.Candidates ?? [], lost),
+            _ => Candidates(status, plan?.Candidates ?? [], lost),
         };
     }
 
@@ -63,13 +63,14 @@ internal static class ReadinessReasons
     }
 
     /// <summary>What keeps the first node that the topology allows from taking over.</summary>
-    private static (string, Sentence) Candidates(IReadOnlyList<CandidateReport> candidates, string lost)
+    private static (string, Sentence) Candidates(ClusterStatus status, IReadOnlyList<CandidateReport> candidates, string lost)
     {
         if (candidates.FirstOrDefault(c => c.Node != lost && c.Reason is not ("no-role" or "not-preferred")) is not { } other)
             return (FailoverRisk.OneNode, RiskRemedies.NoOtherNode);
         return other.Reason switch
         {
             "not-member" => Missing(other.Node),
+            "standby" when StandbyCause.Of(status, other.Node) is { } cause => ("standby", StandbyCause.Remedy(cause, other.Node)),
             "standby" => ("standby", RiskRemedies.Standby(other.Node)),
             "maintenance" => InMaintenance(other.Node),
             "failed" or "stopped-by-failure" => Failed(other.Node),

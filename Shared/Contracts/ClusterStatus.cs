@@ -29,6 +29,9 @@ public sealed record ClusterStatus
     /// <value>The newest revision's hash; null in snapshots of the first release.</value>
     public string? RevisionHash { get; init; }
 
+    /// <value>The revision in force while the newest is staged, even if no operation continues its rollout; otherwise null.</value>
+    public long? StagedFrom { get; init; }
+
     /// <value>While there are any, the topology cannot be changed.</value>
     public IReadOnlyList<UnknownRevision> UnknownRevisions { get; init; } = [];
 

@@ -35,7 +35,7 @@ public sealed record PlacementReport
 /// <summary>One thing that a person can do so that a group runs, e.g. "online lvs-backup", "cleanup web on n2", "2 more votes".</summary>
 /// <param name="Action">
 /// online, cleanup, confirm-fenced, end-maintenance, restore-gateway, power-on (node); votes (count); enable; start-group (group);
-/// allow-node; fix-condition, fix-host, drbd-accept-copy (node, group).
+/// allow-node, enroll; fix-condition, fix-host, drbd-accept-copy (node, group).
 /// </param>
 /// <param name="Node">Where.</param>
 /// <param name="Group">For cleanup: this group; for start-group: the other one; for restore-gateway: the ping group.</param>

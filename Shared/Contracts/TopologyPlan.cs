@@ -10,6 +10,9 @@ public sealed record TopologyPlan(IReadOnlyList<ValidationProblem> Problems, IRe
     /// <summary>The <see cref="Consent"/> of a plan without impacts and caveats.</summary>
     public const string NoImpact = "none";
 
+    /// <summary>The code of the warning that a new cluster repeats an existing or deleted one.</summary>
+    public const string DuplicateCluster = "duplicate-cluster";
+
     /// <value>In the order in which nodes would take the change.</value>
     public IReadOnlyList<NodePlan> Nodes { get; init; } = [];
 

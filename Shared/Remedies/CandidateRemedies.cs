@@ -5,6 +5,14 @@ namespace ClusterPortal.Shared.Remedies;
 /// <summary>What must change before the coordinator chooses a node for a group.</summary>
 public static class CandidateRemedies
 {
+    /// <summary>For a candidate of a view's plan, which names the cause of a standby.</summary>
+    public static Sentence? For(CandidateReport candidate)
+    {
+        ArgumentNullException.ThrowIfNull(candidate);
+        var (reason, node) = (candidate.Reason, candidate.Node);
+        return reason == "standby" ? StandbyCause.Remedy(candidate.Condition, node) : For(reason, node);
+    }
+
     /// <summary>By <see cref="CandidateReport.Reason"/>. Null: nothing must change, or nobody can change it.</summary>
     public static Sentence? For(string reason, string node) => reason switch
     {

@@ -13,8 +13,9 @@ internal static class PlacementRemedies
         {
             OperationKind.ConfirmFenced => ConfirmFenced(node),
             OperationKind.Cleanup => CleanUp(name, node),
-            OperationKind.Online => BringOnline(node),
+            OperationKind.Online or StandbyCause.Declared or StandbyCause.Dismissed => StandbyCause.Remedy(remedy.Action, node),
             OperationKind.EndMaintenance => EndMaintenance(node),
+            "enroll" => EnrolAgain(node),
             "stop-copy" => StopCopy(name, node),
             "power-on" => BringBack(node),
             "drbd-accept-copy" => $"If the current data is gone for good, run \"clusterportal-agent drbd-accept-copy {name}\" on {node}. "

@@ -53,7 +53,7 @@ internal static class ProblemRemedies
 
     public static Sentence EnableGroup => $"Enable the group in the topology.";
 
-    public static Sentence EndDeclaredStandby => $"To let it run groups, turn its standby off in the topology.";
+    public static Sentence EndDeclaredStandby(string node) => $"Turn the standby of {node} off in the topology.";
 
     public static Sentence EndDrift => $"Stop that program, and make your changes in the topology. The agent repairs the table.";
 
@@ -74,14 +74,25 @@ internal static class ProblemRemedies
 
     public static Sentence FindRejection => $"Look for a rejected revision in the events, and upgrade the agent if it is too old.";
 
-    public static Sentence FixAppended =>
-        $"Fix the cause, correct the resource or roll the change back. Until then the group may fail to start after a failover.";
+    public static Sentence FixAppended => $"Fix the cause, correct the resource or roll the change back.";
 
     public static Sentence FixCauses => $"Fix the problems that keep the group from running.";
 
     public static Sentence FixCondition(string nodes) => $"Fix the failing condition on {nodes}. The cluster then uses the node again.";
 
-    public static Sentence InstallAgent => $"Create the node's install command, and run it on that machine as root.";
+    public static Sentence InstallAgent(string node) =>
+        $"Create the install command on the Status page or with \"{NodeCommand(node)}\", and run it on {node} as root.";
+
+    public static Sentence InstallAgents(string first) => $"{InstallAgent(first)} Do the same for the other nodes.";
+
+    public static Sentence EnrolAgain(string node) => $"If {node} has left for good, remove it from the topology. "
+        + $"Otherwise enrol it again. {InstallAgent(node)}";
+
+    public static Sentence EndRollout(long previous) =>
+        $"To undo the rollout, run \"clusterportal rollback {previous}\". To finish it, save any change.";
+
+    public static Sentence GiveUpVoters =>
+        $"If they are gone for good, make sure that they are off and remove them from the topology. The status then gives the next step.";
 
     public static Sentence LoadIpvs => $"Run \"modprobe ip_vs\" on the node. In a container, load the module on the host.";
 
@@ -106,7 +117,10 @@ internal static class ProblemRemedies
 
     public static Sentence RestoreQuorum => $"Restore quorum. The group then starts by itself.";
 
-    public static Sentence RestoreVoters => $"Roll back to the revision before the removal, then remove one voter at a time.";
+    public static Sentence ResetVotes(string nodes) =>
+        $"If the removed nodes are off for good, run \"systemctl stop clusterportal-agent\" and "
+        + $"\"rm /var/lib/clusterportal-agent/core.json\" on all of {nodes}, and only then \"systemctl start clusterportal-agent\". "
+        + $"If they may still run, that causes split-brain: roll the removal back, and remove one voter at a time.";
 
     public static Sentence SeeGuide(string code) => $"See {code} in the troubleshooting guide.";
 
@@ -142,4 +156,6 @@ internal static class ProblemRemedies
     public static Sentence Wait => $"Wait: the cluster goes on by itself.";
 
     public static Sentence WaitForRollout => $"Wait for the staged rollout to reach it.";
+
+    private static string NodeCommand(string node) => $"clusterportal create node-command {node} --secret-file {node}.sh";
 }

@@ -19,14 +19,14 @@ public static class RemedyGuide
     private static Sentence?[] Usual(string code) => code switch
     {
         ProblemCode.NoQuorum => [BringMissingBack(Node), RestoreHeartbeats],
-        ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice => [EndSplitBrain],
+        ProblemCode.AddressTwice or ProblemCode.GroupTwice => [EndSplitBrain],
         ProblemCode.NoCoordinator => [CheckView],
         ProblemCode.RevisionUnknown => [RecoverRevision],
         ProblemCode.ClusterSilent => [CheckPortalLink],
-        ProblemCode.WaitingForAgents or ProblemCode.NoAgent => [InstallAgent],
+        ProblemCode.WaitingForAgents or ProblemCode.NoAgent => [InstallAgent(Node)],
         ProblemCode.Observing => [TakeOver],
         ProblemCode.PreviousQuorumRule => [StartAgent(Node)],
-        ProblemCode.NodePartitioned => [RestoreHeartbeats],
+        ProblemCode.NodePartitioned or ProblemCode.QuorumTwice => [RestoreHeartbeats],
         ProblemCode.NodeLost => [CheckNode(Node)],
         ProblemCode.NodeObserving => [EndObserving(Node)],
         ProblemCode.NodeStandby => [BringOnline(Node)],
@@ -75,8 +75,6 @@ public static class RemedyGuide
         ProblemCode.NoQuorum => $"If the nodes are gone for good, recover quorum as the backup guide describes.",
         ProblemCode.QuorumTwice or ProblemCode.AddressTwice or ProblemCode.GroupTwice =>
             $"To prevent it, add a third voter and choose the quorum policy \"majority\".",
-        ProblemCode.WaitingForAgents or ProblemCode.NoAgent =>
-            $"An administrator gets it on the Status page, or with \"clusterportal create node-command NODE\".",
         ProblemCode.NodeLost or ProblemCode.NodePartitioned or ProblemCode.PathDown =>
             $"Details on the Status page shows which heartbeats are missing. Their default port is UDP 694.",
         ProblemCode.RevisionUnknown => $"This follows a restore from an older backup.",

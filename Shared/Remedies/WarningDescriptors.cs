@@ -131,8 +131,9 @@ public static class WarningDescriptors
         var (usual, disk) = (Of(warning), Of(warning).ItemOf(warning) ?? "");
         var clone = topology.Groups.FirstOrDefault(group => group.Resources.OfType<OcfResource>()
             .Any(resource => resource.Promotable == true && resource.Parameters.GetValueOrDefault("drbd_resource") == disk))?.Name;
-        return clone is null ? usual.Remedy : usual.Code switch
+        return usual.Code switch
         {
+            NodeWarning.ReplicaDegraded or NodeWarning.ReplicaLost when clone is null => ProblemRemedies.SeeGuide(usual.Code),
             NodeWarning.ReplicaSplit =>
                 $"Run \"drbdadm connect {disk}\" on both nodes. If the kernel log reports a split-brain, run \"drbdadm connect "
                 + $"--discard-my-data {disk}\" on the secondary instead; its own changes are lost.",

@@ -52,7 +52,7 @@ public sealed class ClusterView
                 && status.Topology.Quorum.Policy is Topology.QuorumPolicy.TwoNode or Topology.QuorumPolicy.Ping)
             .ToLookup(p => p.Plan.Group, StringComparer.Ordinal);
         Groups = [.. status.Topology.Groups.Select(group => plans[group.Name].FirstOrDefault() is ({ } plan, var node)
-            ? new GroupView(group, states[group.Name], plan, node)
+            ? new GroupView(group, states[group.Name], StandbyCause.AddTo(plan, status), node)
             : new GroupView(group, states[group.Name], plan: null, plannedBy: null))];
         _groups = Groups.DistinctBy(group => group.Name, StringComparer.Ordinal).ToDictionary(group => group.Name, StringComparer.Ordinal);
     }

@@ -35,7 +35,7 @@ internal sealed class Coordinator
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
         Moves = new Moves(step, cluster, peers);
         _causes = new MoveCauses(step, cluster, peers, views, members);
-        _report = new PlanReport(step, cluster, quorum, _wakeUp);
+        _report = new PlanReport(step, cluster, self, quorum, _wakeUp);
         var planner = new ViewPlanner(step, cluster, self, peers, members, Moves, _wakeUp);
         var currentCopies = new CurrentCopies(cluster, peers, views, replicas);
         _newTerm = () =>

@@ -62,7 +62,7 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Revision, group.Owner);
         // If the owner stops the group meanwhile, the order starts the declared services, which it may never have held.
         var wait = members.Conflict(declared, group.Owner)
-            ?? proof.Missing(declared with { Resources = [.. declared.Resources.Where(resource => resource.EndsWithLease || !isAsDeclared)] });
+            ?? proof.Missing(declared with { Resources = [.. declared.Resources.Where(r => r.EndsWithLease || !isAsDeclared)] });
         if (wait is null)
             orders.Start(group, group.Owner);
         return wait;

@@ -8,7 +8,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Coordination;
 
 /// <summary>The plan as operators see it: each group's target, candidates, wait, remedies and risk.</summary>
-internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electorate quorum, WakeUp wakeUp)
+internal sealed class PlanReport(StepContext step, ClusterConfig cluster, LocalNode self, Electorate quorum, WakeUp wakeUp)
 {
     private readonly FailoverRisks _risks = new(cluster, quorum);
     private readonly Dictionary<string, (GroupPlan Plan, Wait Wait, PlacementReport Report)> _latest = new(StringComparer.Ordinal);
@@ -53,7 +53,7 @@ internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electo
                 WaitingFor = wait.Code,
                 WaitingOn = wait.On,
                 Cause = cause?.Code(),
-                Remedies = RemediesFor(input, plan, wait),
+                Remedies = [.. RemediesFor(input, plan, wait).Select(ForDismissal)],
                 Risk = _risks.Of(plan, proof),
                 Candidates = [.. plan.Candidates.Select((candidate, i) => ReportOf(candidate, input.Nodes[i], plan.Group.At(i), group))],
             });
@@ -123,6 +123,12 @@ internal sealed class PlanReport(StepContext step, ClusterConfig cluster, Electo
         { NeedsOperator: true } => [new RemedyReport("power-on", wait.On), new RemedyReport("confirm-fenced", wait.On)],
         _ => [],
     };
+
+    /// <summary>A dismissed node reports a standby that online does not end.</summary>
+    private RemedyReport ForDismissal(RemedyReport remedy) =>
+        self.Dismissed && remedy.Action == "online" && remedy.Node == cluster.Name(cluster.Self)
+            ? remedy with { Action = "enroll" }
+            : remedy;
 
     /// <summary>As an operator would type it.</summary>
     private static string CommandOf(RemedyReport remedy) =>

@@ -17,7 +17,8 @@ public static class FoundGroups
             && !IsDeclaredElsewhere(run))];
 
         bool IsDeclaredElsewhere(Group run) => topology.Groups.Where(other => other.Name != run.Name).SelectMany(other => other.Resources)
-            .Where(resource => resource.Exclusive).IntersectBy(run.Resources.Select(r => r.Identity), r => r.Identity).Any();
+            .Where(resource => resource.Exclusive)
+            .IntersectBy(run.Resources.Select(r => r.Identity), r => r.Identity, StringComparer.Ordinal).Any();
     }
 
     /// <summary>The topology by which the agent looks for what was left.</summary>

@@ -18,7 +18,8 @@ internal sealed class InheritedGroups(
         var handovers = new List<GroupHandover>(groups.All.Length);
         foreach (var group in groups.All)
         {
-            if ((!group.Idle && group.State != GroupState.Started) || group.Migration.Report != default || group.DeferredRestart is not null)
+            if ((!group.Idle && group.State != GroupState.Started) || group.Migration.Report != default
+                || group.DeferredRestart is not null)
                 return null;
             var differs = groups.IsIncomplete(group) || group is { Established.FailedAppend: not null } or { DeferredEdit: not null };
             handovers.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,

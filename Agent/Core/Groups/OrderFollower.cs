@@ -68,13 +68,15 @@ internal sealed class OrderFollower(
                 return true;
             case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
                 // In the coordinator's revision, the same name may stand for other resources.
-                return GroupHash.Of(declared.Resources) == hash
-                    && (!group.ResumesUnedited || formerVips.AreFree(group, declared, context.PossibleHolders))
+                return GroupHash.Of(declared.Resources) == hash && MayResume(group, declared, context)
                     && control.TryStart(group, FirstStep(group, declared, context), leaseEnd);
             default:
                 return false;
         }
     }
+
+    private bool MayResume(LocalGroup group, Group declared, OrderContext context) =>
+        !group.ResumesUnedited || formerVips.AreFree(group, declared, context.PossibleHolders);
 
     /// <summary>What a start order starts. The coordinator appends the rest, whose failure then stops nothing.</summary>
     private static Group FirstStep(LocalGroup group, Group declared, OrderContext context)

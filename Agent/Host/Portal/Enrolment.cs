@@ -4,6 +4,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Agent.Host.Portal;
 
@@ -31,7 +32,8 @@ public static class Enrolment
             && state.ReadRevision()?.ClusterId == old.ClusterId)
         {
             throw new AgentException($"This node belongs to cluster {old.Cluster} ({old.ClusterId:D}), and the token was for another one. "
-                + "Nothing was changed here. If the portal was lost, use clusterportal-agent adopt, which keeps the cluster running. "
+                + "Nothing was changed here. If the portal was lost or the cluster deleted, adopt it, which stops nothing: run "
+                + $"\"{AdoptionCommand.For(old.Cluster, old.Node)}\", and then that file here. "
                 + "To leave the cluster, enrol with a new token and --replace.");
         }
 

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Logging;
@@ -77,7 +78,11 @@ public sealed partial class PortalLink(
             duties.Judged(revoked);
         }
 
-        return _revoked ? "The portal has revoked this agent." : "The portal does not accept this agent's identity.";
+        return _revoked
+            ? "The portal has revoked this agent. The node must be enrolled again: run "
+                + $"\"clusterportal create node-command {identity.Node} --secret-file {identity.Node}.sh\", and then that file here."
+            : "The portal does not accept this agent's identity. If it has lost the node or deleted the cluster, run "
+                + $"\"{AdoptionCommand.For(identity.Cluster, identity.Node)}\", and then that file here. That stops nothing.";
     }
 
     private static bool IsTrouble(Exception e) => e is HttpRequestException or IOException or TimeoutException or HubException or OperationCanceledException
@@ -192,8 +197,7 @@ public sealed partial class PortalLink(
     [LoggerMessage(LogLevel.Warning, "the connection to the portal {Portal} was lost: {Reason}")]
     private partial void LogLost(string portal, string reason);
 
-    [LoggerMessage(LogLevel.Error, "{Portal}: {Reason} It was revoked, or the portal has lost it. The node must be enrolled again: run "
-        + "\"clusterportal create node-command NODE\" and then its command here. Until then it gets no changes from the portal.")]
+    [LoggerMessage(LogLevel.Error, "{Portal}: {Reason} Until then the node gets no changes from the portal.")]
     private partial void LogNotEnrolled(string portal, string reason);
 
     [LoggerMessage(LogLevel.Error, "the portal {Portal} refuses this agent: {Reason} Retrying.")]

@@ -5,6 +5,7 @@ using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Remedies;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -53,8 +54,7 @@ internal static class AccessCommands
         return new Command("delete", "Delete a cluster or a user, or revoke an agent or an API token.")
         {
             Session.Run(new Command("cluster", "Delete a cluster and revoke its agents.") { cluster, force }, session =>
-                DeleteAsync(session, Session.PathOf(session.Args.GetRequiredValue(cluster)),
-                    session.Args.GetValue(force) ? "?force=true" : "")),
+                DeleteClusterAsync(session, session.Args.GetRequiredValue(cluster), session.Args.GetValue(force))),
             Session.Run(new Command("agent", "Revoke a node's agent. The node keeps the heartbeat keys.") { node }, RevokeAgentAsync),
             Session.Run(new Command("user", "Delete a user, and end their sessions and sign-in links.") { user }, session =>
                 DeleteAsync(session, UserCommands.PathOf(session.Args.GetRequiredValue(user)), query: "")),
@@ -70,6 +70,17 @@ internal static class AccessCommands
             Terminal.Note("To exclude it: stop or fence it, run \"clusterportal rotate-keys\", then change the secrets in the topology.");
             Terminal.Note($"When {name} boots again and learns of this, it starts nothing. Under the policies two-node and ping, it starts "
                 + "every group if it reaches neither the portal nor a peer: uninstall its agent before you connect it again.");
+        }
+    }
+
+    private static async Task DeleteClusterAsync(Session session, string name, bool force)
+    {
+        var nodes = CliJson.Read<ClusterStatus>(await session.Portal.GetAsync(Session.PathOf(name) + "/status")).Nodes;
+        await DeleteAsync(session, Session.PathOf(name), force ? "?force=true" : "");
+        if (nodes.Where(node => node.Report is not null).MaxBy(node => node.Connected)?.Name is { } member)
+        {
+            Terminal.Note($"Its agents keep running without the portal. To undo this, run \"{AdoptionCommand.For(name, member)}\", "
+                + $"and then that file on {member}. Applying the topology again would create a different cluster.");
         }
     }
 

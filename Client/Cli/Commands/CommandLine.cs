@@ -19,7 +19,12 @@ internal static class CommandLine
             .. parsed.Errors.Select(error => error.Message.ReplaceLineEndings("").Replace('\t', ' ')),
         ];
         if (errors.Count == 0)
-            return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+        {
+            using var interruption = new Interruption();
+            var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
+            return await interruption.RunAsync(cancel => parsed.InvokeAsync(configuration, cancel));
+        }
+
         errors.ForEach(error => Terminal.Note("clusterportal: " + error));
         Terminal.Note($"See \"{PathOf(parsed.CommandResult)} --help\".");
         return (int)ExitCode.Usage;

@@ -73,7 +73,14 @@ internal static class Consent
         var isSurprising = forecast.Objections.Count + forecast.Plan.Caveats.Count > 0
             || forecast.Plan.Impacts.Concat(forecast.Plan.LatentImpacts).Any(impact => isNamed?.Invoke(impact) != true)
             || (!forecast.HasImpacts && forecast.Plan.Moves.Any(move => move.From is not null));
-        if (isSurprising && Asks(session) && !await Terminal.ConfirmAsync("Continue?", session.Cancel))
+        if (isSurprising)
+            await AskAsync(session);
+    }
+
+    /// <summary>Returns unless a person at a terminal declines.</summary>
+    public static async Task AskAsync(Session session)
+    {
+        if (Asks(session) && !await Terminal.ConfirmAsync("Continue?", session.Cancel))
             throw new CliException(ExitCode.Failed, "Cancelled. Nothing was changed. --yes skips the question.");
     }
 

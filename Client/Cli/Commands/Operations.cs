@@ -55,13 +55,22 @@ internal static class Operations
             throw new CliException(ExitCode.Failed, operation.Error ?? summary + ".");
     }
 
+    /// <param name="cluster">Its path. The commands name it, because apply takes it from a file.</param>
+    public static string Continuation(string cluster, ClusterOperation operation)
+    {
+        var arguments = $"{operation.Id} -c {Uri.UnescapeDataString(cluster.Split('/')[^1])}";
+        var rollBack = operation is { Kind: OperationKind.Apply, MayCancel: true }
+            ? $"The rollout goes on to all nodes unless you run \"clusterportal cancel {arguments}\". " : "";
+        return $"{rollBack}The operation continues; follow it with: clusterportal wait {arguments}";
+    }
+
     private static async Task<JsonNode> WaitAsync(Session session, string cluster, JsonNode json)
     {
         var (began, shown) = (Stopwatch.StartNew(), new Dictionary<string, string>(StringComparer.Ordinal));
         for (var answered = TimeSpan.Zero; ;)
         {
             var operation = CliJson.Read<ClusterOperation>(json);
-            var resume = $"The operation continues; follow it with: clusterportal wait {operation.Id}";
+            var resume = session.Continues = Continuation(cluster, operation);
             ShowProgress(operation, shown, began.Elapsed);
             if (operation.EndedAt is not null)
                 return json;
@@ -80,11 +89,6 @@ internal static class Operations
                     throw new CliException(e.Code, e.Message) { Details = [$"To see how it ended: clusterportal wait {operation.Id}"] };
                 if (shown.TryAdd("", ""))
                     Terminal.Note($"The portal does not answer. Trying again for {LongestOutage.TotalSeconds} s.");
-            }
-            catch (OperationCanceledException)
-            {
-                Terminal.Note(resume);
-                throw;
             }
         }
     }

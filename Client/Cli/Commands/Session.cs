@@ -55,6 +55,12 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
     public string? NamedCluster =>
         parsed.GetValue(ClusterArgument) ?? parsed.GetValue(ClusterOption) ?? Login.Variable("CLUSTERPORTAL_CLUSTER");
 
+    /// <value>What the user is told if a signal ends the command now.</value>
+    public string? Continues { get; set; }
+
+    /// <value>What a suggested command needs at its end to reach the cluster that this command line has named.</value>
+    public string ClusterSuffix => (parsed.GetValue(ClusterArgument) ?? parsed.GetValue(ClusterOption)) is { } name ? $" -c {name}" : "";
+
     public bool ShowsAllWarnings => parsed.GetValue(AllWarningsOption);
 
     /// <param name="cluster">The portal's description of the cluster.</param>
@@ -75,6 +81,8 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {
+                if ((session.Continues ?? (session._portal is { HasWritten: true } ? PortalClient.MayBeDone : null)) is { } note)
+                    Terminal.Note(note);
                 return (int)ExitCode.Interrupted;
             }
             catch (Exception e) when (Explain(e) is { } failure)

@@ -51,7 +51,7 @@ internal static class StatusCommand
         }
 
         var answer = await session.Portal.SendAsync(new(HttpMethod.Get, Session.PathOf(cluster) + "/status"));
-        var view = new StatusView(answer);
+        var view = new StatusView(answer) { ClusterSuffix = session.ClusterSuffix };
         answer.Json["verdict"] = CliJson.Write(view.Verdict);
         answer.Json["problems"] ??= new JsonArray([.. view.Problems.Select(CliJson.Write)]); // a portal before 0.3.0 sends none
         return new Screen(answer.Json, [.. view.Lines()], view.Verdict.Grade == "good");

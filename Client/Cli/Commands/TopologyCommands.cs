@@ -5,6 +5,7 @@ using ClusterPortal.Client.Cli.Files;
 using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -57,6 +58,8 @@ internal static class TopologyCommands
             }
 
             Warn(session, change.Forecast, change.File);
+            if (change.Forecast.Plan.Problems.Any(problem => problem.Code == TopologyPlan.DuplicateCluster))
+                await Consent.AskAsync(session);
             var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
             Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
             Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
@@ -117,6 +120,7 @@ internal static class TopologyCommands
         }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}"), isTrial);
         if (isTrial)
         {
+            session.Continues = Operations.Continuation(path, CliJson.Read<ClusterOperation>(saved.Json));
             // A rollout that is rolled back leaves the file with the base that it had.
             var stamp = await LaterChanges.TryStampOfAsync(session, path, (long?)saved.Json["revision"] ?? 0);
             await Operations.FollowAsync(session, path, saved.Json);

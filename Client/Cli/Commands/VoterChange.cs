@@ -18,6 +18,7 @@ internal static class VoterChange
         if (session.Args.GetValue(Operations.NoWaitOption)
             || !changes.Any(change => change.Pointer.Split('/') is [_, "quorum", ..] or [_, "nodes", _] or [_, "nodes", _, "votes"]))
             return;
+        session.Continues = $"Revision {revision} is saved, and the nodes go on to agree on the new voters.";
         var (began, seconds) = (Stopwatch.StartNew(), session.Args.GetValue(Operations.TimeoutOption) ?? DefaultSeconds);
         try
         {

@@ -8,6 +8,8 @@ namespace ClusterPortal.Client.Cli.Portal;
 /// <summary>Sends requests to the portal. Every failure becomes a <see cref="CliException"/>.</summary>
 internal sealed class PortalClient : IDisposable
 {
+    public const string MayBeDone = "The request may have been carried out; check with \"clusterportal status\" before you repeat it.";
+
     private static readonly TimeSpan LongestRequest = TimeSpan.FromMinutes(2);
 
     private readonly string _url;
@@ -20,6 +22,9 @@ internal sealed class PortalClient : IDisposable
         (_url, _trust, _cancel) = (login.Url, new PortalTrust(login), cancel);
         _http = PortalTransport.Open(login, _trust);
     }
+
+    /// <value>It has sent a request that may change something.</value>
+    public bool HasWritten { get; private set; }
 
     public async Task<JsonNode> GetAsync(string path) => (await SendAsync(new(HttpMethod.Get, path))).Json;
 
@@ -63,6 +68,7 @@ internal sealed class PortalClient : IDisposable
     {
         try
         {
+            HasWritten |= request.Method != HttpMethod.Get && !request.Path.Contains("dryRun=true", StringComparison.Ordinal);
             using var message = request.ToMessage();
             var response = await _http.SendAsync(message, until, cancel);
             if (response.IsSuccessStatusCode)
@@ -78,7 +84,7 @@ internal sealed class PortalClient : IDisposable
             var why = e is OperationCanceledException ? "it did not answer in time" : e.GetBaseException().Message.TrimEnd('.');
             var remedy = request.Method != HttpMethod.Get
                 && e is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
-                ? "The request may have been carried out; check with \"clusterportal status\" before you repeat it."
+                ? MayBeDone
                 : "Check the address and that the portal runs. Without it, use \"clusterportal-agent status\" on a node.";
             throw new CliException(ExitCode.Unreachable, $"Cannot reach the portal at {_url}: {why}. {remedy}") { IsTransient = true };
         }

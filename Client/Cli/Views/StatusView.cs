@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -9,7 +10,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Client.Cli.Views;
 
 /// <summary>A cluster on one screen. Only recent reports count: what a disconnected agent said last is not shown as current.</summary>
-internal sealed class StatusView
+internal sealed partial class StatusView
 {
     private const int MostRows = 10;
 
@@ -22,6 +23,9 @@ internal sealed class StatusView
         var now = answer.Date > _status.At ? answer.Date.Value : _status.At;
         _view = ClusterView.Of(_status, now);
     }
+
+    /// <value>Added to each command in a remedy.</value>
+    public string ClusterSuffix { get; init; } = "";
 
     public Verdict Verdict => _view.Verdict;
 
@@ -166,14 +170,19 @@ internal sealed class StatusView
             foreach (var line in ProblemWords.PlanOf(_view, problem) is { } plan ? WaysOut(plan) : [])
                 yield return line;
             if (ProblemWords.PlanOf(_view, problem) is null && (warning is null || problem.Severity > ProblemSeverity.Info))
-                yield return "  remedy: " + ProblemWords.Remedy(problem, throughPortal: true);
+                yield return RemedyLine(ProblemWords.Remedy(problem, throughPortal: true));
         }
     }
 
-    private static IEnumerable<string> WaysOut(PlacementReport plan) =>
+    private string RemedyLine(string remedy) => "  remedy: " + Command().Replace(remedy, command => command.Value + ClusterSuffix);
+
+    [GeneratedRegex("(?<=\"|: )clusterportal [^\"]+", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Command();
+
+    private IEnumerable<string> WaysOut(PlacementReport plan) =>
     [
         .. plan.Candidates.Where(_ => plan.WaitingFor == WaitReasons.NoCandidate)
             .Select(c => $"  {c.Node}: {Wording.Reason(c.Reason)} {c.Condition}".TrimEnd()),
-        .. plan.Remedies.Select(remedy => "  remedy: " + PlacementWords.Remedy(plan, remedy, throughPortal: true)),
+        .. plan.Remedies.Select(remedy => RemedyLine(PlacementWords.Remedy(plan, remedy, throughPortal: true))),
     ];
 }

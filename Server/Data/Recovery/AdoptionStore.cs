@@ -23,18 +23,21 @@ public sealed class AdoptionStore(
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
 
         await ClusterRecords.LockNameAsync(db, topology.Name, cancellationToken);
-        var row = await ClusterRecords.LockAsync(db, agent.ClusterId, cancellationToken);
+        var row = await db.Clusters.FromSql($"SELECT * FROM clusters WHERE id = {agent.ClusterId} FOR UPDATE") // also a deleted one
+            .SingleOrDefaultAsync(cancellationToken);
         if (await ObstacleAsync(db, row, agent, topology.Name, cancellationToken) is { } obstacle)
             return Answers.Not<ClusterHead>(Codes.Conflict, obstacle);
         if (!await AgentStore.UseAsync(db, token, agent.Node, now, cancellationToken))
             return Answers.Not<ClusterHead>(Codes.Refused, AgentStore.TokenGone);
+        var by = Sentence.Text($"token of {token.CreatedBy}");
         if (row is null)
             row = await CreateAdoptedAsync(db, held, topology, now, cancellationToken);
+        else if (row.DeletedAt is not null)
+            await UndeleteAsync(db, row, by, cancellationToken);
         await AgentStore.EnrolAdoptedAsync(db, agent, now, cancellationToken);
         await recovery.ReconcileAsync(db, row, held, cancellationToken);
         if (row.TrialBase is not null && await ClusterRecords.IsLeftAsync(db, row.Id, cancellationToken))
             await CompleteTrialAsync(db, row, held, cancellationToken);
-        var by = Sentence.Text($"token of {token.CreatedBy}");
         await audit.AppendAsync(db, by, AuditAction.Enroll, row.Name, $"{agent.Node}", "ok", cancellationToken);
         await db.NotifyAsync(Notifications.Agents, row.Id, cancellationToken);
         return Answers.Ok(await records.ChangedAsync(db, row, transaction, cancellationToken));
@@ -45,14 +48,25 @@ public sealed class AdoptionStore(
     {
         if (await db.Agents.AnyAsync(a => a.Id == agent.Id && (a.ClusterId != agent.ClusterId || a.Node != agent.Node), cancellationToken))
             return (Sentence)$"The identity of {agent.Node} belongs to another node. Enrol this node instead.";
-        if (row is not null)
-            return row.Name == name ? null
-                : (Sentence)$"The adoption token is for cluster \"{name}\", but this node belongs to \"{row.Name}\".";
-        if (await db.Clusters.AnyAsync(c => c.Id == agent.ClusterId, cancellationToken))
-            return (Sentence)$"The cluster \"{name}\" was deleted in this portal and cannot be adopted here again.";
-        return await db.Clusters.AnyAsync(c => c.Name == name && c.DeletedAt == null, cancellationToken)
-            ? (Sentence)$"This portal has a different cluster named \"{name}\". Delete it first; adoption creates the cluster."
+        if (row is not null && row.Name != name)
+            return (Sentence)$"The adoption token is for cluster \"{name}\", but this node belongs to \"{row.Name}\".";
+        return await db.Clusters.AnyAsync(c => c.Name == name && c.DeletedAt == null && c.Id != agent.ClusterId, cancellationToken)
+            ? (Sentence)($"This portal has a different cluster named \"{name}\". If that one is not in use, run "
+                + $"\"clusterportal delete cluster {name}\", and repeat this command.")
             : null;
+    }
+
+    /// <summary>
+    /// The agents that the deletion revoked return with the cluster. Otherwise the portal would now tell them that they are revoked, and
+    /// they would start nothing after their next boot.
+    /// </summary>
+    private async Task UndeleteAsync(PortalDb db, ClusterRow row, string by, CancellationToken cancellationToken)
+    {
+        await db.Agents.Where(a => a.ClusterId == row.Id && a.RevokedAt == row.DeletedAt)
+            .ExecuteUpdateAsync(a => a.SetProperty(x => x.RevokedAt, (DateTimeOffset?)null), cancellationToken);
+        row.DeletedAt = null;
+        await audit.AppendAsync(db, by, AuditAction.AdoptCluster, row.Name, $"the deletion is undone", "ok", cancellationToken);
+        await db.SaveChangesAsync(cancellationToken); // the next audit entry is chained to this one
     }
 
     private async Task<ClusterRow> CreateAdoptedAsync(

@@ -77,7 +77,7 @@ internal static class NodeRules
         new(ProblemCode.NodeLost, Warning, SubjectKind.Node, node,
             view.IsUnresponsive(node) ? (Sentence)$"{node} is lost: it sends neither heartbeats nor reports."
                 : $"{node} is lost: it is not a member of the cluster.",
-            ProblemRemedies.CheckNode(node))
+            view.Status.Nodes.Any(n => n.Name == node && n.Enrolled) ? ProblemRemedies.CheckNode(node) : ProblemRemedies.EnrolAgain(node))
         { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.StateUnwritable) };
 
     private static DateTimeOffset? LastHeartbeat(ClusterView view, string node) => view.Deciding.Max(report =>
@@ -91,12 +91,12 @@ internal static class NodeRules
     {
         var membership = view.ReportOf(node)?.Membership;
         var isDeclared = view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby);
+        var cause = StandbyCause.Of(view.Status, node);
         if (isDeclared || membership?.Standby == true || excluded.Contains((node, "standby")))
         {
             yield return new(ProblemCode.NodeStandby, !isDeclared && excluded.Contains((node, "standby")) ? Warning : Info,
-                SubjectKind.Node, node, $"{node} is in standby and runs no groups.",
-                isDeclared ? ProblemRemedies.EndDeclaredStandby : ProblemRemedies.BringOnline(node))
-            { Action = isDeclared ? null : new(OperationKind.Online, Node: node) };
+                SubjectKind.Node, node, $"{node} is in standby and runs no groups.", StandbyCause.Remedy(cause, node))
+            { Action = cause is not null ? null : new(OperationKind.Online, Node: node) };
         }
 
         if (membership?.Maintenance ?? excluded.Contains((node, "maintenance")))

@@ -67,7 +67,7 @@ internal static class OutageRules
 
     private static Finding Down(ClusterView view, GroupView group, PlacementReport? plan, List<string> faults)
     {
-        var (remedy, action) = Remedy(view, group, plan);
+        var (remedy, action) = Remedy(group, plan);
         return new(WaitReasons.WaitsForOperator(plan) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
             SubjectKind.Group, group.Name,
             plan is not null && PlacementWords.WaitReason(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."
@@ -107,7 +107,7 @@ internal static class OutageRules
     private static IEnumerable<string> OutagesOf(string group) => Keys(group, ProblemCode.GroupDown, ProblemCode.GroupBlocked);
 
     /// <summary>The coordinator lists every way out. This is the first, unless a confirmation would end the wait at once.</summary>
-    private static (Sentence Text, OperationRequest? Action) Remedy(ClusterView view, GroupView group, PlacementReport? plan)
+    private static (Sentence Text, OperationRequest? Action) Remedy(GroupView group, PlacementReport? plan)
     {
         if (plan?.WaitingFor == WaitReasons.Quorum)
             return (ProblemRemedies.RestoreQuorum, null);
@@ -119,7 +119,6 @@ internal static class OutageRules
         {
             OperationKind.ConfirmFenced => new(remedy.Action, Target: node),
             OperationKind.Cleanup => new(remedy.Action, node, remedy.Group ?? group.Name),
-            OperationKind.Online when view.Status.Topology.Nodes.Any(n => n.Name == node && n.Standby) => null,
             OperationKind.Online or OperationKind.EndMaintenance => new(remedy.Action, node),
             _ => null,
         };
@@ -132,7 +131,7 @@ internal static class OutageRules
             ? group.Plan!.Candidates.Select(c => c.Reason switch
             {
                 "failed" or "stopped-by-failure" => new RemedyReport(OperationKind.Cleanup, c.Node, group.Name),
-                "standby" => new(OperationKind.Online, c.Node),
+                "standby" => new(c.Condition ?? OperationKind.Online, c.Node),
                 "maintenance" => new(OperationKind.EndMaintenance, c.Node),
                 "condition" or "host" => new("fix-condition", c.Node),
                 "not-member" => new("power-on", c.Node),

@@ -29,7 +29,8 @@ internal static class PortalRules
             $"No agent reports to the portal, so the state of the cluster is unknown.",
             ProblemRemedies.CheckPortalLink)
         { Since = view.Status.Nodes.Max(node => node.ReportedAt) }
-        : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.", ProblemRemedies.InstallAgent);
+        : new(ProblemCode.WaitingForAgents, Warning, SubjectKind.Cluster, "", $"No node has an agent yet.",
+            ProblemRemedies.InstallAgents(view.Status.Nodes is [var first, ..] ? first.Name : ""));
 
     /// <summary>Null once the agents run the cluster. Voters without a predecessor may have quorum before that.</summary>
     public static Finding? Observing(ClusterView view)
@@ -47,26 +48,24 @@ internal static class PortalRules
     public static IEnumerable<Finding> Agents(ClusterView view)
     {
         var (status, members) = (view.Status, NodeRules.Partition(view));
-        var isRollingOut = IsRollingOut(status);
         foreach (var node in status.Nodes)
         {
             if (HasNoAgent(node))
             {
                 yield return new(ProblemCode.NoAgent, Warning, SubjectKind.Node, node.Name,
-                    $"No agent is enrolled on {node.Name}.", ProblemRemedies.InstallAgent);
+                    $"No agent is enrolled on {node.Name}.", ProblemRemedies.InstallAgent(node.Name));
             }
             else if (!view.IsReporting(node.Name) && members.Contains(node.Name) && !view.IsUnresponsive(node.Name))
             {
                 yield return new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
-                    $"{node.Name} is a member of the cluster, but its agent does not report to the portal.",
-                    ProblemRemedies.AskAgent(node.Name))
+                    node.Enrolled ? (Sentence)$"{node.Name} is a member of the cluster, but its agent does not report to the portal."
+                        : $"{node.Name} is still a member of the cluster, but its agent has been revoked.",
+                    node.Enrolled ? ProblemRemedies.AskAgent(node.Name) : ProblemRemedies.EnrolAgain(node.Name))
                 { Since = node.ReportedAt };
             }
             else if (view.ReportOf(node.Name) is { } report && report.RevisionNumber < status.Cluster.Revision)
             {
-                yield return new(ProblemCode.RevisionBehind, isRollingOut ? Info : Warning, SubjectKind.Node, node.Name,
-                    $"{node.Name} has not applied revision {status.Cluster.Revision} yet.",
-                    isRollingOut ? ProblemRemedies.WaitForRollout : ProblemRemedies.FindRejection);
+                yield return Behind(status, node.Name);
             }
         }
     }
@@ -75,4 +74,17 @@ internal static class PortalRules
         status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
+
+    private static Finding Behind(ClusterStatus status, string node)
+    {
+        var behind = new Finding(ProblemCode.RevisionBehind, Warning, SubjectKind.Node, node,
+            $"{node} has not applied revision {status.Cluster.Revision} yet.", ProblemRemedies.FindRejection);
+        if (IsRollingOut(status))
+            return behind with { Severity = Info, Remedy = ProblemRemedies.WaitForRollout };
+        return status.StagedFrom is not { } previous ? behind : behind with
+        {
+            Message = $"{node} lacks revision {status.Cluster.Revision}, because its staged rollout was never finished.",
+            Remedy = ProblemRemedies.EndRollout(previous),
+        };
+    }
 }

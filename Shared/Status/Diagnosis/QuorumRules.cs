@@ -52,8 +52,10 @@ internal static class QuorumRules
             };
         }
 
-        var remedy = removed ? ProblemRemedies.RestoreVoters
-            : missing.Count > 0 ? ProblemRemedies.BringMissingBack(Some(missing))
+        var bringBack = ProblemRemedies.BringMissingBack(Some(missing));
+        var remedy = removed ? ProblemRemedies.ResetVotes(Names(status.Nodes.Select(node => node.Name)))
+            : missing.Exists(view.IsReporting) ? Sentence.Join([bringBack, ProblemRemedies.RestoreHeartbeats])
+            : missing.Count > 0 ? Sentence.Join([bringBack, ProblemRemedies.GiveUpVoters])
             : ProblemRemedies.CheckQuorum;
         return new(ProblemCode.NoQuorum, Critical, SubjectKind.Cluster, "",
             $"No reporting node has quorum. Votes in the largest partition: {votes}; needed: {needed}.", remedy)
@@ -70,7 +72,7 @@ internal static class QuorumRules
         var (first, side) = (view.Deciding[0], view.Deciding[0].Membership.Partition.ToHashSet(StringComparer.Ordinal));
         return view.Deciding.Skip(1).FirstOrDefault(r => r.Membership.Partition is [_, ..] theirs && !side.Overlaps(theirs)) is { } other
             ? new(ProblemCode.QuorumTwice, Critical, SubjectKind.Cluster, "",
-                $"{first.Node} and {other.Node} are partitioned from each other, and both have quorum.", ProblemRemedies.EndSplitBrain)
+                $"{first.Node} and {other.Node} are partitioned from each other, and both have quorum.", ProblemRemedies.RestoreHeartbeats)
             { Nodes = [first.Node, other.Node] }
             : null;
     }

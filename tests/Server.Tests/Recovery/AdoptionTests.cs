@@ -62,6 +62,7 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
 
         Assert.Equal((7, true), (Head.RevisionFor("lb1").Number, Head.RevisionFor("lb1").OnTrial));
         Assert.Equal(nodes["lb2"].ReadRevision()!.Hash, Head.RevisionFor("web1").Hash);
+        await portal.UntilAsync(_cluster, status => status.StagedFrom == 6);
         using var admin = portal.Admin();
         admin.DefaultRequestHeaders.TryAddWithoutValidation("If-Match", Head.ETag);
         using var rollback = await admin.PostAsync($"/api/v1/clusters/{_cluster}/revisions/6/rollback", content: null);
@@ -146,6 +147,22 @@ public sealed class AdoptionTests(PortalFixture portal) : IDisposable
         token = await TestAgent.TokenAsync(portal, _cluster, "lb1");
         Assert.NotEqual(_id, (await Enrolment.EnrollAsync(node, Address, token, "lb1", "agent", mayChangeCluster: true, default))
             .ClusterId);
+    }
+
+    [Fact]
+    public async Task A_deleted_cluster_returns_with_the_agents_that_it_had()
+    {
+        var node = Node("lb1", revision: 3);
+        var before = await AdoptAsync(node, _cluster);
+        using var admin = portal.Admin();
+        (await admin.DeleteAsync($"/api/v1/clusters/{_cluster}/agents/web1")).EnsureSuccessStatusCode();
+        admin.DefaultRequestHeaders.TryAddWithoutValidation("If-Match", Head.ETag);
+        (await admin.DeleteAsync($"/api/v1/clusters/{_cluster}?force=true")).EnsureSuccessStatusCode();
+
+        var after = await AdoptAsync(node, _cluster);
+
+        Assert.Equal((before.PortalKey, _id, 3), (after.PortalKey, Head.Id, Head.Revision.Number));
+        await portal.UntilAsync(_cluster, status => status.Nodes.All(n => n.Enrolled == (n.Name != "web1")));
     }
 
     [Fact]
