@@ -65,7 +65,11 @@ internal sealed record TruthFault(string Name, Func<TruthCluster, Action> Begin)
             return cluster.Shell(cluster.Owner, "ip -6 rule add pref 5 to fd88::/64 prohibit", "ip -6 rule del pref 5");
         const string setting = "/proc/sys/net/ipv4/conf/eth0/arp_ignore";
         var end = cluster.Shell(cluster.Owner, $"echo 8 >{setting}", $"echo 0 >{setting}");
-        cluster.ForgetNeighbours();
+
+        // Only clients without a cached MAC address feel this. The judge stays one: it learns only from replies to itself.
+        end += cluster.Filter(cluster.Network.Client, "arp", "input",
+            $"arp saddr ip {cluster.Vip} arp operation . arp daddr ip != {{ reply . {cluster.AddressOf(cluster.Network.Client)} }} drop");
+        cluster.Run(cluster.Network.Client, "ip neighbour flush dev eth0");
         return end;
     }
 }
