@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model;
 
@@ -37,12 +38,12 @@ public static class Grades
         _ => null,
     };
 
-    public static string Of(ServedStatus served) => served switch
+    public static string Of(ClientOutcome outcome) => outcome switch
     {
         { State: ServedState.NotServed } => "bad",
-        { State: ServedState.Served, FailsFor.Count: > 0 } => "warn",
+        { State: ServedState.Served, Seen: { FailsFor.Count: > 0 } or { LossyFor.Count: > 0 } } => "warn",
         { State: ServedState.Served } => "good",
-        _ => "plain",
+        _ => "waiting",
     };
 
     public static string Of(PathState state) => state switch

@@ -83,6 +83,10 @@ public interface IPortal
     Task<Answer<TrafficHistory>> Traffic(
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default);
 
+    /// <summary>What clients got from these groups and services until a moment (null: now).</summary>
+    Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
+        DateTimeOffset? at, CancellationToken cancellationToken = default);
+
     /// <summary>Drills that fit the cluster as it is; <c>firewall</c> is the experiment in which links are cut one after the other.</summary>
     Task<IReadOnlyList<DrillPlan>> DrillPresets(string cluster, CancellationToken cancellationToken = default);
 

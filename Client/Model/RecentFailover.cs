@@ -7,7 +7,10 @@ public sealed record RecentFailover(string Cluster, FailoverStory Story)
 {
     public const int Shown = 10;
 
-    /// <summary>The newest first. A group's first start and a restart in place are not failovers.</summary>
+    /// <summary>A group's first start and a restart in place are not failovers.</summary>
+    public static bool Counts(FailoverStory story) => story is { Cause: not OrderCause.FirstStart } && story.From != story.To;
+
+    /// <summary>The newest first.</summary>
     /// <param name="storiesOf">Reads one cluster's failovers. It is called only for clusters that can contribute a row.</param>
     public static IReadOnlyList<RecentFailover> Of(IEnumerable<ClusterSummary> clusters, Func<string, IEnumerable<FailoverStory>> storiesOf)
     {
@@ -18,7 +21,7 @@ public sealed record RecentFailover(string Cluster, FailoverStory Story)
             if (rows.Count == Shown && rows[^1].Story.StartedAt >= cluster.LastFailover!.StartedAt)
                 break;
             var name = cluster.Cluster.Name;
-            var own = storiesOf(name).Where(s => s.Cause != "start" && s.From != s.To).Select(s => new RecentFailover(name, s));
+            var own = storiesOf(name).Where(Counts).Select(s => new RecentFailover(name, s));
             rows = [.. rows.Concat(own).OrderByDescending(r => r.Story.StartedAt).Take(Shown)];
         }
 

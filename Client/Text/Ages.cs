@@ -36,6 +36,12 @@ public static class Ages
     public static string Downtime(this IStringLocalizer localizer, double ms) =>
         ms < 1_000 ? localizer.Say("Ms", ("n", Ms(ms))) : localizer.Say("Downtime_Seconds", ("n", Ms(ms / 1_000)));
 
+    public static string Length(this IStringLocalizer localizer, long ms)
+    {
+        var (key, number) = Lengths.Of(ms);
+        return localizer.Say(key, ("n", number));
+    }
+
     /// <summary>Grouped by thin blanks, as in both languages' technical writing.</summary>
     public static string Count(long value) => value.ToString("#,0", Grouping);
 

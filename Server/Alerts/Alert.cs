@@ -6,11 +6,22 @@ namespace ClusterPortal.Server.Alerts;
 /// <summary>One message.</summary>
 public sealed record Alert(string Cluster, DateTimeOffset At, IReadOnlyList<string> Lines)
 {
+    private const int MostLines = 50;
+
     /// <value>One for each line, except for lines that a portal before 0.3.0 queued.</value>
     public IReadOnlyList<Notice> Notices { get; init; } = [];
 
-    /// <summary>For people. Chat services cut long messages, so one with several lines leaves the details to its link.</summary>
-    public string Text() => string.Join('\n', Lines.Concat(Notices is [var only] ? Details(only) : Notices.Take(1).Select(n => n.Link)));
+    /// <summary>For people. Chat services cut long messages, so of several lines only a critical first one has its details.</summary>
+    public string Text() => string.Join('\n', Notices switch
+    {
+        [var only] => Lines.Concat(Details(only)),
+        [{ Severity: Notice.Critical } first, ..] when Notices.Count == Lines.Count =>
+            [Lines[0], .. Details(first), "Also:", .. Shortened([.. Lines.Skip(1)], MostLines)],
+        _ => Shortened(Lines, MostLines).Concat(Notices.Take(1).Select(n => n.Link)),
+    });
+
+    internal static IEnumerable<string> Shortened(IReadOnlyList<string> lines, int most) =>
+        lines.Count <= most ? lines : lines.Take(most).Append(FormattableString.Invariant($"and {lines.Count - most} more"));
 
     private static IEnumerable<string> Details(Notice notice)
     {

@@ -14,11 +14,13 @@ public static class AlertConditions
 
     private const int MostCauses = 3;
 
-    public static IReadOnlyList<ClusterAlert> Of(ClusterStatus status, DateTimeOffset now, int silenceSeconds)
+    /// <param name="only">The keys of the problems to look at; null: all.</param>
+    public static IReadOnlyList<ClusterAlert> Of(
+        ClusterStatus status, DateTimeOffset now, int silenceSeconds, IReadOnlySet<string>? only = null)
     {
         var view = ClusterView.Of(status, now);
         var silencing = new Silencing(view, now);
-        return [.. view.Problems.Where(p => p.Severity > ProblemSeverity.Info && IsFault(p, view))
+        return [.. view.Problems.Where(p => p.Severity > ProblemSeverity.Info && only?.Contains(p.Key) != false && IsFault(p, view))
             .Select(p => Of(p, view, silenceSeconds) with { Silenced = silencing.Covers(p) })];
     }
 
@@ -30,7 +32,12 @@ public static class AlertConditions
 
         // The portal refuses agents whose revision it does not know, so that is the cause of their silence.
         ProblemCode.ClusterSilent => view.Status.UnknownRevisions.Count == 0 && view.Status.Nodes.Any(n => n.Enrolled),
-        ProblemCode.NotServed => !ServedView.IsExplained(view, problem),
+
+        // The alert of a partitioned owner does not say that clients are affected, and a silence of the node covers it.
+        ProblemCode.NotServed => !ServedView.IsExplained(view, problem with
+        {
+            Causes = [.. problem.Causes.Where(key => !key.StartsWith(ProblemCode.NodePartitioned, StringComparison.Ordinal))],
+        }),
         ProblemCode.GroupDown or ProblemCode.GroupBlocked => view.Group(problem.Subject)!.IsWanted,
         ProblemCode.NodeLost or ProblemCode.AgentAway => view.Status.Nodes.Any(n => n.Enrolled && n.Name == problem.Subject),
         _ => true,

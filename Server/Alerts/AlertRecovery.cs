@@ -65,7 +65,8 @@ public static class AlertRecovery
             : view.Services.All(s => s.Director is not null);
 
     private static bool HasStandbyOrWantsNone(GroupView group) => group.EligibleNodes > 1
-        || (group.Plan?.Candidates is [_, ..] candidates && !candidates.Any(c => c.IsUnfit() || c.Reason is "not-member" or "retry"));
+        || (group.Plan?.Candidates is [_, ..] candidates && !group.Unfit.Any()
+            && !candidates.Any(c => c.Reason is "not-member" or "retry"));
 
     /// <summary>Every node that complained hears a peer on it again.</summary>
     private static bool PathWorks(ClusterAlert alert, ClusterView view) => view.Status.Nodes.Count == 1

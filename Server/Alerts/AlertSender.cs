@@ -1,16 +1,11 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Server.Live.Failovers;
-using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
-/// <summary>
-/// Queues the events that are due as alerts, and delivers what is queued. Every replica does; the database hands out the work.
-/// </summary>
+/// <summary>Delivers what is queued. Every replica does; the database hands out the work.</summary>
 public sealed partial class AlertSender(
-    DeliveryStore store, LiveClusters live, IAlertWording words, MailSender mail, WebhookSender webhooks, Database database,
+    DeliveryStore store, LiveClusters live, MailSender mail, WebhookSender webhooks, Database database,
     TimeProvider time, ILogger<AlertSender> log) : BackgroundService
 {
     private const int MostAtOnce = 100;
@@ -52,33 +47,14 @@ public sealed partial class AlertSender(
             return [];
         try
         {
-            foreach (var id in await store.DueAsync(CancellationToken.None))
-            {
-                var cluster = live.Find(id);
-                await store.QueueEventsAsync(id, cluster?.Head.Name ?? "", Recipient.KeysOf(cluster?.Head.Topology),
-                    (events, earlier) => Describe(cluster!, events, earlier), CancellationToken.None);
-            }
-
             return await store.ClaimAsync(most, CancellationToken.None);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
             if (!Database.IsAway(e))
-                NotQueued(log, e);
+                NotClaimed(log, e);
             return []; // all of it is still there at the next tick
         }
-    }
-
-    private List<Notice> Describe(LiveCluster cluster, IReadOnlyList<ClusterEvent> events, IReadOnlyList<ClusterEvent> earlier)
-    {
-        var status = cluster.Snapshots.Now;
-        var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
-        var isStart = events.ToLookup(e => e.Kind == EventKind.GroupStarted);
-        return silencing.CoversCluster ? [] :
-        [
-            .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),
-            .. new EventNotices(words).Of(isStart[false], earlier),
-        ];
     }
 
     private async Task DeliverAsync(DeliveryRow delivery, CancellationToken cancellationToken)
@@ -125,6 +101,6 @@ public sealed partial class AlertSender(
     [LoggerMessage(LogLevel.Warning, "An alert did not reach {To} (attempt {Attempt}): {Reason}")]
     private static partial void NotSent(ILogger log, string to, int attempt, string reason);
 
-    [LoggerMessage(LogLevel.Error, "Alerts could not be queued; trying again")]
-    private static partial void NotQueued(ILogger log, Exception e);
+    [LoggerMessage(LogLevel.Error, "Queued alerts could not be read; trying again")]
+    private static partial void NotClaimed(ILogger log, Exception e);
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -11,28 +12,51 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
 {
     private const int MostSecondsToResolve = 5;
 
+    /// <summary>For a node or group that was added to a running cluster, and has never run.</summary>
+    private const int FirstStartSeconds = 1_800;
+
     /// <summary>For how many looks the snapshot has contradicted the stored state of each alert.</summary>
-    private Dictionary<(string Kind, string Subject, string? Item), int> _looks = [];
+    private Dictionary<((string, string, string?) Alert, bool Open, bool IsAwaited), int> _looks = [];
 
     private StateMark _seen;
 
-    public int SecondsToResolve => Math.Min(holdSeconds, MostSecondsToResolve);
+    /// <value>At the last look, an outage was about to be sent, or its end.</value>
+    public bool IsOutagePending { get; private set; }
+
+    private int SecondsToResolve => Math.Min(holdSeconds, MostSecondsToResolve);
 
     /// <summary>
     /// Called once a second. Repeats a change until the snapshot shows that it is stored. An alert whose silence has ended opens again.
     /// </summary>
-    public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now)
+    /// <param name="starts">Null: everything has run before.</param>
+    /// <returns>What clients feel first.</returns>
+    public IReadOnlyList<(ClusterAlert Alert, bool Open)> Look(ClusterStatus status, DateTimeOffset now, FirstStarts? starts = null)
     {
-        var faults = AlertConditions.Of(status, now, silenceSeconds);
+        var (view, faults) = (ClusterView.Of(status, now), AlertConditions.Of(status, now, silenceSeconds));
+        var isFirst = Deployment.IsFirst(view, starts ??= FirstStarts.Unknown);
+        var awaited = AlertConditions.Of(status, now, silenceSeconds, Deployment.Awaited(view, starts)).Select(Key).ToHashSet();
         var open = status.Alerts.Open;
         var stored = open.ToLookup(Key);
-        List<(ClusterAlert Alert, bool Open)> changes =
+        var earlier = _looks;
+        _looks = [];
+        var opening = faults.Where(a => !isFirst && !stored[Key(a)].Any(known => a.Silenced || !known.Silenced)).DistinctBy(Key)
+            .Select(a => Counted(a, opens: true)).ToList();
+        var ending = open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now))
+            .Select(a => Counted(a, opens: false)).ToList();
+        IsOutagePending = opening.Concat(ending).Any(c => c.Alert.Leads() && c.Seconds <= holdSeconds);
+        return
         [
-            .. faults.Where(a => !stored[Key(a)].Any(known => a.Silenced || !known.Silenced)).DistinctBy(Key).Select(a => (a, true)),
-            .. open.ExceptBy(faults.Select(Key), Key).Where(a => AlertRecovery.IsShown(a, status, now)).Select(a => (a, false)),
+            .. Opening(opening).Select(c => c.Alert).OrderBy(AlertRank.Of).Select(a => (a, true)),
+            .. Ending(ending, open.Any(AlertRank.Leads)).Select(c => c.Alert).OrderBy(AlertRank.Of).Select(a => (a, false)),
         ];
-        _looks = changes.ToDictionary(c => Key(c.Alert), c => _looks.GetValueOrDefault(Key(c.Alert)) + 1);
-        return changes.FindAll(c => _looks[Key(c.Alert)] > SecondsFor(c.Alert, c.Open));
+
+        Change Counted(ClusterAlert alert, bool opens)
+        {
+            var key = (Key(alert), opens, IsAwaited: awaited.Contains(Key(alert)));
+            var seconds = !opens ? SecondsToResolve : key.IsAwaited ? Math.Max(holdSeconds, FirstStartSeconds)
+                : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
+            return new(alert, seconds, Overdue: (_looks[key] = earlier.GetValueOrDefault(key) + 1) - seconds);
+        }
     }
 
     /// <summary>The same for a live cluster. It costs next to nothing while its state stays the same and no change is pending.</summary>
@@ -41,11 +65,29 @@ public sealed class AlertTimers(int silenceSeconds, int holdSeconds)
         ArgumentNullException.ThrowIfNull(cluster);
         if (_looks.Count > 0)
             _seen = default;
-        return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now) : [];
+        return cluster.ChangedSince(ref _seen, now) is { } status ? Look(status, now, cluster.FirstStarts) : [];
     }
+
+    /// <summary>For how long the reports have shown its recovery, including the wait for other ends.</summary>
+    public int SecondsGone(ClusterAlert alert) => _looks.GetValueOrDefault((Key(alert), false, false), 1) - 1;
 
     private static (string, string, string?) Key(ClusterAlert alert) => (alert.Kind, alert.Subject, alert.Item);
 
-    private int SecondsFor(ClusterAlert alert, bool open) => !open ? SecondsToResolve
-        : alert.Kind is ProblemCode.ClusterSilent or ProblemCode.AgentAway ? silenceSeconds : holdSeconds;
+    /// <summary>An outage is never delayed. It takes younger faults along, and older ones wait for it for at most another hold.</summary>
+    private List<Change> Opening(List<Change> changes)
+    {
+        var leading = changes.FindAll(c => c.Alert.Leads() && c.Seconds == holdSeconds);
+        if (leading.Exists(c => c.Overdue > 0))
+            return changes.FindAll(c => c.Overdue > 0 || c.Seconds == holdSeconds);
+        return changes.FindAll(c => c.Overdue > (leading.Count > 0 ? holdSeconds : 0));
+    }
+
+    /// <summary>The parts of an outage recover one after the other, so their ends wait for each other for at most a hold.</summary>
+    private List<Change> Ending(List<Change> changes, bool isOutage) =>
+        isOutage && changes.Exists(c => c.Overdue <= 0) && changes.TrueForAll(c => c.Overdue <= holdSeconds) ? []
+            : changes.FindAll(c => c.Overdue > 0);
+
+    /// <param name="Seconds">How long it has to last.</param>
+    /// <param name="Overdue">How many looks it has lasted beyond that.</param>
+    private sealed record Change(ClusterAlert Alert, int Seconds, int Overdue);
 }

@@ -1,12 +1,14 @@
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Failovers;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>
 /// Opens and resolves alerts for faults that last: <c>Alerts:SilenceSeconds</c> (45) and <c>Alerts:HoldSeconds</c> (15).
-/// Repeats them to Alertmanager every <c>Alerts:RepeatSeconds</c> (60).
+/// Repeats them to Alertmanager every <c>Alerts:RepeatSeconds</c> (60). Queues the events that are due as alerts.
 /// </summary>
 public sealed partial class AlertWatch(
     AlertStore store, SilenceStore silences, DeliveryStore deliveries, IAlertWording words, LiveClusters live, Database database,
@@ -35,6 +37,7 @@ public sealed partial class AlertWatch(
                 }
 
                 await LookAsync(stoppingToken);
+                await QueueEventsAsync(stoppingToken);
                 await silences.EndExpiredAsync(stoppingToken);
                 await RepeatAsync(stoppingToken);
             }
@@ -62,20 +65,71 @@ public sealed partial class AlertWatch(
             [.. clusters.SelectMany(c => _timers[c.Head.Id].Look(c, time.GetUtcNow()).Select(a => (c, a.Alert, a.Open)))];
         if (changes.Count == 0 || !await store.IsOursToDecideAsync(cancellationToken))
             return;
-        foreach (var (cluster, alert, open) in changes)
+        foreach (var alike in changes.GroupBy(c => (c.Cluster, c.Open), c => c.Alert))
         {
+            var (cluster, open) = alike.Key;
+            var isOutage = alike.Concat(cluster.Snapshots.Now.Alerts.Open).Any(AlertRank.Leads);
+            if (isOutage && await StoreAsync(cluster, [.. alike], open, isOutage, cancellationToken))
+                continue;
+            foreach (var alert in alike) // also so that one odd alert or event cannot hold back an outage
+                await StoreAsync(cluster, [alert], open, isOutage: false, cancellationToken);
+        }
+    }
+
+    /// <summary>As one message.</summary>
+    private async Task<bool> StoreAsync(
+        LiveCluster cluster, List<ClusterAlert> alerts, bool open, bool isOutage, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (head, now) = (cluster.Head, time.GetUtcNow());
+            var leads = isOutage && alerts[0].Leads();
+            cluster.Happened(await store.SetAsync(head, open && leads ? _notices.WithEffects(head.Name, alerts) : alerts, open,
+                Recipient.KeysOf(head.Topology),
+                stored => open ? _notices.Firing(head.Name, stored)
+                    : _notices.Resolved(head.Name, stored, now.AddSeconds(-_timers[head.Id].SecondsGone(stored))),
+                leads ? Describing(cluster) : null, cancellationToken));
+            return true;
+        }
+        catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
+        {
+            NotStored(log, alerts[0].Kind, cluster.Head.Name, e); // one cluster's odd report must not end the watch over all
+            return false;
+        }
+    }
+
+    /// <summary>Events wait for the message of an outage, or of its end, for at most two holds.</summary>
+    private async Task QueueEventsAsync(CancellationToken cancellationToken)
+    {
+        Guid[] held = [.. _timers.Where(timers => timers.Value.IsOutagePending).Select(timers => timers.Key)];
+        foreach (var id in await deliveries.DueAsync(held, TimeSpan.FromSeconds(2 * _hold), cancellationToken))
+        {
+            var cluster = live.Find(id);
             try
             {
-                var (head, ended) = (cluster.Head, time.GetUtcNow().AddSeconds(-_timers[cluster.Head.Id].SecondsToResolve));
-                cluster.Happened(await store.SetAsync(head, alert, open, Recipient.KeysOf(head.Topology),
-                    stored => open ? _notices.Firing(head.Name, stored) : _notices.Resolved(head.Name, stored, ended), cancellationToken));
+                await deliveries.QueueEventsAsync(id, cluster?.Head.Name ?? "", Recipient.KeysOf(cluster?.Head.Topology),
+                    Describing(cluster), cancellationToken);
             }
-            catch (Exception e) when (e.GetBaseException() is Npgsql.PostgresException && !Database.IsAway(e))
+            catch (Exception e) when (e is not OperationCanceledException && !Database.IsAway(e))
             {
-                NotStored(log, alert.Kind, cluster.Head.Name, e); // one cluster's odd report must not end the watch over all
+                NotStored(log, Notice.Event, cluster?.Head.Name ?? "", e);
             }
         }
     }
+
+    private DescribeEvents Describing(LiveCluster? cluster) => (events, earlier) =>
+    {
+        if (cluster?.Snapshots.Now is not { } status)
+            return [];
+        var silencing = new Silencing(ClusterView.Of(status), time.GetUtcNow());
+        var isDeploying = ClusterView.Of(status) is { Reports.Count: > 0 } view && Deployment.IsFirst(view, cluster.FirstStarts);
+        var isStart = events.ToLookup(e => e.Kind == EventKind.GroupStarted);
+        return silencing.CoversCluster || isDeploying ? [] :
+        [
+            .. new FailoverNotices(words).Of(Arrival.Of([.. isStart[true]], cluster.Events, status.Topology), status, silencing),
+            .. new EventNotices(words).Of(isStart[false], earlier),
+        ];
+    };
 
     /// <summary>Alertmanager resolves an alert that is not repeated, and forgets all of them when it restarts.</summary>
     private async Task RepeatAsync(CancellationToken cancellationToken)

@@ -19,7 +19,8 @@ internal static class AlertmanagerBody
             ["labels"] = Texts(("alertname", notice.Kind), ("source", "clusterportal"), ("cluster", cluster), ("subject", notice.Subject),
                 ("item", notice.Item), ("severity", notice.Severity), ("event", isEvent ? notice.Id : null)),
             ["annotations"] = Texts(("summary", notice.Summary), ("cause", notice.Cause), ("remedy", notice.Remedy), ("from", notice.From),
-                ("to", notice.To), ("downtimeMs", notice.DowntimeMs?.ToString(CultureInfo.InvariantCulture))),
+                ("to", notice.To), ("effects", notice.Effects),
+                ("downtimeMs", notice.DowntimeMs?.ToString(CultureInfo.InvariantCulture))),
         };
 
         // A portal that listens only on a Unix socket has no URL, and Alertmanager refuses a whole request for an invalid one.

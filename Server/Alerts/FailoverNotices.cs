@@ -15,8 +15,10 @@ internal sealed class FailoverNotices(IAlertWording words)
 
     /// <summary>A start in place is news only after an outage that was too short for an alert of its own.</summary>
     private static bool IsNews(Arrival arrival, ClusterStatus status) => arrival.Story.Cause != OrderCause.FirstStart
-        && (arrival.Story.From != arrival.Story.To || (arrival.IsFault && !status.Alerts.Open.Any(alert =>
+        && (arrival.Story.From != arrival.Story.To || (IsUnplanned(arrival) && !status.Alerts.Open.Any(alert =>
             alert.Subject == arrival.Story.Group && alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked)));
+
+    private static bool IsUnplanned(Arrival arrival) => arrival.IsFault || arrival.Story.Cause == OrderCause.Condition;
 
     private Notice Of(List<Arrival> together, string cluster)
     {
@@ -26,11 +28,12 @@ internal sealed class FailoverNotices(IAlertWording words)
         var (kind, summary) = story.From == story.To
             ? ("restart", $"{what} restarted on {story.To}.")
             : ("failover", $"{what} moved from {story.From ?? "another node"} to {story.To}.");
-        var severity = first.IsFault || story.Cause == OrderCause.Condition ? Notice.Warning : Notice.Info;
+        var severity = IsUnplanned(first) ? Notice.Warning : Notice.Info;
         var id = FormattableString.Invariant($"{cluster}/{kind}/{first.Started.Id}");
         return new(id, Notice.Event, kind, severity, string.Join(", ", groups), summary, story.StartedAt)
         {
-            Cause = words.Cause(story),
+            Cause = words.Cause(story)
+                + (first.FailedCondition is { } failed ? $" {failed.Said("condition")} on {failed.Node}: {failed.Said("detail")}" : ""),
             From = story.From,
             To = story.To,
             DowntimeMs = (long?)together.Max(a => a.DowntimeMs),

@@ -1,26 +1,29 @@
 using System.Globalization;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Alerts;
 
 /// <summary>Describes a stored alert. One that a portal before 0.3.0 opened has no message, severity or start in its data.</summary>
 internal sealed class ProblemNotices(IAlertWording words)
 {
+    private const int MostEffects = 10;
+
     public Notice Firing(string cluster, ClusterAlert alert)
     {
         var id = FormattableString.Invariant(
             $"{cluster}/{ClusterProblem.KeyOf(alert.Kind, alert.Subject, alert.Item)}/{alert.OpenedAt.ToUnixTimeSeconds()}");
-        var severity = alert.Data.GetValueOrDefault("severity", IsOutage(alert) ? Notice.Critical : Notice.Warning);
 
         // The problem's message has only the code of a node's warning.
         var summary = !alert.Data.ContainsKey("warning") && alert.Data.TryGetValue("message", out var message) ? message
             : words.English(new(0, cluster, "portal", 0, alert.OpenedAt, EventKind.AlertOpened, EventSeverity.Error, alert.Data));
         var since = alert.Data.TryGetValue("since", out var at) ? DateTimeOffset.Parse(at, CultureInfo.InvariantCulture) : alert.OpenedAt;
-        return new(id, Notice.Firing, alert.Kind, severity, alert.Subject, summary, since)
+        return new(id, Notice.Firing, alert.Kind, alert.Severity(), alert.Subject, summary, since)
         {
             Item = alert.Item,
             Cause = alert.Data.GetValueOrDefault("cause"),
+            Effects = alert.Data.GetValueOrDefault("effects"),
             Remedy = alert.Data.GetValueOrDefault("remedy"),
             Link = words.Link(cluster),
         };
@@ -30,11 +33,18 @@ internal sealed class ProblemNotices(IAlertWording words)
     {
         var firing = Firing(cluster, alert);
         var end = at > firing.StartedAt ? at : firing.StartedAt; // the start may be by another replica's clock
-        var downtime = IsOutage(alert) ? (long?)(end - firing.StartedAt).TotalMilliseconds : null;
+        var downtime = ClientOutcome.IsOutage(alert.Kind) ? (long?)(end - firing.StartedAt).TotalMilliseconds : null;
         return firing with { State = Notice.Resolved, EndedAt = end, DowntimeMs = downtime, Remedy = null };
     }
 
-    private static bool IsOutage(ClusterAlert alert) =>
-        alert.Kind is ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.AddressNowhere or ProblemCode.ServiceDead
-            or ProblemCode.NotServed;
+    /// <summary>The first alert stores what is sent with it, because Alertmanager may route it alone and gets it again and again.</summary>
+    public List<ClusterAlert> WithEffects(string cluster, List<ClusterAlert> together)
+    {
+        var others = together.Skip(1).Where(alert => !alert.Silenced).ToList();
+        if (others.Count == 0)
+            return together;
+        var effects = string.Join('\n', Alert.Shortened(others.ConvertAll(alert => Firing(cluster, alert).Summary), MostEffects));
+        var data = new Dictionary<string, string>(together[0].Data, StringComparer.Ordinal) { ["effects"] = effects };
+        return [together[0] with { Data = data }, .. together.Skip(1)];
+    }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Alerts;
 
@@ -8,6 +9,7 @@ internal sealed class Silencing
 {
     private readonly HashSet<string> _nodes;
     private readonly HashSet<string> _problems = new(StringComparer.Ordinal);
+    private readonly bool _coversDirector;
 
     public Silencing(ClusterView view, DateTimeOffset now)
     {
@@ -16,6 +18,7 @@ internal sealed class Silencing
             .Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         CoversCluster = timed.Exists(s => s.Node is null) || _nodes.Count == view.Status.Topology.Nodes.Count;
         _nodes.UnionWith(timed.Select(s => s.Node).OfType<string>());
+        _coversDirector = _nodes.Any(view.Status.Topology.MayDirect);
         foreach (var problem in view.Problems.Where(IsExpected)) // causes come before their effects
             _problems.Add(problem.Key);
     }
@@ -30,6 +33,7 @@ internal sealed class Silencing
     private bool IsExpected(ClusterProblem problem) => problem switch
     {
         { Severity: ProblemSeverity.Critical, Code: not ProblemCode.NodePartitioned } => false,
+        { Code: NodeWarning.ReplicaDegraded } when _coversDirector => true, // the node with the other copy reports it
         { SubjectKind: SubjectKind.Node or SubjectKind.Group or SubjectKind.Condition, Nodes: [_, ..] nodes } => nodes.All(_nodes.Contains),
         _ => problem.Causes.Count > 0 && problem.Causes.All(_problems.Contains),
     };

@@ -33,6 +33,7 @@ public sealed class OperationDetails : IOperationFilter
     {
         ["cluster"] = "The cluster's name.",
         ["name"] = "The item's name. For a real server, its address:port.",
+        ["group"] = "The group's name.",
         ["service"] = "The virtual service's name.",
         ["realServer"] = "One real server, as address:port. By default the eight busiest.",
         ["hours"] = "The length of the range, from 1 to 168.",

@@ -10,6 +10,7 @@ public sealed class AlertStore(
     IDbContextFactory<PortalDb> databases, EventStore events, DeliveryStore queue, Replica replica, TimeProvider time)
 {
     private const int ShownDeliveries = 10;
+    private const int MostInMessage = 500;
 
     /// <summary>Replicas see reports at different moments. Only the live one with the lowest id decides, so alerts do not flap.</summary>
     public async Task<bool> IsOursToDecideAsync(CancellationToken cancellationToken)
@@ -25,35 +26,36 @@ public sealed class AlertStore(
     }
 
     /// <summary>Opening a silenced alert again, not silenced, sends it. An end is sent if and only if the start was.</summary>
-    /// <param name="describe">Gets the alert as it is stored.</param>
-    /// <returns>The event; none if the alert was open or resolved already.</returns>
-    public async Task<IReadOnlyList<ClusterEvent>> SetAsync(ClusterHead cluster, ClusterAlert alert, bool open,
-        IReadOnlyCollection<(string Key, string Shown)> recipients, Func<ClusterAlert, Notice> describe,
+    /// <param name="alerts">They share a message, in this order.</param>
+    /// <param name="describe">Gets an alert as it is stored.</param>
+    /// <param name="waiting">If it is given, the events that wait to be sent go into that message too.</param>
+    /// <returns>An event for each alert that was not open or resolved already.</returns>
+    public async Task<IReadOnlyList<ClusterEvent>> SetAsync(ClusterHead cluster, IReadOnlyList<ClusterAlert> alerts, bool open,
+        IReadOnlyCollection<(string Key, string Shown)> recipients, Func<ClusterAlert, Notice> describe, DescribeEvents? waiting,
         CancellationToken cancellationToken)
     {
-        var now = Microseconds.Truncate(time.GetUtcNow());
+        var (now, notices, happened) = (Microseconds.Truncate(time.GetUtcNow()), new List<Notice>(), new List<NodeEvent>());
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await DeliveryStore.LockAsync(db, cluster.Id, cancellationToken);
-        var keyed = KeyedText.Of(alert.Data) is { } keys ? StoredJson.Write(keys) : null;
-        var subject = AlertRow.SubjectOf(alert);
-        var change = open
-            ? db.Alerts.FromSql(
-                $"""
-                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data, keyed_data, silenced)
-                VALUES ({cluster.Id}, {alert.Kind}, {subject}, {now}, {StoredJson.Write(alert.Data)}, {keyed}, {alert.Silenced})
-                ON CONFLICT (cluster_id, kind, subject)
-                DO UPDATE SET silenced = false, data = excluded.data, keyed_data = excluded.keyed_data
-                WHERE alerts.silenced AND NOT excluded.silenced RETURNING *
-                """)
-            : db.Alerts.FromSql(
-                $"DELETE FROM alerts WHERE cluster_id = {cluster.Id} AND kind = {alert.Kind} AND subject = {subject} RETURNING *");
-        if (await change.AsNoTracking().ToListAsync(cancellationToken) is not [var row])
+        foreach (var alert in alerts)
+        {
+            if (await Change(db, cluster, alert, open, now).AsNoTracking().ToListAsync(cancellationToken) is not [var row])
+                continue;
+            if (!row.Silenced)
+                notices.Add(describe(row.ToAlert()));
+            if (!open || row.OpenedAt == now)
+                happened.Add(EventOf(alert, open, now));
+        }
+
+        if (notices.Count + happened.Count == 0)
             return [];
-        if (!row.Silenced)
-            await queue.QueueAsync(db, cluster.Id, recipients, describe(row.ToAlert()), cancellationToken);
-        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", [EventOf(alert, open, now)]);
-        var stored = open && row.OpenedAt != now ? []
+        if (notices.Count > 0 && waiting is not null)
+            notices.AddRange(await DeliveryStore.TakeEventsAsync(db, cluster.Id, cluster.Name, waiting, cancellationToken));
+        foreach (var message in notices.Chunk(MostInMessage))
+            await queue.QueueAsync(db, cluster.Id, recipients, message, cancellationToken);
+        var batch = new EventBatch(cluster.Id, cluster.Name, Agent: null, "portal", happened);
+        var stored = happened.Count == 0 ? []
             : await events.AddAsync((NpgsqlTransaction)transaction.GetDbTransaction(), batch, cancellationToken);
         await db.NotifyAsync(Notifications.Alerts, cluster.Id, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
@@ -87,6 +89,23 @@ public sealed class AlertStore(
             .ToLookup(d => d.ClusterId, d => d.Shown);
         return clusters.ToDictionary(
             id => id, id => new ClusterAlerts([.. open[id]], [.. deliveries[id]]) { Silences = [.. silences[id]] });
+    }
+
+    private static IQueryable<AlertRow> Change(PortalDb db, ClusterHead cluster, ClusterAlert alert, bool open, DateTimeOffset now)
+    {
+        var keyed = KeyedText.Of(alert.Data) is { } keys ? StoredJson.Write(keys) : null;
+        var subject = AlertRow.SubjectOf(alert);
+        return open
+            ? db.Alerts.FromSql(
+                $"""
+                INSERT INTO alerts (cluster_id, kind, subject, opened_at, data, keyed_data, silenced)
+                VALUES ({cluster.Id}, {alert.Kind}, {subject}, {now}, {StoredJson.Write(alert.Data)}, {keyed}, {alert.Silenced})
+                ON CONFLICT (cluster_id, kind, subject)
+                DO UPDATE SET silenced = false, data = excluded.data, keyed_data = excluded.keyed_data
+                WHERE alerts.silenced AND NOT excluded.silenced RETURNING *
+                """)
+            : db.Alerts.FromSql(
+                $"DELETE FROM alerts WHERE cluster_id = {cluster.Id} AND kind = {alert.Kind} AND subject = {subject} RETURNING *");
     }
 
     private static NodeEvent EventOf(ClusterAlert alert, bool open, DateTimeOffset now) => new()

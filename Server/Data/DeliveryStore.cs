@@ -15,40 +15,26 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     private static readonly TimeSpan Lease = TimeSpan.FromSeconds(45);
 
     /// <summary>Clusters with events that are due as alerts.</summary>
-    public async Task<IReadOnlyList<Guid>> DueAsync(CancellationToken cancellationToken)
+    /// <param name="held">The events of these clusters are due later by <paramref name="delay"/>.</param>
+    public async Task<IReadOnlyList<Guid>> DueAsync(Guid[] held, TimeSpan delay, CancellationToken cancellationToken)
     {
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
-        return await db.Database.SqlQuery<Guid>($"SELECT DISTINCT cluster_id FROM events WHERE alert_due <= now()")
-            .ToListAsync(cancellationToken);
+        return await db.Database.SqlQuery<Guid>(
+            $"""
+            SELECT DISTINCT cluster_id FROM events WHERE alert_due <= now() AND (cluster_id <> ALL({held}) OR alert_due + {delay} <= now())
+            """).ToListAsync(cancellationToken);
     }
 
     /// <summary>Turns all waiting events of a cluster into messages for each recipient. Each event is taken once.</summary>
-    /// <param name="compose">Makes the notices from those events and from the ones stored just before them.</param>
     public async Task QueueEventsAsync(Guid clusterId, string cluster, IReadOnlyCollection<(string Key, string Shown)> recipients,
-        Func<IReadOnlyList<ClusterEvent>, IReadOnlyList<ClusterEvent>, IReadOnlyList<Notice>> compose, CancellationToken cancellationToken)
+        DescribeEvents describe, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(compose);
         ArgumentNullException.ThrowIfNull(recipients);
         await using var db = await databases.CreateDbContextAsync(cancellationToken);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);
         await LockAsync(db, clusterId, cancellationToken);
-        var taken = await db.Events.FromSql(
-            $"""
-            UPDATE events SET alert_due = NULL WHERE cluster_id = {clusterId} AND alert_due IS NOT NULL
-            AND EXISTS (SELECT FROM events WHERE cluster_id = {clusterId} AND alert_due <= now()) RETURNING *
-            """).AsNoTracking().ToListAsync(cancellationToken);
-        if (taken.Count > 0 && recipients.Count > 0)
-        {
-            var (first, kinds) = (taken.Min(e => e.Id), taken.Select(e => e.Kind).Distinct(StringComparer.Ordinal).ToList());
-            var since = taken.Min(e => e.Order) - (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
-            var earlier = await db.Events.AsNoTracking()
-                .Where(e => e.ClusterId == clusterId && e.Order >= since && e.Id < first && kinds.Contains(e.Kind))
-                .OrderByDescending(e => e.Order).Take(EventStore.MaxPage).ToListAsync(cancellationToken);
-            var before = earlier.ConvertAll(e => EventStore.Shape(e, cluster));
-            foreach (var notice in compose(taken.ConvertAll(e => EventStore.Shape(e, cluster)), before))
-                await QueueAsync(db, clusterId, recipients, notice, cancellationToken);
-        }
-
+        foreach (var notice in await TakeEventsAsync(db, clusterId, cluster, recipients.Count > 0 ? describe : null, cancellationToken))
+            await QueueAsync(db, clusterId, recipients, [notice], cancellationToken);
         await transaction.CommitAsync(cancellationToken);
     }
 
@@ -62,7 +48,7 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         await db.Database.ExecuteSqlAsync(
             $"UPDATE alert_deliveries SET next_attempt = now() WHERE cluster_id = {clusterId} AND state = 'pending' AND next_attempt > now() + {Lease}",
             cancellationToken);
-        await QueueAsync(db, clusterId, recipients, notice, cancellationToken);
+        await QueueAsync(db, clusterId, recipients, [notice], cancellationToken);
         await transaction.CommitAsync(cancellationToken);
     }
 
@@ -120,9 +106,29 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
     internal static Task<int> LockAsync(PortalDb db, Guid clusterId, CancellationToken cancellationToken) =>
         db.Database.ExecuteSqlAsync($"SELECT pg_advisory_xact_lock(hashtext({clusterId.ToString()}), 2)", cancellationToken);
 
-    /// <summary>A notice is a message of its own, unless the recipient has a backlog. The caller holds the cluster's lock.</summary>
+    /// <summary>All waiting events, if one of them is due. The caller holds the cluster's lock.</summary>
+    /// <param name="describe">Null: nobody is told.</param>
+    internal static async Task<IReadOnlyList<Notice>> TakeEventsAsync(
+        PortalDb db, Guid clusterId, string cluster, DescribeEvents? describe, CancellationToken cancellationToken)
+    {
+        var taken = await db.Events.FromSql(
+            $"""
+            UPDATE events SET alert_due = NULL WHERE cluster_id = {clusterId} AND alert_due IS NOT NULL
+            AND EXISTS (SELECT FROM events WHERE cluster_id = {clusterId} AND alert_due <= now()) RETURNING *
+            """).AsNoTracking().ToListAsync(cancellationToken);
+        if (taken.Count == 0 || describe is null)
+            return [];
+        var (first, kinds) = (taken.Min(e => e.Id), taken.Select(e => e.Kind).Distinct(StringComparer.Ordinal).ToList());
+        var since = taken.Min(e => e.Order) - (long)TimeSpan.FromMinutes(1).TotalMicroseconds;
+        var earlier = await db.Events.AsNoTracking()
+            .Where(e => e.ClusterId == clusterId && e.Order >= since && e.Id < first && kinds.Contains(e.Kind))
+            .OrderByDescending(e => e.Order).Take(EventStore.MaxPage).ToListAsync(cancellationToken);
+        return describe(taken.ConvertAll(e => EventStore.Shape(e, cluster)), earlier.ConvertAll(e => EventStore.Shape(e, cluster)));
+    }
+
+    /// <summary>The notices are a message of their own, unless the recipient has a backlog. The caller holds the cluster's lock.</summary>
     internal async Task QueueAsync(PortalDb db, Guid clusterId, IReadOnlyCollection<(string Key, string Shown)> recipients,
-        Notice notice, CancellationToken cancellationToken)
+        IReadOnlyList<Notice> notices, CancellationToken cancellationToken)
     {
         var untried = await db.Deliveries
             .FromSql($"SELECT * FROM alert_deliveries WHERE cluster_id = {clusterId} AND state = 'pending' AND attempts = 0 FOR UPDATE")
@@ -130,13 +136,13 @@ public sealed class DeliveryStore(IDbContextFactory<PortalDb> databases, TimePro
         foreach (var recipient in recipients)
         {
             var waiting = untried.Where(d => d.RecipientKey == recipient.Key).OrderBy(d => d.Id).ToList();
-            var shared = waiting is { Count: >= MostWaitingApart } and [.., { Repeats: false, Lines.Count: < MostLines } last]
-                ? last : null;
+            var shared = waiting is { Count: >= MostWaitingApart } and [.., { Repeats: false } last]
+                && last.Lines.Count + notices.Count <= MostLines ? last : null;
             if (shared is null && waiting.Count >= MostWaiting)
                 (waiting[0].State, waiting[0].Error) = (DeliveryRow.Failed, "dropped: too many messages were waiting");
             var row = shared ?? Add(db, clusterId, recipient, repeats: false);
-            row.Lines = [.. row.Lines, notice.Headline()];
-            row.Notices = StoredJson.Write(row.ReadNotices().Append(notice));
+            row.Lines = [.. row.Lines, .. notices.Select(notice => notice.Headline())];
+            row.Notices = StoredJson.Write(row.ReadNotices().Concat(notices));
         }
 
         await db.SaveChangesAsync(cancellationToken);

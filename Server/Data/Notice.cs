@@ -25,6 +25,10 @@ public sealed record Notice(string Id, string State, string Kind, string Severit
 
     public string? Cause { get; init; }
 
+    /// <value>Of the first alert of an outage: a line for each problem that was sent with it.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Effects { get; init; }
+
     public string? Remedy { get; init; }
 
     public string? From { get; init; }

@@ -37,7 +37,7 @@ public sealed class TrafficStore(NpgsqlDataSource source)
     /// <summary>The first minute of any service from this time on; null: there is none.</summary>
     public async Task<DateTimeOffset?> FirstMinuteAsync(DateTimeOffset from, CancellationToken cancellationToken)
     {
-        await using var command = Command($"SELECT min(at) FROM {Minutes} WHERE at >= $1", from);
+        await using var command = source.Command($"SELECT min(at) FROM {Minutes} WHERE at >= $1", from);
         return await command.ExecuteScalarAsync(cancellationToken) is DateTime at ? new DateTimeOffset(at, TimeSpan.Zero) : null;
     }
 
@@ -57,9 +57,9 @@ public sealed class TrafficStore(NpgsqlDataSource source)
     {
         foreach (var (table, before) in new[] { (Minutes, minutesBefore), (Quarters, quartersBefore) })
         {
-            await using var old = Command($"DELETE FROM {table} WHERE at < $1", before);
+            await using var old = source.Command($"DELETE FROM {table} WHERE at < $1", before);
             await old.ExecuteNonQueryAsync(cancellationToken);
-            await using var excess = Command(
+            await using var excess = source.Command(
                 $"""
                 DELETE FROM {table} t USING (
                   SELECT cluster_id, max(at) AS at FROM (
@@ -77,7 +77,7 @@ public sealed class TrafficStore(NpgsqlDataSource source)
     public async Task<IReadOnlyList<(DateTimeOffset At, string Node)>> StartsAsync(
         Guid cluster, string group, DateTimeOffset to, int limit, CancellationToken cancellationToken)
     {
-        await using var command = Command(
+        await using var command = source.Command(
             """
             SELECT at, node FROM events WHERE cluster_id = $1 AND kind = $2 AND data->>'group' = $3 AND at <= $4
             ORDER BY "order" DESC, id DESC LIMIT $5
@@ -103,8 +103,8 @@ public sealed class TrafficStore(NpgsqlDataSource source)
         // One statement must not touch a row twice, and a clock that steps back yields a minute again.
         foreach (var batch in rows.DistinctBy(r => (r.ClusterId, r.Service, r.At, r.Node)).Chunk(2_000))
         {
-            await using var command = Command(sql, Column(r => r.ClusterId), Column(r => r.Service), Column(r => r.At), Column(r => r.Node),
-                Column(r => r.Samples), Column(r => r.Content));
+            await using var command = source.Command(sql, Column(r => r.ClusterId), Column(r => r.Service), Column(r => r.At),
+                Column(r => r.Node), Column(r => r.Samples), Column(r => r.Content));
             await command.ExecuteNonQueryAsync(cancellationToken);
 
             T[] Column<T>(Converter<TrafficRow, T> of) => Array.ConvertAll(batch, of);
@@ -114,20 +114,12 @@ public sealed class TrafficStore(NpgsqlDataSource source)
     private async IAsyncEnumerable<TrafficRow> ReadAsync(
         string sql, object[] values, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var command = Command(sql, values);
+        await using var command = source.Command(sql, values);
         await using var reader = await command.ExecuteReaderAsync(cancellationToken);
         while (await reader.ReadAsync(cancellationToken))
         {
             yield return new(reader.GetGuid(0), reader.GetString(1), new(reader.GetDateTime(2), TimeSpan.Zero), reader.GetString(3),
                 reader.GetInt32(4), (byte[])reader.GetValue(5));
         }
-    }
-
-    private NpgsqlCommand Command(string sql, params object[] values)
-    {
-        var command = source.CreateCommand(sql);
-        foreach (var value in values)
-            command.Parameters.Add(new() { Value = value });
-        return command;
     }
 }

@@ -60,6 +60,8 @@ public static class DataServices
         services.AddSingleton<ClusterTurns>();
         services.AddSingleton<PictureStore>();
         services.AddSingleton<TrafficStore>();
+        services.AddSingleton<AvailabilityStore>();
+        services.AddSingleton<FirstStartStore>();
         services.AddSingleton<ClusterKeys>();
         services.AddSingleton<ClusterSigner>();
         services.AddSingleton<RevokedAgents>();

@@ -8,6 +8,7 @@ using ClusterPortal.Server.Api;
 using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Traffic;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Server.Operations;
@@ -61,7 +62,7 @@ public static class PortalServices
         services.AddSingleton<DemonstrationService>();
         AddOperations(services);
         AddAlerts(services);
-        AddTraffic(services);
+        AddHistory(services);
         AddInstallation(services);
         services.AddSingleton<UserService>();
         AccessRules.Add(services, configuration);
@@ -120,12 +121,15 @@ public static class PortalServices
         services.AddSingleton<AgentReview>();
     }
 
-    private static void AddTraffic(IServiceCollection services)
+    private static void AddHistory(IServiceCollection services)
     {
         services.AddSingleton<TrafficMarks>();
         services.AddSingleton<TrafficService>();
         services.AddHostedService<TrafficRecorder>();
         services.AddHostedService<TrafficRollup>();
+        services.AddSingleton<AvailabilityService>();
+        services.AddHostedService<FirstStartRecorder>();
+        services.AddHostedService<AvailabilityRecorder>();
     }
 
     private static void AddInstallation(IServiceCollection services)

@@ -10,6 +10,8 @@ public sealed class Confirmations
 {
     private (string Node, int Hash, DateTimeOffset At)[] _nodes = [];
 
+    public DateTimeOffset? Newest => _nodes.Max(node => (DateTimeOffset?)node.At);
+
     /// <summary>Null: it has not reported.</summary>
     public DateTimeOffset? Of(string node) => IndexOf(node) is >= 0 and var i ? _nodes[i].At : null;
 

@@ -25,6 +25,7 @@ public sealed class LiveCluster : IDisposable
     private readonly Confirmations _confirmed;
     private volatile ClusterPicture _picture;
     private volatile Redactor _redactor;
+    private volatile FirstStarts _firstStarts = FirstStarts.Unknown;
     private ClusterPicture _shown;
     private long _shownFresh;
     private bool _hasUnshownConfirmation;
@@ -53,6 +54,18 @@ public sealed class LiveCluster : IDisposable
 
     /// <value>Knows the secrets of every revision that this replica has seen, and of the recent ones before them.</value>
     public Redactor Redactor => _redactor;
+
+    public FirstStarts FirstStarts => _firstStarts;
+
+    /// <value>When a node or probe last reported or confirmed its state; null: never.</value>
+    public DateTimeOffset? NewestReport
+    {
+        get
+        {
+            lock (_gate)
+                return _confirmed.Newest;
+        }
+    }
 
     public Broadcast<ClusterStatus> Snapshots
     {
@@ -103,6 +116,15 @@ public sealed class LiveCluster : IDisposable
             if (ChangedSince(ref _judged, now) is { } status)
                 _summary = ClusterJudge.Summary(status, now);
             return _summary! with { NewestReport = Head.Topology.Nodes.Max(n => _confirmed.Of(n.Name)) };
+        }
+    }
+
+    internal void StartedBefore(IEnumerable<string> stored)
+    {
+        lock (_gate)
+        {
+            Publish();
+            _firstStarts = _firstStarts.WithStored(stored, ClusterView.Of(_snapshots.Now));
         }
     }
 
@@ -245,9 +267,13 @@ public sealed class LiveCluster : IDisposable
         var fresh = _confirmed.FreshAt(now);
         if (_ended || (ReferenceEquals(_shown, _picture) && !_hasUnshownConfirmation && fresh == _shownFresh))
             return;
-        if (_shown.News != _picture.News)
+        var isNews = _shown.News != _picture.News;
+        if (isNews)
             _throttle.Turn(AtMostEvery);
         (_shown, _shownFresh, _hasUnshownConfirmation) = (_picture, fresh, false);
-        _snapshots.Publish(ClusterView.Judged(_shown.Snapshot(_snapshots.Now.Version + 1, now), _snapshots.Now.Problems));
+        var status = ClusterView.Judged(_shown.Snapshot(_snapshots.Now.Version + 1, now), _snapshots.Now.Problems);
+        if (isNews)
+            _firstStarts = _firstStarts.With(ClusterView.Of(status));
+        _snapshots.Publish(status);
     }
 }

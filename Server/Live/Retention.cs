@@ -1,12 +1,16 @@
 using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Live;
 
 /// <summary>
 /// Events older than <c>Retention:EventDays</c> (90 unless set) are forgotten, some thousand at a time; pictures of clusters after
-/// <c>Retention:PictureDays</c> (7), or when a cluster has more than <c>Retention:PictureMegabytes</c> (64) of them.
+/// <c>Retention:PictureDays</c> (7), or when a cluster has more than <c>Retention:PictureMegabytes</c> (64) of them;
+/// availability after 30 days.
 /// </summary>
-public sealed partial class Retention(EventStore events, PictureStore pictures, IConfiguration configuration, TimeProvider time, ILogger<Retention> log) : BackgroundService
+public sealed partial class Retention(
+    EventStore events, PictureStore pictures, AvailabilityStore availability, IConfiguration configuration, TimeProvider time,
+    ILogger<Retention> log) : BackgroundService
 {
     private const int AtOnce = 5_000;
 
@@ -23,8 +27,10 @@ public sealed partial class Retention(EventStore events, PictureStore pictures, 
                 while (await events.ForgetAsync(time.GetUtcNow() - keep, AtOnce, stoppingToken) == AtOnce)
                     await Task.Delay(TimeSpan.FromMilliseconds(200), time, stoppingToken);
                 await pictures.ForgetAsync(time.GetUtcNow() - keepPictures, mostBytes, stoppingToken);
+                await availability.ForgetAsync(time.GetUtcNow().AddDays(-ClusterAvailability.Days),
+                    AvailabilityStore.MostPerSubject, AvailabilityStore.MostPerCluster, stoppingToken);
             }
-            catch (Exception e) when (Database.IsAway(e))
+            catch (Exception e) when (Database.IsAway(e) || e is Npgsql.PostgresException { IsTransient: true })
             {
                 Later(log, e.Message);
             }

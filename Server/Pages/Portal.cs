@@ -6,6 +6,7 @@ using ClusterPortal.Server.Alerts;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Availability;
 using ClusterPortal.Server.Live.Traffic;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Planning;
@@ -22,7 +23,7 @@ namespace ClusterPortal.Server.Pages;
 public sealed partial class Portal(
     Refusals refusals, LiveClusters live, TopologyService topologies, ImportService imports, PlanService plans,
     AdmissionService admission, WhatIfService whatIf, OperationStore operationStore, ExportService exports,
-    TrafficService traffic, ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
+    TrafficService traffic, AvailabilityService availability, ReadinessService readiness, SealingKey sealing, DatabaseFailureLog failures,
     Past past, DemonstrationService demonstration, EventStore events, AgentStore agents, AccessStore access, AuditLog audit,
     UserService users, Enrolment enrolment, NodeCommand nodeCommand, CollectService collecting, AgentCatalog catalog,
     AlertTest alertTest, SilenceService silences, RecipientEdits recipients, NavigationManager navigation) : IPortal

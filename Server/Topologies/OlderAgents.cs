@@ -42,6 +42,8 @@ public static class OlderAgents
                 yield return "clientCheck";
             if (topology.Groups.Any(group => group.MoveWhenNotServed is not null))
                 yield return "moveWhenNotServed";
+            if (topology.Groups.Any(group => group.Conditions?.Any(condition => condition.Leader is not null) == true))
+                yield return "leader";
         }
     }
 

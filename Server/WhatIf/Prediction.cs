@@ -99,7 +99,7 @@ public sealed class Prediction
     /// <summary>What would happen. To be asked once.</summary>
     /// <param name="draft">The topology that takes the place of the newest; null: none.</param>
     public WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft) =>
-        Answer(question, draft, action: null, new KnownHosts(_status, _topology), toTheEnd: false);
+        KnownLeases.AddTo(Answer(question, draft, action: null, new KnownHosts(_status, _topology), toTheEnd: false), question, _status);
 
     /// <summary>What a change or an operator's action would do, until the cluster has come to rest. To be asked once.</summary>
     internal ChangeOutcome Change(ClusterTopology? draft, OperationRequest? action, KnownHosts hosts)

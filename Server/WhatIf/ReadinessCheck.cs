@@ -84,6 +84,10 @@ public sealed class ReadinessCheck
         if (Simulate(node, [], cancellationToken) is not { } outcome)
             return false;
         Judge(outcome, ReadinessRisk.Node, node, group => ReadinessReasons.ForNode(_status, _topology, outcome, node, group));
+        List<string> moved = [.. _groups.Where(g => !g.OnEveryMember && outcome.After.Contains(g.Name)
+            && outcome.Before[g.Name].Contains(node, StringComparer.Ordinal)).Select(g => g.Name)];
+        if (moved.Count > 0 && KnownLeases.SecondsLeft(_status) is not null)
+            _risks.Add(ReadinessRisks.OfLongLease(node, moved));
         return true;
     }
 

@@ -12,7 +12,7 @@ public static class ReadinessInputs
         ArgumentNullException.ThrowIfNull(status);
         ArgumentNullException.ThrowIfNull(topology);
         var hash = new HashCode();
-        hash.Add((status.Cluster.Revision, status.RevisionHash));
+        hash.Add((status.Cluster.Revision, status.RevisionHash, KnownLeases.SecondsLeft(status) is null));
         foreach (var report in ClusterView.Of(status).Reports)
             Add(ref hash, report);
         foreach (var group in ClusterView.Of(status).Groups)

@@ -40,6 +40,8 @@ internal static class ReadinessReasons
             "fencing" => Unfenced(status, topology, plan.WaitingOn ?? lost),
             "maintenance" => InMaintenance(plan.WaitingOn ?? lost),
             "cleanup" => Failed(plan.WaitingOn ?? lost),
+            _ when plan?.Candidates.Any(c => ClusterView.Of(status).Group(group)?.FollowsLeader(c.Condition) == true) == true =>
+                ("leader", RiskRemedies.Leader),
             _ => Candidates(status, plan?.Candidates ?? [], lost),
         };
     }

@@ -31,6 +31,11 @@ internal static class ReadinessRisks
         Sentence.Text($"If router {router} fails, no node could announce {Names(groups)}."),
         Sentence.Text(RiskRemedies.SingleRouter));
 
+    public static ReadinessRisk OfLongLease(string node, IReadOnlyList<string> groups) => new(
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, NodeWarning.LongLease,
+        Sentence.Text($"If node {node} fails, {Names(groups)} would be down until a lease from a longer deadtime has expired."),
+        Sentence.Text(RiskRemedies.LongLease));
+
     /// <summary>A pin ends with the loss of its node, but it overrides the weights of conditions.</summary>
     public static ReadinessRisk OfPin(string group, string node, string condition) => new(
         ReadinessRisk.Condition, condition, ReadinessRisk.Outage, [group], "pinned",

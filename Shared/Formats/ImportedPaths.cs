@@ -1,3 +1,4 @@
+using System.Net;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Common;
 using ClusterPortal.Shared.Topology;
@@ -31,7 +32,13 @@ internal sealed class ImportedPaths
         var dropped = members.Nodes.Count > 1 && DropHostOnly(cluster);
         paths._paths.AddRange(members.Paths);
         foreach (var medium in members.Media.Where(m => m.Kind is not PathKind.Unicast))
-            paths.Add(medium);
+        {
+            if (withVoters && paths.IsOnLan(medium, cluster.Groups))
+                medium.Line.Translated($"The unicast path {Lan} replaces it, because that uses {medium.Interface} too.");
+            else
+                paths.Add(medium);
+        }
+
         foreach (var medium in members.Media.Where(m => m.Kind is PathKind.Unicast))
             paths.Unicast(medium, withVoters);
         if (withVoters
@@ -55,6 +62,12 @@ internal sealed class ImportedPaths
         .Except(groups.SelectMany(g => g.Resources).OfType<IpResource>().Select(ip => ip.Interface ?? ""), StringComparer.Ordinal);
 
     private bool AddressesKnown => _members.Nodes.Count > 0 && _members.Nodes.TrueForAll(n => AddressOf(n) is not null);
+
+    /// <summary>A VIP shows that the nodes' main addresses are on the medium's interface, so two paths would share one wire.</summary>
+    private bool IsOnLan(Medium medium, IEnumerable<Group> groups) => medium.Interface is not null && AddressesKnown
+        && groups.SelectMany(g => g.Resources).OfType<IpResource>().Any(vip => vip.Interface == medium.Interface
+            && IPNetwork.TryParse(FormattableString.Invariant($"{vip.Address}/{vip.PrefixLength}"), out var network)
+            && _members.Nodes.TrueForAll(node => IPAddress.TryParse(AddressOf(node), out var own) && network.Contains(own)));
 
     private bool AskAddresses(bool required)
     {

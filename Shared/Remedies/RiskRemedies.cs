@@ -47,6 +47,11 @@ public static class RiskRemedies
 
     public static Sentence LastDirector => $"No other director announces the group. Add one, or bring back one that is missing.";
 
+    public static Sentence Leader =>
+        $"The group follows a leader, and starts again when other software elects a new one. Test that election.";
+
+    public static Sentence LongLease => $"Keep the node running until the warning long-lease has ended.";
+
     public static Sentence SingleRouter => $"Peer with a second router, or repair the sessions that are down.";
 
     public static Sentence Standby(string node) => $"{node} is on standby and cannot take over. Bring it online.";

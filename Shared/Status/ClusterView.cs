@@ -27,6 +27,7 @@ public sealed class ClusterView
     private IReadOnlyList<ClusterProblem>? _problems;
     private Verdict? _verdict;
     private ServedView? _served;
+    private IReadOnlyList<ClientOutcome>? _clients;
 
     private ClusterView(ClusterStatus status, DateTimeOffset now)
     {
@@ -88,6 +89,9 @@ public sealed class ClusterView
 
     /// <value>The most severe first, and each cause before its effects.</value>
     public IReadOnlyList<ClusterProblem> Problems => _problems ??= ProblemList.Of(this);
+
+    /// <value>The tests and the known outages together, for each wanted group with VIPs and each of its services.</value>
+    public IReadOnlyList<ClientOutcome> Clients => _clients ??= ClientOutcome.Of(this);
 
     public Verdict Verdict => _verdict ??= VerdictRules.Of(this);
 

@@ -47,6 +47,13 @@ public sealed class GroupView
     /// <value>How many nodes could run it now, its owner included; null without a plan.</value>
     public int? EligibleNodes => Plan?.Candidates.Count(c => c.Verdict != "ruled-out");
 
+    /// <value>The nodes that the topology allows, but their present state does not. A leader's followers are as they should be.</value>
+    public IEnumerable<CandidateReport> Unfit =>
+        (Plan?.Candidates ?? []).Where(c => c.IsUnfit() && !(c.Reason == "condition" && FollowsLeader(c.Condition)));
+
+    /// <summary>That condition is meant to pass on one node only.</summary>
+    public bool FollowsLeader(string? condition) => Declared.Conditions?.Any(c => c.Name == condition && c.Leader == true) == true;
+
     private static int Rank(GroupState state) => state switch
     {
         GroupState.Blocked => 0,

@@ -39,6 +39,10 @@ public abstract record NodeCondition
     /// <value>It starts as failing and needs <see cref="Rise"/> successes. Otherwise the first result decides.</value>
     public bool InitFail { get; init; }
 
+    /// <value>True: it is meant to pass on one node only, so its failure on the others is no problem. Placement ignores this.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Leader { get; init; }
+
     /// <value>The nodes that check it; empty: all.</value>
     public IReadOnlyList<string> Nodes { get; set; } = [];
 

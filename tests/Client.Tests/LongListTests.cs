@@ -63,7 +63,7 @@ public sealed class LongListTests : Circuit
     public void A_service_is_found_among_all_by_its_name_or_a_real_server(string wanted, int found)
     {
         var page = Render<Map>(p => p.Add(s => s.Cluster, "large"));
-        page.Find("input[type=search]").Input(wanted);
+        page.Find("#services input[type=search]").Input(wanted);
         Assert.Equal(found, page.FindAll("#services tbody tr[aria-rowindex]").Count);
     }
 

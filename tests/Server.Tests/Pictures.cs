@@ -26,6 +26,18 @@ public static class Pictures
     public static ClusterStatus WithNode(this ClusterStatus status, string node, Func<NodeStatus, NodeStatus> change) =>
         status with { Nodes = [.. status.Nodes.Select(n => n.Name == node ? change(n) : n)] };
 
+    /// <summary>The same after these nodes have lost power. Nothing has failed over.</summary>
+    public static ClusterStatus Without(this ClusterStatus status, params string[] lost)
+    {
+        List<string> left = [.. status.Nodes.Select(n => n.Name).Except(lost, StringComparer.Ordinal)];
+        return left.Aggregate(lost.Aggregate(status, (s, node) => s.WithNode(node, n => n with { Connected = false })),
+            (s, node) => s.With(node, r => r with
+            {
+                Membership = r.Membership with { Partition = left, Votes = left.Count, Quorate = left.Count >= r.Membership.VotesNeeded },
+                Peers = [.. r.Peers.Select(peer => peer with { Up = left.Contains(peer.Node) })],
+            }));
+    }
+
     /// <summary>The same with the sample topology's VIP.</summary>
     public static NodeReport Serving(this NodeReport report) =>
         report with { Addresses = [new() { Address = "192.0.2.100", Set = true, GateOpen = true }] };

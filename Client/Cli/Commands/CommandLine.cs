@@ -43,7 +43,7 @@ internal static class CommandLine
         Command[] commands =
         [
             LoginCommands.Login(), LoginCommands.Logout(), StatusCommand.Build(), GetCommand.Build(), EventsCommand.Build(),
-            ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(), AlertCommands.Build(),
+            ImportCommand.Build(), CollectCommand.Build(), ReportCommand.Build(), AlertCommands.Build(), AvailabilityCommand.Build(),
             ExportCommand.Build(), TopologyCommands.Plan(), TopologyCommands.Apply(), .. EditCommands.All(), RollbackCommand.Build(),
             OfflineCommands.Validate(), OfflineCommands.Schema(),
             .. ActionCommands.All(), WhatIfCommands.Drill(), WhatIfCommands.Preview(), Operations.Wait(), Operations.Cancel(),

@@ -13,6 +13,7 @@ namespace ClusterPortal.Client.Cli.Portal;
 [JsonSerializable(typeof(ClusterOperation))]
 [JsonSerializable(typeof(ClusterEvent))]
 [JsonSerializable(typeof(ClusterAlerts))]
+[JsonSerializable(typeof(ClusterAvailability))]
 [JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(TopologyChange))]
 [JsonSerializable(typeof(Impact))]

@@ -57,10 +57,10 @@ internal sealed partial class StatusView
 
         IEnumerable<string>[] sections =
         [
+            Section("Clients:", [.. _view.Clients.OrderBy(one => one.Rank).Select(ClientLine)], MostRows),
             Listing.Nodes.Lines(Nodes()),
             Shortened(Listing.Groups, Groups(), "groups", row => $"{row?["state"]}" == "started"),
             Shortened(Listing.Services, Services(), "services", row => JsonNode.DeepEquals(row?["up"], row?["servers"])),
-            Section("Clients:", [.. _view.Served.All.OrderBy(ServedView.Rank).Select(ServedLine)], MostRows),
             Section("Problems:", [.. ProblemLines()], mostLines: 6 * MostRows),
             Section("Failback:", [.. Plans().Select(plan => PlacementWords.Failback(plan, _view.Reports)).OfType<string>()]),
             Section("Failover risks:", [.. Plans().Select(PlacementWords.Risk).OfType<string>()]),
@@ -83,8 +83,9 @@ internal sealed partial class StatusView
         .. lines.Count > mostLines ? [$"  and {lines.Count - mostLines} more: clusterportal status -o yaml"] : Array.Empty<string>(),
     ];
 
-    private static string ServedLine(ServedStatus served) =>
-        $"{served.Service ?? served.Address} {ServedView.Word(served.State)}: {served.Message}";
+    private static string ClientLine(ClientOutcome one) =>
+        $"{one.Seen.Service ?? one.Seen.Address} {ServedView.Word(one.State)}: {one.Message}"
+        + (one is { Seen.Service: null, Addresses: > 1 } ? $" (the worst of {one.Addresses} VIPs of {one.Seen.Group})" : "");
 
     private JsonObject NodeRow(NodeStatus node)
     {

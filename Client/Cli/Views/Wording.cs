@@ -23,6 +23,15 @@ internal static class Wording
         + (verdict.Data.TryGetValue("clients", out var clients) ? " " + Say("VerdictClients", clients, verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
+    public static string Length(long ms)
+    {
+        var (key, number) = Lengths.Of(ms);
+        return Find(key)!.Replace("{n}", number, StringComparison.Ordinal);
+    }
+
+    public static string Cause(OutageCause cause) =>
+        cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;
+
     public static string Reason(string word) => Find("Reason_" + word) ?? word;
 
     public static string Warning(string warning) => warning.Split(' ', 2) is [var word, .. var rest] && Find("Warning_" + word) is { } text

@@ -9,6 +9,12 @@ namespace ClusterPortal.Server.Live.Failovers;
 /// <param name="DowntimeMs">A probe's measurement, or else from the fault or the stop until the start; null if neither is known.</param>
 internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Story, bool IsFault, double? DowntimeMs)
 {
+    /// <value>The end of the gap that a probe measured; null: there is none.</value>
+    public ClusterEvent? GapEnded { get; init; }
+
+    /// <value>The condition that had failed on the former owner, if that is the cause.</value>
+    public ClusterEvent? FailedCondition { get; init; }
+
     /// <summary>Oldest first. Clones do not move, and are left out.</summary>
     public static IEnumerable<Arrival> Of(IReadOnlyList<ClusterEvent> starts, IReadOnlyList<ClusterEvent> events, ClusterTopology topology)
     {
@@ -52,6 +58,12 @@ internal sealed record Arrival(ClusterEvent Started, int Turn, FailoverStory Sto
         var own = scene.Since.TakeWhile(e => e.Id != started.Id).Where(e => e.Said("group") == story.Group).ToList();
         var stop = own.Exists(e => e.Kind == EventKind.MigrationDone) ? null : own.Find(e => e.Kind == EventKind.GroupStopping);
         double? downSince = isFault && story.From is not null ? 0 : stop is null ? null : scene.Ms(stop);
-        return new(started, turn, story, isFault, story.ClientGapMs ?? (scene.Ms(started) - downSince));
+        return new(started, turn, story, isFault, story.ClientGapMs ?? (scene.Ms(started) - downSince))
+        {
+            GapEnded = scene.GapEnded,
+            FailedCondition = story.Cause != OrderCause.Condition ? null : scene.History.Take(scene.Move.Floor..scene.Move.Begin)
+                .LastOrDefault(e => e.Kind == EventKind.ConditionFailed && e.Node == story.From
+                    && e.List("group").Contains(story.Group, StringComparer.Ordinal)),
+        };
     }
 }

@@ -50,6 +50,7 @@ internal static class GroupRules
         from alike in failing.GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
         let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
+        where !@group.FollowsLeader(alike.Key) || @group.Owners.All(nodes.Contains)
         select new Finding(ProblemCode.ConditionFailed, Warning, SubjectKind.Condition, @group.Name + "/" + alike.Key,
             ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => detail is null
                 ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
@@ -173,7 +174,7 @@ internal static class GroupRules
     private static Finding? NoStandby(GroupView group, List<Finding> faults)
     {
         if (group is not { EligibleNodes: 1, Owners.Count: > 0 }
-            || group.Plan!.Candidates.Where(c => c.IsUnfit()).ToList() is not [_, ..] unfit)
+            || group.Unfit.ToList() is not [_, ..] unfit)
             return null;
         var nodes = unfit.ConvertAll(c => c.Node);
         return new(ProblemCode.NoStandby, Warning, SubjectKind.Group, group.Name,

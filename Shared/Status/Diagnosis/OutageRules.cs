@@ -20,12 +20,25 @@ internal static class OutageRules
         var plan = group.Plan ?? (view.HasQuorum ? null : new PlacementReport { Group = group.Name, WaitingFor = WaitReasons.Quorum });
         if (group.Owners.Count > 0 && plan?.WaitingFor != WaitReasons.NoCandidate)
             return Unanswered(view, group, own);
+        if (AwaitsStage(view, group))
+        {
+            return new(ProblemCode.GroupDown, Info, SubjectKind.Group, group.Name,
+                $"Group {group.Name} starts when the rollout reaches its stage.", ProblemRemedies.WaitForRollout)
+            { Data = [("waiting", WaitReasons.Revision)] };
+        }
+
         var unseen = view.Members.Where(member => view.ReportOf(member) is not { } report || report.IsObserving())
             .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
         return mayRunUnseen ? null : Down(view, group, plan, own);
     }
+
+    /// <summary>A rollout adds or enables it, and nothing has tried to start it. A node lists all groups of its revision.</summary>
+    private static bool AwaitsStage(ClusterView view, GroupView group) => PortalRules.IsRollingOut(view.Status) && group.Foremost is null
+        && view.Deciding.Any(report => report.RevisionNumber < view.Status.Cluster.Revision
+            && ((report.RevisionNumber > 0 && report.Membership.Quorate && group.Reports.All(known => known.Node != report.Node))
+                || (report.Node == group.PlannedBy && group.Plan!.Remedies.Any(remedy => remedy.Action == "enable"))));
 
     private static Finding Blocked(GroupView group, string node, GroupReport report) =>
         new(ProblemCode.GroupBlocked, Critical, SubjectKind.Group, group.Name,

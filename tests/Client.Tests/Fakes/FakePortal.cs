@@ -77,6 +77,10 @@ public sealed class FakePortal : IPortal
     public Task<Answer<FailoverReadiness>> Readiness(string cluster, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(TrafficSamples.AtRisk));
 
+    public Task<Answer<ClusterAvailability>> Availability(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> subjects,
+        DateTimeOffset? at, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Answers.Ok(SamplesServed.History(subjects, at ?? Now)));
+
     public Task<Answer<TrafficHistory>> Traffic(
         string cluster, string service, int hours, string? realServer, DateTimeOffset? at, CancellationToken cancellationToken = default) =>
         Task.FromResult(Answers.Ok(Recorded?.Invoke(hours) ?? TrafficSamples.History(at ?? Now, hours, realServer)));

@@ -32,6 +32,7 @@ public static class Showcase
             Prediction = Prediction(),
             Presets = [new("firewall", [new("whole", [], 20), new("cuts", [new("web1", "web2")], 20)])],
         };
+        portal.Status = SamplesServed.Observed(portal.Status);
         portal.Others.AddRange([Drifted(Named(Samples.Split(), "split")), Fresh(), Large(), Calm(), Blind(), Named(Guarded.Status(), "guarded"), Named(SamplesLarge.Status("shops"), "shops")]);
         portal.Others.Add(Anycast());
         portal.History.AddRange([Check(7, EventKind.CheckFailed), Check(6.5, EventKind.CheckRecovered), Check(0.03, EventKind.CheckFailed)]);

@@ -1,5 +1,7 @@
 using ClusterPortal.Server.Alerts;
+using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Alerting;
 
@@ -116,6 +118,7 @@ public sealed class AlertConditionTests
         Assert.All(Enumerable.Range(0, 5), _ => Assert.Empty(timers.Look(Healthy with { Alerts = open }, Pictures.Now)));
 
         Assert.Equal((open.Open[0], false), Assert.Single(timers.Look(Healthy with { Alerts = open }, Pictures.Now)));
+        Assert.Equal(5, timers.SecondsGone(open.Open[0]));
     }
 
     [Fact]
@@ -217,6 +220,85 @@ public sealed class AlertConditionTests
         var split = Healthy.Nodes.Aggregate(Healthy, (s, n) => s.With(n.Name, r => r with { Membership = new() { Partition = [n.Name] } }));
         Assert.False(Resolves("node-lost", "lb2", split));
         Assert.True(Resolves("node-lost", "lb2", Healthy));
+    }
+
+    [Fact]
+    public void A_new_group_is_no_outage_until_its_stage()
+    {
+        ClusterOperation rollout = new()
+        {
+            Id = Guid.Empty,
+            Kind = OperationKind.Apply,
+            Subject = "2",
+            By = "ada",
+            StartedAt = Pictures.Now,
+            State = OperationState.Running,
+        };
+        var mail = new Group { Name = "mail", Resources = [new IpResource { Name = "smtp", Address = "192.0.2.101" }] };
+        var staged = Healthy with
+        {
+            Cluster = Healthy.Cluster with { Revision = 2 },
+            Topology = Healthy.Topology with { Groups = [.. Healthy.Topology.Groups, mail] },
+            Operations = [rollout],
+        };
+
+        Assert.Empty(Faults(staged));
+        Assert.Contains("group-down mail", Faults(staged with { Operations = [] }));
+        Assert.Equal(["group-down mail"], Faults(staged with { Cluster = Healthy.Cluster }));
+        Assert.Equal(["group-down vip"],
+            Faults(staged.With("lb1", r => r with { Groups = [r.Groups[0] with { State = GroupState.Stopped }] })));
+    }
+
+    [Fact]
+    public void A_warning_waits_for_the_outage_that_follows_it_but_not_for_one_that_keeps_ending()
+    {
+        var (lost, down) = (Healthy.Without("web1"), Healthy.Without("lb1", "web1"));
+        Assert.Equal((25, "group-down no-quorum node-lost node-lost"), FirstSent(second => second < 10 ? lost : down));
+        Assert.Equal((19, "node-lost"), FirstSent(second => second % 10 == 9 ? lost : down));
+    }
+
+    [Fact]
+    public void What_never_ran_pages_late_or_never_and_an_upgraded_cluster_counts_as_started()
+    {
+        var (lost, down) = (Healthy.Without("web1"), Healthy.Without("lb1", "web1"));
+        Assert.Equal(default, FirstSent(_ => down, Starts(down)));
+        Assert.Equal((1_800, "node-lost"), FirstSent(_ => lost, Starts(lost)));
+        Assert.Equal((15, "group-down no-quorum node-lost"), FirstSent(_ => down, Starts(lost)));
+        Assert.Equal((15, "group-down no-quorum node-lost node-lost"), FirstSent(_ => down, Starts(down, "*")));
+
+        static FirstStarts Starts(ClusterStatus seen, params string[] stored) =>
+            FirstStarts.Unknown.WithStored(stored, Shared.Status.ClusterView.Of(seen));
+    }
+
+    [Fact]
+    public void A_leader_condition_may_fail_on_the_standby_but_not_on_the_owner()
+    {
+        ConditionReport failing = new() { Group = "vip", Name = "primary", Kind = "script", State = ConditionState.Failing };
+        CandidateReport[] nodes =
+            [new("lb1", "chosen", 1, "preferred"), new("lb2", "ruled-out", null, "condition") { Condition = "primary" }];
+        var status = Healthy.With("lb1", r => r with { Placement = [new() { Group = "vip", Candidates = nodes }] })
+            .With("lb2", r => r with { Conditions = [failing] });
+
+        Assert.Equal(["condition-failed vip/primary", "no-standby vip"], Faults(Declared(null)));
+        Assert.Empty(Faults(Declared(true)));
+        Assert.True(Resolves("no-standby", "vip", Declared(true)));
+        Assert.Contains("condition-failed vip/primary", Faults(Declared(true).With("lb1", r => r with { Conditions = [failing] })));
+        Assert.DoesNotContain("leader", CanonicalJson.Write(Declared(null).Topology), StringComparison.Ordinal);
+
+        ClusterStatus Declared(bool? leader)
+        {
+            var condition = new ScriptCondition { Name = "primary", Command = ["is-primary"], Leader = leader };
+            var group = status.Topology.Groups[0] with { Conditions = [condition] };
+            return status with { Topology = status.Topology with { Groups = [group] } };
+        }
+    }
+
+    private static (int Second, string Kinds) FirstSent(Func<int, ClusterStatus> at, FirstStarts? starts = null)
+    {
+        var timers = new AlertTimers(silenceSeconds: 45, holdSeconds: 15);
+        return Enumerable.Range(0, 2_000)
+            .Select(second => (second, Kinds: string.Join(' ', timers.Look(at(second), Pictures.Now, starts).Select(c => c.Alert.Kind))))
+            .FirstOrDefault(sent => sent.Kinds.Length > 0);
     }
 
     private static bool Resolves(string kind, string subject, ClusterStatus status)

@@ -21,7 +21,7 @@ public sealed class AlertItemTests(PortalFixture portal)
         var (alerts, sent) = (AlertConditions.Of(status, Pictures.Now, 45), new List<Notice>());
 
         foreach (var (alert, open) in new[] { (alerts[0], true), (alerts[1], true), (alerts[0], false) })
-            Assert.Single(await store.SetAsync(head, alert, open, [], Describe, CancellationToken.None));
+            Assert.Single(await store.SetAsync(head, [alert], open, [], Describe, waiting: null, CancellationToken.None));
 
         Assert.Equal([("lb1", "r0"), ("lb1", "r1"), ("lb1", "r0")], sent.Select(notice => (notice.Subject, notice.Item!)));
         Assert.NotEqual(sent[0].Id, sent[1].Id, StringComparer.Ordinal);

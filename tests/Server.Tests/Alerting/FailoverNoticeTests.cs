@@ -41,6 +41,20 @@ public sealed class FailoverNoticeTests
         Assert.Empty(Notices(silenced: "lb2"));
     }
 
+    [Theory]
+    [InlineData("lb1", "restart")]
+    [InlineData("lb2", "failover")]
+    public void A_condition_that_withdraws_a_group_is_named_also_if_no_node_takes_over(string next, string kind)
+    {
+        Start(0, "lb1", OrderCause.FirstStart);
+        Add(100_000, "lb1", EventKind.ConditionFailed, ("group", string.Join(',', _groups)), ("condition", "haproxy"), ("detail", "dead"));
+        Array.ForEach(_groups, group => Add(100_010, "lb1", EventKind.GroupStopping, ("group", group)));
+        Start(103_000, next, OrderCause.Condition);
+
+        var notice = Assert.Single(Notices());
+        Assert.Equal((kind, "warning", "condition haproxy on lb1: dead"), (notice.Kind, notice.Severity, notice.Cause));
+    }
+
     private void Start(int ms, string node, string cause)
     {
         foreach (var group in _groups)

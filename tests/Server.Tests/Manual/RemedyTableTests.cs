@@ -34,6 +34,8 @@ public sealed class RemedyTableTests
         "constraint" => RiskRemedies.Constraint(Node),
         "pinned" => RiskRemedies.Pinned,
         "last-real-server" => RiskRemedies.LastRealServer,
+        "leader" => RiskRemedies.Leader,
+        "long-lease" => RiskRemedies.LongLease,
         "single-router" => RiskRemedies.SingleRouter,
         "last-director" => RiskRemedies.LastDirector,
         "other" => RiskRemedies.Other,

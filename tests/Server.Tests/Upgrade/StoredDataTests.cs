@@ -73,6 +73,14 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     }
 
     [Fact]
+    public async Task The_time_before_the_upgrade_is_neither_served_nor_an_outage()
+    {
+        using var viewer = portal.With(portal.Release.Token("viewer"));
+        var history = await viewer.GetFromJsonAsync<ClusterAvailability>("/api/v1/clusters/web/availability");
+        Assert.Equal([new(0, 0, 0)], history!.Items.Select(item => item.Total).Distinct());
+    }
+
+    [Fact]
     public async Task The_other_commands_still_work()
     {
         var links = await portal.RunAsync("admin-link", "ada", "--urls", "https://portal.example");

@@ -166,4 +166,15 @@ public class ImporterTests
         Assert.Equal(expected, string.Join(',', report.Topology!.Paths.Select(p => $"{p.Name} {p.Kind}")));
         Assert.False(TopologyRules.Forbid(report.Problems), string.Join('\n', report.Problems));
     }
+
+    [Theory]
+    [InlineData("10.0.0.50/24/eth0", "bcast-eth1,lan")]
+    [InlineData("10.9.0.50/24/eth0", "bcast-eth0,bcast-eth1,lan")]
+    public void A_voter_adds_no_second_path_to_a_wire(string vip, string expected)
+    {
+        var request = Fixtures.Request(Fixtures.File("ha.cf", "bcast eth0 eth1\nnode a b\n"), Fixtures.File("haresources", $"a {vip}\n"),
+            Fixtures.File("hosts", "10.0.0.1 a\n10.0.0.2 b\n"));
+        var report = Importer.Read(request with { Voters = [new("c", "10.0.0.3")] });
+        Assert.Equal(expected, string.Join(',', report.Topology!.Paths.Select(p => p.Name)));
+    }
 }

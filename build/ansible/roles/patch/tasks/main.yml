@@ -11,7 +11,7 @@
 
 - name: Read the cluster's state
   ansible.builtin.command: "{{ clusterportal_cli }} {{ item }} --output json"
-  loop: [get nodes, get groups, get real-servers, "preview --lose {{ clusterportal_node_name | quote }}"]
+  loop: [get nodes, get groups, get real-servers, "preview --lose {{ clusterportal_node_name | quote }}", alerts]
   delegate_to: "{{ clusterportal_cli_host }}"
   register: clusterportal_before
   changed_when: false
@@ -27,6 +27,11 @@
     msg: Without {{ clusterportal_node_name }} the cluster has no quorum. Add a voter first.
   when: clusterportal_partitions | selectattr('quorate') | length == 0
 
+- name: Silence the node
+  ansible.builtin.import_tasks: silence.yml
+  vars:
+    clusterportal_minutes: "{{ clusterportal_silence_minutes }}"
+
 - name: Move the service away
   delegate_to: "{{ clusterportal_cli_host }}"
   block:
@@ -36,6 +41,11 @@
     - name: Return the node to service
       ansible.builtin.import_tasks: return.yml
       when: not ansible_check_mode
+
+    - name: Let the silence run out after the return
+      ansible.builtin.import_tasks: silence.yml
+      vars:
+        clusterportal_minutes: 1
 
     - name: Stop, because the service did not move
       ansible.builtin.fail:
@@ -81,3 +91,9 @@
       ansible.builtin.import_role:
         name: clusterportal.ha.common
         tasks_from: healthy
+
+# The portal decides about the message for a failback some seconds after it.
+- name: Let the silence run out
+  ansible.builtin.import_tasks: silence.yml
+  vars:
+    clusterportal_minutes: 1

@@ -1,0 +1,24 @@
+using ClusterPortal.Server.Live.Availability;
+using ClusterPortal.Shared.Contracts;
+using Microsoft.AspNetCore.Http.HttpResults;
+
+namespace ClusterPortal.Server.Api;
+
+/// <summary>What clients got in the last 30 days.</summary>
+public static class AvailabilityApi
+{
+    public static void Map(RouteGroupBuilder api) => api.MapGet("/clusters/{cluster}/availability", Availability)
+        .WithTags("Status").WithSummary("Availability and outages of each group's VIPs and each virtual service")
+        .RequireAuthorization(Roles.Viewer)
+        .WithDescription("For the last 30 days. Time that was unverified, or that no portal watched, never counts as served. "
+            + "limit: the outages of each item.");
+
+    private static async Task<Results<Ok<ClusterAvailability>, ProblemHttpResult>> Availability(
+        string cluster, AvailabilityService availability, CancellationToken cancellationToken,
+        string? group = null, string? service = null, int limit = ClusterAvailability.UsualOutages)
+    {
+        List<(SubjectKind Kind, string Name)> named = [(SubjectKind.Group, group ?? ""), (SubjectKind.Service, service ?? "")];
+        var answer = await availability.ReadAsync(cluster, named.FindAll(one => one.Name.Length > 0), limit, at: null, cancellationToken);
+        return answer.Error is { } error ? Problems.Of(error) : TypedResults.Ok(answer.Value);
+    }
+}

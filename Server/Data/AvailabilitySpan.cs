@@ -1,0 +1,20 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Server.Data;
+
+/// <summary>A time for which a group's VIPs or a service were in one state. Spans may overlap, and then an outage counts.</summary>
+/// <param name="Subject">See <see cref="SubjectOf"/>.</param>
+/// <param name="Id">When a portal began to see it, in microseconds; negative for a gap that events show.</param>
+public sealed record AvailabilitySpan(Guid ClusterId, string Subject, long Id, ServedState State, DateTimeOffset From, DateTimeOffset To)
+{
+    /// <value>The state still held when the span was written.</value>
+    public bool IsOpen { get; init; }
+
+    /// <value>Null unless it is an outage.</value>
+    public OutageCause? Cause { get; init; }
+
+    public bool IsFromEvents => Id < 0;
+
+    public static string SubjectOf((SubjectKind Kind, string Name) subject) =>
+        (subject.Kind == SubjectKind.Service ? "service:" : "group:") + subject.Name;
+}

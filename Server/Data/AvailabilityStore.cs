@@ -1,0 +1,81 @@
+using ClusterPortal.Shared.Contracts;
+using Npgsql;
+
+namespace ClusterPortal.Server.Data;
+
+/// <summary>The spans from which availability is computed. Writing one again extends it, so replicas need no lock.</summary>
+public sealed class AvailabilityStore(NpgsqlDataSource source)
+{
+    public const int MostPerSubject = 5_000;
+    public const int MostPerCluster = 200_000;
+
+    // In the order of the key, so that two replicas cannot deadlock. A gap keeps its place if its node's clock is corrected later.
+    private const string Upsert =
+        """
+        INSERT INTO availability_spans AS s (cluster_id, subject, id, state, started_at, ended_at, open, cause)
+        SELECT * FROM unnest($1::uuid[], $2::text[], $3::bigint[], $4::int[], $5::timestamptz[], $6::timestamptz[], $7::bool[], $8::text[])
+        ORDER BY 1, 2, 3 ON CONFLICT (cluster_id, subject, id) DO UPDATE SET open = excluded.open, cause = excluded.cause,
+          ended_at = CASE WHEN s.id < 0 THEN s.started_at + (excluded.ended_at - excluded.started_at) ELSE excluded.ended_at END
+        WHERE s.id > 0 OR excluded.ended_at - excluded.started_at > s.ended_at - s.started_at
+        """;
+
+    // A long served span is cut at the same time as the rest, or it would cover the outages that are deleted.
+    private const string Trim =
+        """
+        WITH shares AS (
+          SELECT cluster_id, greatest(1, least($1, $2 / count(DISTINCT subject))) AS most FROM availability_spans
+          WHERE cluster_id IN (SELECT cluster_id FROM availability_spans GROUP BY 1 HAVING count(*) > least($1, $2)) GROUP BY 1),
+        cuts AS (
+          SELECT cluster_id, subject, ended_at AS at FROM (
+            SELECT cluster_id, subject, ended_at, most, row_number() OVER (PARTITION BY cluster_id, subject ORDER BY ended_at DESC) AS n
+            FROM availability_spans JOIN shares USING (cluster_id)) AS ranked WHERE n = most + 1),
+        deleted AS (
+          DELETE FROM availability_spans s USING cuts c WHERE (s.cluster_id, s.subject) = (c.cluster_id, c.subject) AND s.ended_at <= c.at)
+        UPDATE availability_spans s SET started_at = c.at FROM cuts c
+        WHERE (s.cluster_id, s.subject) = (c.cluster_id, c.subject) AND s.started_at < c.at AND s.ended_at > c.at
+        """;
+
+    /// <param name="spans">Each at most once.</param>
+    public async Task SaveAsync(IEnumerable<AvailabilitySpan> spans, CancellationToken cancellationToken)
+    {
+        foreach (var batch in spans.Chunk(2_000))
+        {
+            await using var command = source.Command(Upsert, Column(s => s.ClusterId), Column(s => s.Subject), Column(s => s.Id),
+                Column(s => (int)s.State), Column(s => s.From.ToUniversalTime()), Column(s => s.To.ToUniversalTime()),
+                Column(s => s.IsOpen), Column(s => s.Cause is null ? null : StoredJson.Write(s.Cause)));
+            await command.ExecuteNonQueryAsync(cancellationToken);
+
+            T[] Column<T>(Converter<AvailabilitySpan, T> of) => Array.ConvertAll(batch, of);
+        }
+    }
+
+    public async Task<IReadOnlyList<AvailabilitySpan>> ReadAsync(Guid cluster, string[] subjects, CancellationToken cancellationToken)
+    {
+        await using var command = source.Command(
+            "SELECT subject, id, state, started_at, ended_at, open, cause FROM availability_spans "
+            + "WHERE cluster_id = $1 AND subject = ANY($2)", cluster, subjects);
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        var (spans, causes) = (new List<AvailabilitySpan>(), new Dictionary<string, OutageCause>(StringComparer.Ordinal));
+        while (await reader.ReadAsync(cancellationToken))
+        {
+            spans.Add(new(cluster, reader.GetString(0), reader.GetInt64(1), (ServedState)reader.GetInt32(2),
+                new(reader.GetDateTime(3), TimeSpan.Zero), new(reader.GetDateTime(4), TimeSpan.Zero))
+            {
+                IsOpen = reader.GetBoolean(5),
+                Cause = reader.GetValue(6) is not string text ? null
+                    : causes.GetValueOrDefault(text) ?? (causes[text] = StoredJson.Read<OutageCause>(text)),
+            });
+        }
+
+        return spans;
+    }
+
+    /// <summary>Deletes what ended before a time, and the oldest spans of a subject that exceeds its share.</summary>
+    public async Task ForgetAsync(DateTimeOffset before, int mostPerSubject, int mostPerCluster, CancellationToken cancellationToken)
+    {
+        await using var old = source.Command("DELETE FROM availability_spans WHERE ended_at < $1", before);
+        await old.ExecuteNonQueryAsync(cancellationToken);
+        await using var excess = source.Command(Trim, mostPerSubject, mostPerCluster);
+        await excess.ExecuteNonQueryAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,55 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>Reads the availability and the outages of a cluster's groups and virtual services.</summary>
+public sealed class AvailabilityService(AvailabilityStore store, LiveClusters live, TimeProvider time)
+{
+    /// <param name="only">Empty: all of the topology.</param>
+    /// <param name="limit">Of each one's outages.</param>
+    /// <param name="at">The end of the range; null or in the future: now.</param>
+    public async Task<Answer<ClusterAvailability>> ReadAsync(string cluster, IReadOnlyList<(SubjectKind Kind, string Name)> only,
+        int limit, DateTimeOffset? at, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(only);
+        if (live.Find(cluster) is not { Head: var head } there)
+            return Answers.NoCluster<ClusterAvailability>(cluster);
+        if (limit is < 0 or > ClusterAvailability.MostOutages)
+        {
+            return Answers.Invalid<ClusterAvailability>("/limit", "out-of-range",
+                $"limit must be from 0 to {ClusterAvailability.MostOutages} outages.");
+        }
+
+        // The topology of a past time may have had others.
+        if (at is null && only.Except(SubjectsOf(head.Topology)).FirstOrDefault() is (var kind, { } name))
+        {
+            return Answers.Not<ClusterAvailability>(Codes.NotFound, kind == SubjectKind.Service
+                ? (Sentence)$"Cluster \"{cluster}\" has no virtual service named \"{name}\"."
+                : $"Cluster \"{cluster}\" has no group named \"{name}\" with a VIP.");
+        }
+
+        var (subjects, now) = (only.Count > 0 ? only : SubjectsOf(head.Topology), time.GetUtcNow());
+        var from = now.AddDays(-ClusterAvailability.Days);
+        var range = new TimeRange(from, at < from ? from : at < now ? at.Value.ToUniversalTime() : now);
+        var down = ClusterView.Of(there.Snapshots.Now, now).Clients.Where(one => one.State == ServedState.NotServed)
+            .Select(one => one.Subject).ToHashSet();
+        var spans = (await store.ReadAsync(head.Id, [.. subjects.Select(AvailabilitySpan.SubjectOf)], cancellationToken))
+            .ToLookup(span => span.Subject, StringComparer.Ordinal);
+        return Answers.Ok(new ClusterAvailability(range.From, range.To, [.. subjects
+            .Select(one => AvailabilitySum.Of(one, [.. spans[AvailabilitySpan.SubjectOf(one)]], range, down.Contains(one)))
+            .Select(sum => sum with { Outages = [.. sum.Outages.Take(limit).Select(WithoutSecrets)] })]));
+
+        // A later revision may have marked more as secret.
+        Outage WithoutSecrets(Outage outage) =>
+            outage with { Cause = outage.Cause with { Message = there.Redactor.Clean(outage.Cause.Message) } };
+    }
+
+    private static List<(SubjectKind Kind, string Name)> SubjectsOf(ClusterTopology topology) =>
+    [
+        .. topology.Groups.Where(group => group.Resources.Any(r => r is IpResource)).Select(group => (SubjectKind.Group, group.Name)),
+        .. topology.VirtualServices.Select(service => (SubjectKind.Service, service.Name)),
+    ];
+}

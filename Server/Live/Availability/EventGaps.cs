@@ -1,0 +1,101 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live.Failovers;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Live.Availability;
+
+/// <summary>The outages of one cluster that may be too short for a status to show: the downtime of moves, and the gaps of probes.</summary>
+internal sealed class EventGaps
+{
+    /// <summary>Events do not tell a slow move from a group that was disabled for a while. The status does.</summary>
+    private const double LongestPlannedMs = 10_000;
+
+    /// <summary>The other nodes' events about a move arrive within this time.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(3);
+
+    /// <summary>A smaller difference from the portal's clock may be only the delay of a report.</summary>
+    private static readonly TimeSpan LeastSkew = TimeSpan.FromSeconds(2);
+
+    private readonly Queue<(ClusterEvent Event, DateTimeOffset At)> _waiting = [];
+    private IReadOnlyList<ClusterEvent>? _history;
+    private HashSet<long> _known = [];
+
+    /// <summary>The gaps that have ended since an earlier look. The first look finds all in the history.</summary>
+    public List<AvailabilitySpan> Look(IReadOnlyList<ClusterEvent> history, Func<ClusterStatus> status, DateTimeOffset now)
+    {
+        if (!ReferenceEquals(history, _history))
+        {
+            var ends = history.Where(e => e.Kind is EventKind.GroupStarted or EventKind.ClientGapEnded).ToList();
+            foreach (var end in ends.Where(e => !_known.Contains(e.Id)))
+                _waiting.Enqueue((end, now));
+            (_history, _known) = (history, [.. ends.Select(e => e.Id)]);
+        }
+
+        List<ClusterEvent> due = [];
+        while (_waiting.TryPeek(out var next) && (now - next.At).Duration() >= Settling)
+            due.Add(_waiting.Dequeue().Event);
+        return due.Count == 0 ? [] : Of(due, history, status());
+    }
+
+    private static List<AvailabilitySpan> Of(List<ClusterEvent> ends, IReadOnlyList<ClusterEvent> history, ClusterStatus status)
+    {
+        var (starts, spans) = (ends.FindAll(e => e.Kind == EventKind.GroupStarted), new List<AvailabilitySpan>());
+        var topology = EnabledResources.Of(status.Topology);
+        foreach (var gap in ends.Where(e => e.Kind == EventKind.ClientGapEnded))
+        {
+            if (!Uri.TryCreate(gap.Said("target"), UriKind.Absolute, out var target) || gap.Number("gapMs") is not { } ms
+                || topology.Groups.FirstOrDefault(g => Vips(g).Contains(target.IdnHost, StringComparer.Ordinal)) is not { } group)
+                continue;
+            var start = history.LastOrDefault(e => e.Is(EventKind.GroupStarted, "group", group.Name) && !group.OnEveryMember
+                && e.Order <= gap.Order && e.Order >= gap.Order - (ms * 1_000));
+            if (start is not null)
+            {
+                starts.Add(start); // it is the downtime of that move
+                continue;
+            }
+
+            var service = Services(topology, group).FirstOrDefault(s => s.Address == target.IdnHost && s.Port == target.Port);
+            var cause = new OutageCause(OutageCause.Probe, Sentence.Text($"The probe {gap.Node} got no answer from {target.Authority}."));
+            spans.AddRange(Spans(status, gap, gap, ms, cause,
+                [service is null ? (SubjectKind.Group, group.Name) : (SubjectKind.Service, service.Name)]));
+        }
+
+        return [.. spans, .. Arrival.Of(starts, history, status.Topology).SelectMany(arrival => Of(arrival, status, topology))];
+    }
+
+    private static IEnumerable<AvailabilitySpan> Of(Arrival arrival, ClusterStatus status, ClusterTopology topology)
+    {
+        var (story, group) = (arrival.Story, topology.Groups.First(g => g.Name == arrival.Story.Group));
+        if (arrival.DowntimeMs is not { } ms || story.Cause == OrderCause.FirstStart
+            || (ms > LongestPlannedMs && (story.Cause == OrderCause.Topology || (!arrival.IsFault && story.From == story.To))))
+            return [];
+        var said = story.From is null || story.From == story.To ? (Sentence)$"Group {group.Name} started again on {story.To}."
+            : $"Group {group.Name} moved from {story.From} to {story.To}.";
+        var cause = new OutageCause(OutageCause.Failover, Sentence.Text(said)) { MoveCause = story.Cause };
+        return Spans(status, arrival.Started, arrival.GapEnded ?? arrival.Started, ms, cause,
+            [(SubjectKind.Group, group.Name), .. Services(topology, group).Select(service => (SubjectKind.Service, service.Name))]);
+    }
+
+    /// <param name="source">Identifies the gap, and has the clock that dates it.</param>
+    private static IEnumerable<AvailabilitySpan> Spans(
+        ClusterStatus status, ClusterEvent source, ClusterEvent end, double ms, OutageCause cause, List<(SubjectKind, string)> subjects)
+    {
+        var node = status.Nodes.FirstOrDefault(n => n.Name == source.Node);
+        var behind = (node?.CountersAt ?? node?.ReportedAt) - node?.Report?.At is { } skew && skew.Duration() > LeastSkew ? skew : default;
+        var agoMs = (status.At - source.At - behind).TotalMilliseconds - (((double)end.Order - source.Order) / 1_000);
+        var keptMs = TimeSpan.FromDays(ClusterAvailability.Days).TotalMilliseconds;
+        if (ms is not > 0 || agoMs > keptMs || source.Order <= 0)
+            return [];
+        var to = status.At.AddMilliseconds(-Math.Max(0, agoMs));
+        var from = to.AddMilliseconds(-Math.Min(ms, keptMs));
+        return subjects.Select(AvailabilitySpan.SubjectOf).Select(subject =>
+            new AvailabilitySpan(status.Cluster.Id, subject, -source.Order, ServedState.NotServed, from, to) { Cause = cause });
+    }
+
+    private static IEnumerable<string> Vips(Group group) => group.Resources.OfType<IpResource>().Select(vip => vip.Address);
+
+    private static IEnumerable<VirtualService> Services(ClusterTopology topology, Group group) =>
+        group.Resources.Any(resource => resource is DirectorResource) ? IpvsCompiler.ServicesOf(topology, group) : [];
+}

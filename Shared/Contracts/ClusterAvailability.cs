@@ -1,0 +1,46 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>What clients got in the 30 days from <paramref name="From"/> until <paramref name="To"/>.</summary>
+/// <param name="Items">Each group with VIPs, then each virtual service, in the order of the topology.</param>
+public sealed record ClusterAvailability(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<ServiceAvailability> Items)
+{
+    public const int Days = 30;
+
+    /// <summary>The half hours of <see cref="ServiceAvailability.LastDay"/>.</summary>
+    public const int Slices = 48;
+
+    public const int UsualOutages = 20;
+    public const int MostOutages = 5_000;
+}
+
+/// <summary>The history of one virtual service, or of the VIPs of one group.</summary>
+/// <param name="LastDay">The last 24 hours in half hours, oldest first.</param>
+/// <param name="OutageCount">Also those that <paramref name="Outages"/> leaves out.</param>
+/// <param name="Outages">Newest first.</param>
+public sealed record ServiceAvailability(
+    SubjectKind SubjectKind, string Subject, ServedTime Total, IReadOnlyList<ServedTime> LastDay, int OutageCount,
+    IReadOnlyList<Outage> Outages)
+{
+    /// <value>The served share of the served and outage time, rounded down to three decimals; null if it was never seen served.</value>
+    public double? Percent =>
+        Total.ServedMs == 0 ? null : Math.Floor(100_000.0 * Total.ServedMs / (Total.ServedMs + Total.OutageMs)) / 1_000;
+}
+
+/// <summary>How a period was spent. For the rest of it no portal watched, or nothing was meant to run.</summary>
+public sealed record ServedTime(long ServedMs, long OutageMs, long UnverifiedMs);
+
+/// <param name="DurationMs">So far, if it is ongoing.</param>
+public sealed record Outage(DateTimeOffset StartedAt, long DurationMs, bool Ongoing, OutageCause Cause);
+
+/// <param name="Code">A problem's code, or <c>failover</c>, or <c>probe</c>.</param>
+/// <param name="Message">In English.</param>
+public sealed record OutageCause(string Code, string Message)
+{
+    public const string Failover = "failover";
+    public const string Probe = "probe";
+
+    /// <value>Why the group moved or restarted, as in <see cref="FailoverStory.Cause"/>; null if it did neither.</value>
+    public string? MoveCause { get; init; }
+
+    public KeyedMessage? KeyedMessage { get => KeyedText.Of(Message); init => Message = KeyedText.Link(Message, value); }
+}

@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.Http.Json;
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Tests.Cli;
+using ClusterPortal.Shared.Contracts;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+
+namespace ClusterPortal.Server.Tests.Availability;
+
+/// <summary>The history in PostgreSQL.</summary>
+[Collection(PortalCollection.Name)]
+public sealed class AvailabilityHistoryTests(PortalFixture portal)
+{
+    private readonly string _name = Samples.Name();
+
+    [Fact]
+    public async Task An_outage_that_two_portals_saw_counts_once_and_is_in_the_backup()
+    {
+        var (served, began) = (AvailabilityMeterTests.Seen(Samples.Topology(_name), ObservationState.Answered), DateTimeOffset.UtcNow);
+        await portal.CreateAsync(served.Topology);
+        var second = await PortalFixture.BesideAsync(portal);
+        await using (PlayedStatus here = new(portal, served), there = new(second, served))
+        {
+            await UntilAsync(vip => vip.Total.ServedMs > 0);
+            Array.ForEach([here, there], cluster => cluster.Show(served.Without("lb1", "web1")));
+            await UntilAsync(vip => vip.Outages is [{ Ongoing: true, DurationMs: > 2_000 }]);
+            await ((IAsyncLifetime)second).DisposeAsync();
+            here.Show(served);
+            await UntilAsync(vip => vip.Outages is [{ Ongoing: false }]);
+        }
+
+        using var user = new CliUser();
+        await portal.SqlAsync($"CREATE DATABASE {_name}");
+        var copy = new NpgsqlConnectionStringBuilder(portal.ConnectionString) { Database = _name }.ConnectionString;
+        Assert.Equal(0, await DatabaseDump.WriteAsync(portal.ConnectionString, user.PathOf("backup"), default));
+        Assert.Equal(0, await DatabaseDump.ReadAsync(copy, user.PathOf("backup"), default));
+        var restored = await PortalFixture.OverAsync(portal, copy);
+        var (total, live) = ((await ReadAsync(restored)).Total, restored.Live.Find(_name)!);
+        Assert.InRange(total.ServedMs + total.OutageMs, 1, (DateTimeOffset.UtcNow - began).TotalMilliseconds);
+        await Wait.UntilAsync(() => Task.FromResult(live.FirstStarts.IsLoaded), "the first starts are read");
+        Assert.True(live.FirstStarts.HasRun("vip") && live.FirstStarts.HasJoined("web1"));
+
+        user.Variables["CLUSTERPORTAL_URL"] = restored.Address.ToString();
+        user.Variables["CLUSTERPORTAL_TOKEN"] = await restored.TokenAsync(Roles.Viewer);
+        Assert.Matches(@"(?s)group +vip +[\d.]+%.*service +http +- .*vip,http +Group vip is down.*lb1 is lost",
+            await user.OkAsync("availability", _name));
+        await user.FailsAsync(6, "no virtual service", "availability", _name, "--service", "ht&tp");
+        await ((IAsyncLifetime)restored).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Trimming_keeps_the_newest_spans_and_turns_no_outage_into_served_time()
+    {
+        await portal.CreateAsync(Samples.Topology(_name));
+        var (store, now) = (portal.Services.GetRequiredService<AvailabilityStore>(), DateTimeOffset.UtcNow);
+        var served = new AvailabilitySpan(portal.Live.Find(_name)!.Head.Id, "group:vip", 1, ServedState.Served, now.AddDays(-40), now);
+        var gaps = Enumerable.Range(1, 35).Select(day => served with
+        {
+            Id = -day,
+            State = ServedState.NotServed,
+            From = now.AddDays(-day),
+            To = now.AddDays(-day).AddSeconds(1),
+            Cause = new(OutageCause.Probe, "a\0b"),
+        }).ToList();
+        await store.SaveAsync([served, served with { Subject = "service:http" }, .. gaps], default);
+        await store.SaveAsync(gaps.Select(gap => gap with { From = gap.From.AddHours(1), To = gap.To.AddHours(1) }), default);
+
+        await store.ForgetAsync(now.AddDays(-30), 100, 100, default);
+        Assert.Equal(31, (await store.ReadAsync(served.ClusterId, [served.Subject], default)).Count);
+        await store.ForgetAsync(now.AddDays(-30), 100, mostPerCluster: 20, default);
+        Assert.Equal(new((10 * 86_400_000) - 10_000, 9_000, 0), (await ReadAsync(portal)).Total);
+        using var admin = portal.Admin();
+        Assert.Equal(HttpStatusCode.BadRequest, (await admin.GetAsync($"/api/v1/clusters/{_name}/availability?limit=-1")).StatusCode);
+    }
+
+    private Task UntilAsync(Func<ServiceAvailability, bool> isSo) =>
+        Wait.UntilAsync(async () => isSo(await ReadAsync(portal)), "the history shows it");
+
+    private async Task<ServiceAvailability> ReadAsync(PortalFixture from)
+    {
+        using var admin = from.Admin();
+        var history = await admin.GetFromJsonAsync<ClusterAvailability>($"/api/v1/clusters/{_name}/availability?group=vip");
+        return Assert.Single(history!.Items);
+    }
+}

@@ -1,0 +1,164 @@
+using ClusterPortal.Server.Data;
+using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Live.Availability;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Availability;
+
+/// <summary>From statuses and events to the sums, in played time.</summary>
+public sealed class AvailabilityMeterTests
+{
+    private static readonly (SubjectKind, string) Vip = (SubjectKind.Group, "vip");
+    private static readonly (SubjectKind, string) Http = (SubjectKind.Service, "http");
+    private static readonly ClusterStatus Served = Seen(Samples.Topology("web"), ObservationState.Answered);
+    private static readonly ClusterStatus Waiting = Seen(Served.Topology, ObservationState.Pending);
+    private static readonly ClusterStatus Stopped = Waiting.With("lb1", r => r with { Groups = [], Addresses = [] });
+
+    private readonly Dictionary<(string, long), AvailabilitySpan> _stored = [];
+    private readonly AvailabilityMeter _meter;
+    private readonly EventGaps _gaps = new();
+    private IReadOnlyList<ClusterEvent> _events = [];
+    private FirstStarts _starts = new([], IsLoaded: true);
+    private ClusterStatus? _last;
+    private DateTimeOffset _now = Pictures.Now;
+    private int _writes;
+
+    public AvailabilityMeterTests() => _meter = new(Guid.Empty, Store);
+
+    internal static ClusterStatus Seen(ClusterTopology topology, ObservationState state, DateTimeOffset? since = null)
+    {
+        var echo = new VipObservation("vip", ClientTest.Echo, state) { Addresses = ["192.0.2.100"], Worked = true, Since = since };
+        return Pictures.Healthy(topology, "lb1").With("lb1", r => r.Serving()).With("lb2", r => r with { Observations = [echo] });
+    }
+
+    [Fact]
+    public void Time_that_is_unverified_unreported_or_unwatched_is_never_served()
+    {
+        Play(Served, 11);
+        Play(Waiting, 21);
+        Play(Served.Without("lb1", "lb2", "web1", "web2"), 30);
+        Play(Served, 6);
+        _now += TimeSpan.FromHours(1);
+        Play(Served, 6);
+
+        Assert.Equal(new(20_000, 0, 20_000), Sum(Vip).Total);
+        Assert.Equal([15_000, 0, 5_000], Sum(Vip).LastDay.TakeLast(3).Select(slice => slice.ServedMs));
+        Assert.Null(Sum(Http).Percent);
+    }
+
+    [Fact]
+    public void An_outage_has_its_start_length_and_root_causes_also_without_an_observer()
+    {
+        Play(Served, 91);
+        Play(Waiting.Without("lb1", "web1"), 9);
+        Play(Stopped, 1);
+        Play(Seen(Served.Topology, ObservationState.Failed, Pictures.Now.AddSeconds(91)), 1);
+        Play(Served, 1);
+
+        var outage = Assert.Single(Sum(Http).Outages);
+        Assert.Equal((Pictures.Now.AddSeconds(91), 10_000, false), (outage.StartedAt, outage.DurationMs, outage.Ongoing));
+        Assert.Matches(@"^Group vip is down.*\. lb1 is lost.*\. web1 is lost", outage.Cause.Message);
+        Assert.Equal(90, Sum(Vip).Percent);
+    }
+
+    [Fact]
+    public void An_outage_that_only_observers_see_begins_with_their_first_miss()
+    {
+        Play(Served, 10);
+        Play(Waiting, 5);
+        Play(Seen(Served.Topology, ObservationState.Failed, Pictures.Now.AddSeconds(10)), 6);
+
+        Assert.Equal(new(9_000, 10_000, 0), Sum(Vip).Total);
+    }
+
+    [Fact]
+    public void A_fallback_that_passes_the_client_check_is_an_outage_of_the_service_alone()
+    {
+        var service = Served.Topology.VirtualServices[0] with { ClientCheck = new(), Fallback = new("127.0.0.1", 80, default) };
+        var status = (Served with { Topology = Served.Topology with { VirtualServices = [service] } })
+            .With("lb2", r => r with { Observations = [r.Observations![0] with { Test = ClientTest.Check, Service = "http" }] });
+        Play(status, 11);
+        Play(status.With("lb1", r => r.Directing(service, "192.0.2.21:80", "192.0.2.22:80")), 11);
+
+        Assert.Equal((100d, 50d), (Sum(Vip).Percent!.Value, Sum(Http).Percent!.Value));
+    }
+
+    [Fact]
+    public void A_first_start_and_a_stop_on_purpose_are_no_outage_but_a_start_that_does_not_come_is()
+    {
+        var disabled = Stopped with { Topology = Served.Topology with { Groups = [Served.Topology.Groups[0] with { Disabled = true }] } };
+        foreach (var (status, seconds) in new[] { (Stopped, 90), (Served, 5), (disabled, 90), (Stopped, 5), (Served, 5), (disabled, 5) })
+            Play(status, seconds);
+        Play(Stopped, 71);
+
+        Assert.Equal(10_000, Assert.Single(Sum(Vip).Outages).DurationMs);
+    }
+
+    [Theory]
+    [InlineData(false, 300)]
+    [InlineData(true, 350)]
+    public void A_failover_that_no_look_saw_counts_once_for_the_group_and_its_services(bool probed, long ms)
+    {
+        Happen(0, "lb1", EventKind.GroupStarted, ("group", "vip"));
+        Play(Served, 10);
+        Happen(-150, "lb2", EventKind.NodeDead, ("peer", "lb1"), ("sinceMs", "250"));
+        Happen(-100, "lb2", EventKind.GroupStarted, ("group", "vip"));
+        if (probed)
+            Happen(-20, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "350.0"));
+        Play(Served, 11);
+
+        Assert.Equal(new(20_000 - ms, ms, 0), Sum(Vip).Total);
+        var cause = Assert.Single(Sum(Http).Outages).Cause;
+        Assert.Equal(("node-dead", "Group vip moved from lb1 to lb2."), (cause.MoveCause, cause.Message));
+    }
+
+    [Fact]
+    public void A_probes_gap_counts_for_its_service_unless_it_is_older_than_the_history()
+    {
+        Happen(-5_000, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "900"));
+        Play(Served, 10);
+        Happen(0, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "282"));
+        Happen(1, "client", EventKind.ClientGapEnded, ("target", "http://192.0.2.100/"), ("gapMs", "NaN"));
+        Play(Served, 10);
+
+        Assert.Equal((0, 282), (Sum(Vip).OutageCount, Assert.Single(Sum(Http).Outages).DurationMs));
+    }
+
+    [Fact]
+    public void A_quiet_subject_is_one_row_that_is_written_once_a_minute()
+    {
+        Play(Served, 120);
+        _writes = 0;
+        Play(Served, 180);
+        Assert.Equal((2, 6), (_stored.Count, _writes));
+    }
+
+    private void Store(AvailabilitySpan span) => (_stored[(span.Subject, span.Id)], _writes) = (span, _writes + 1);
+
+    private void Happen(int ms, string node, string kind, params (string, string)[] data)
+    {
+        var at = _now.AddMilliseconds(ms);
+        _events = [.. _events, new(_events.Count + 1, "web", node, Microseconds.Since1970(at), at, kind, default, data.ToDictionary())];
+    }
+
+    private void Play(ClusterStatus status, int looks)
+    {
+        for (var end = _now.AddSeconds(looks); _now < end; _now = _now.AddSeconds(1))
+        {
+            List<NodeStatus> nodes = [.. status.Nodes.Select(n => n with { ReportedAt = _now, Report = n.Report! with { At = _now } })];
+            _last = ClusterView.Judged(status with { At = _now, Nodes = nodes }, _last?.Problems);
+            _starts = _starts.With(ClusterView.Of(_last));
+            _meter.Look(ClusterView.Of(_last), _starts, _now, _now);
+            _gaps.Look(_events, () => _last, _now).ForEach(Store);
+        }
+    }
+
+    private ServiceAvailability Sum((SubjectKind, string) subject)
+    {
+        _meter.Pause();
+        return AvailabilitySum.Of(subject, [.. _stored.Values.Where(span => span.Subject == AvailabilitySpan.SubjectOf(subject))],
+            new(_now.AddDays(-30), _now), isDown: false);
+    }
+}
