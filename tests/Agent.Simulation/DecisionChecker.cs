@@ -70,10 +70,15 @@ internal sealed class DecisionChecker(AgentProcess process)
         {
             if (Idle(word) && process.StateOf(word.Group) == GroupState.Stopping)
                 throw Broken($"says that {word.Group} is stopped, which it is not", 1);
-            if (!Idle(word) && word.ObeyedTerm > 0 && _sent.Groups.Any(was => Idle(was) && (was.Group, was.ObeyedTerm, was.ObeyedNumber) == (word.Group, word.ObeyedTerm, word.ObeyedNumber)))
+            if (!Idle(word) && word.ObeyedTerm > 0 && _sent.Groups.Any(was => Idle(was)
+                && (was.Group, was.ObeyedTerm, was.ObeyedNumber) == (word.Group, word.ObeyedTerm, word.ObeyedNumber)) && !IsClone(word.Group))
                 throw Broken($"starts {word.Group} without a new order", 4);
         }
     }
+
+    /// <summary>A clone starts without orders. It still names the last one from before it became a clone.</summary>
+    private bool IsClone(string group) =>
+        process.Cluster.Revisions[(int)process.Core.Revision - 1].Groups.Any(declared => declared.Name == group && declared.OnEveryMember);
 
     private void Orders(Heartbeat packet)
     {

@@ -69,6 +69,8 @@ internal sealed class StopProof(
                 continue;
             if (GrantsExpireAt(other) is var expiry && expiry > step.Now)
                 wakeUp.By(expiry);
+            else if (cluster.Nodes.Count == 2) // the survivor looks again only on news, such as the heartbeat with which its peer returns
+                fencer.FenceOnce(other, FenceReason.Unresponsive);
             else
                 fencer.Fence(other, FenceReason.Unresponsive);
         }

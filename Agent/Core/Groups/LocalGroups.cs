@@ -96,10 +96,12 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
     public bool IsNeeded(LocalGroup group) => Array.Exists(_all, other => !other.Idle && Needs(other, group));
 
     /// <summary>Never true for a needed group of addresses alone: the VIP filter closes those at once.</summary>
-    public bool Needs(LocalGroup group, LocalGroup needed) =>
-        needed.OutlivesLease && cluster.Group(group.Name) is { } declared && cluster.Order.Requires(declared, needed.Name);
+    public bool Needs(LocalGroup group, LocalGroup needed) => needed.OutlivesLease
+        && (cluster.Group(group.Name) is { } declared && declared.Constraints.Any(c => c.Group == needed.Name)
+            ? cluster.Order.Requires(declared, needed.Name)
+            : group != needed && HoldsRoleOf(group, needed));
 
-    /// <summary>Another group here has an exclusive resource of this one.</summary>
+    /// <summary>Another group here has an exclusive resource of this one, or still stops a copy of this clone.</summary>
     public bool Conflicts(Group wanted)
     {
         if (_held is null)
@@ -109,7 +111,8 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
                 _held.Add(group.Name, group.Resources);
         }
 
-        return _held.Conflict(wanted);
+        return _held.Conflict(wanted) || (wanted.OnEveryMember && Array.Exists(_all, other => other.State == GroupState.Stopping
+            && other.Resources.Any(leaving => wanted.Resources.Any(resource => resource.Identity == leaving.Identity))));
     }
 
     public void Acquired(LocalGroup group) => _held?.Add(group.Name, group.Resources);
@@ -126,6 +129,10 @@ internal sealed class LocalGroups(ClusterConfig cluster, LocalNode self)
             same = _reports[i] == listed[i].Report;
         return same ? _reports : _reports = [.. listed.Select(group => group.Report)];
     }
+
+    /// <summary>A copy is demoted before it stops, also when a revision has renamed or removed its group.</summary>
+    private static bool HoldsRoleOf(LocalGroup group, LocalGroup clone) =>
+        group.Resources.OfType<PrimaryResource>().Any(primary => clone.Resources.Any(resource => resource.Name == primary.Of));
 
     private static int Dispensability(LocalGroup group) => !group.Idle ? 0 : group.Report.FailCount > 0 ? 1 : 2;
 

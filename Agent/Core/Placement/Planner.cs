@@ -254,6 +254,10 @@ public static class Planner
         group.At(node).Eligibility.State == EligibilityState.Eligible
         && !followers.Any(other => other.At(node).Eligibility.State is EligibilityState.Pending or EligibilityState.Settling);
 
+    /// <summary>For a group without weighted conditions: the node has another revision, which adds or still has one.</summary>
+    private static bool HasForeignWeight(GroupFacts group, Eligibility reported) =>
+        reported is { Weight: not 0, IsLastResort: false } && !group.Declared.Resources.Any(resource => resource is PrimaryResource);
+
     /// <summary>When the conditions will have favoured the best node for long enough to move a group that runs well.</summary>
     private static Instant SteadyAt(PlacementInput input, GroupFacts group, int best, IEnumerable<GroupFacts> followers)
     {
@@ -263,7 +267,8 @@ public static class Planner
         if (!IsReady(group, best, followers)
             || followers.Append(group).Any(moved => moved.At(group.Owner).Eligibility.State == EligibilityState.Pending))
             return Instant.Never;
-        var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs) ?? 0;
+        var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs)
+            ?? (HasForeignWeight(group, to.Eligibility) || HasForeignWeight(group, from.Eligibility) ? DampingMarginMs : 0);
         var failback = FailbackTo(input, group, best);
         var delay = Math.Max(Math.Min(damping, LongestDampingMs), failback.Mode == FailbackMode.After ? failback.AfterMs : 0);
         var bestSince = group.Best.Node == best ? group.Best.Since : input.Now;
