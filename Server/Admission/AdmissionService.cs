@@ -58,12 +58,15 @@ public sealed partial class AdmissionService(
     }
 
     /// <summary>A drill has a prediction of its own, and its interruptions are what the caller asks for.</summary>
-    public async Task<Answer<ClusterOperation>> DrillAsync(Actor actor, string cluster, DrillPlan plan, CancellationToken cancellationToken)
-    {
-        var admitted = await AdmitAsync(cluster, new(), (_, _) => Task.FromResult(Outlook.Harmless),
-            _ => drills.StartAsync(actor, cluster, plan, cancellationToken), cancellationToken);
-        return admitted.Answer;
-    }
+    public Task<Answer<ClusterOperation>> DrillAsync(Actor actor, string cluster, DrillPlan plan, CancellationToken cancellationToken) =>
+        InTurnAsync(cluster, () => drills.StartAsync(actor, cluster, plan, cancellationToken), cancellationToken);
+
+    public Task<Answer<bool>> DeleteAsync(Actor actor, string cluster, string etag, bool force, CancellationToken cancellationToken) =>
+        InTurnAsync(cluster, () => topologies.DeleteAsync(actor, cluster, etag, force, cancellationToken), cancellationToken);
+
+    /// <summary>For a request without a plan. It checks its own preconditions, which hold until its turn ends.</summary>
+    internal async Task<Answer<T>> InTurnAsync<T>(string cluster, Func<Task<Answer<T>>> act, CancellationToken cancellationToken) =>
+        (await AdmitAsync(cluster, new(), (_, _) => Task.FromResult(Outlook.Harmless), _ => act(), cancellationToken)).Answer;
 
     public Task<Admitted<ClusterOperation>> CancelAsync(
         Actor actor, string cluster, Guid operation, Consent consent, CancellationToken cancellationToken) =>
@@ -98,10 +101,9 @@ public sealed partial class AdmissionService(
     private async Task<Admitted<T>> AdmitAsync<T>(
         string name, Consent consent, Func<LiveCluster, CancellationToken, Task<Outlook>> predict,
         Func<LiveCluster, Task<Answer<T>>> act, CancellationToken cancellationToken)
-        where T : class
     {
         if (consent.Mistake is { } mistake)
-            return new(new(null, mistake), Outlook.Harmless);
+            return new(new(default, mistake), Outlook.Harmless);
         if (live.Find(name) is not { } cluster)
             return new(Answers.NoCluster<T>(name), Outlook.Harmless);
         await using var turn =
@@ -118,7 +120,7 @@ public sealed partial class AdmissionService(
         var outlook = consent.IsStrict
             ? await predict(cluster, cancellationToken)
             : await TryAsync(cancel => predict(cluster, cancel), cancellationToken);
-        return new(outlook is not null && consent.Refusal(outlook) is { } refusal ? new(null, refusal) : await act(cluster), outlook);
+        return new(outlook is not null && consent.Refusal(outlook) is { } refusal ? new(default, refusal) : await act(cluster), outlook);
     }
 
     /// <summary>The notification of what another portal has admitted may still be on its way.</summary>

@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Install;
@@ -56,11 +57,14 @@ public static class AgentsApi
     }
 
     private static async Task<Results<NoContent, ProblemHttpResult>> Revoke(string cluster, string node,
-        HttpContext http, AgentStore store, LiveClusters live, ClusterLoader loader)
+        HttpContext http, AgentStore store, LiveClusters live, ClusterLoader loader, AdmissionService admission)
     {
         if (live.Find(cluster)?.Head is not { } head)
             return Problems.NoCluster(cluster);
-        if (!await store.RevokeAsync(http.Actor().Name, head.Id, cluster, node, http.RequestAborted))
+        var revoked = await admission.InTurnAsync(cluster,
+            async () => Answers.Ok(await store.RevokeAsync(http.Actor().Name, head.Id, cluster, node, http.RequestAborted)),
+            http.RequestAborted);
+        if (!revoked.Value)
             return Problems.NotFound($"No agent is enrolled for \"{node}\" of cluster \"{cluster}\".");
         await loader.ReadAgentsAsync(head.Id, http.RequestAborted);
         return TypedResults.NoContent();

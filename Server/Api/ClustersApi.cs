@@ -1,4 +1,5 @@
 using ClusterPortal.Server.Access;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
@@ -46,12 +47,13 @@ public static class ClustersApi
         return TypedResults.Ok(info);
     }
 
-    private static async Task<Results<NoContent, ProblemHttpResult>> Delete(string cluster, HttpContext http, TopologyService topologies, bool force = false)
+    private static async Task<Results<NoContent, ProblemHttpResult>> Delete(
+        string cluster, HttpContext http, AdmissionService admission, bool force = false)
     {
         var etag = http.IfMatch();
         if (etag.Error is { } missing)
             return Problems.Of(missing);
-        var deleted = await topologies.DeleteAsync(http.Actor(), cluster, etag.Value!, force, http.RequestAborted);
+        var deleted = await admission.DeleteAsync(http.Actor(), cluster, etag.Value!, force, http.RequestAborted);
         return deleted.Error is { } error ? Problems.Of(error) : TypedResults.NoContent();
     }
 }

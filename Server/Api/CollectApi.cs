@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Operations;
+using ClusterPortal.Server.Admission;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Http.HttpResults;
 

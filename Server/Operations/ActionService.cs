@@ -19,8 +19,9 @@ public sealed class ActionService(
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan LongestSave = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestDelivery = TimeSpan.FromSeconds(1);
 
-    /// <summary>An action that changes the topology returns once that is saved, so that the next request is planned from it.</summary>
+    /// <summary>It returns once the change is saved or the agents have the command, so that the next request cannot overtake it.</summary>
     internal async Task<Answer<ClusterOperation>> StartAsync(
         Actor actor, string cluster, OperationRequest request, CancellationToken cancellationToken)
     {
@@ -43,23 +44,25 @@ public sealed class ActionService(
             Nodes = plan.Nodes,
             Request = plan.Command is null ? null : request with { Why = "" },
         };
-        var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var passedOn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var started = await runner.StartAsync(start, async run =>
         {
             try
             {
                 if (plan.Change is not null)
                     await ChangeAsync(run, there, actor, plan);
+                await AskAsync(run, plan);
             }
             finally
             {
-                saved.SetResult();
+                passedOn.SetResult();
             }
 
-            await DoAsync(run, there, plan);
+            await FollowAsync(run, there, plan);
         }, cancellationToken);
-        if (started.Ok)
-            await saved.Task.WaitAsync(LongestSave, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var patience = plan.Change is null ? LongestDelivery : LongestSave;
+        if (started.Ok && OperationRequest.HasPlan(request.Kind))
+            await passedOn.Task.WaitAsync(patience, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return plan.Obstacle is { } obstacle ? started.As(first => first with { Findings = [Sentence.Text(obstacle)] }) : started;
     }
 
@@ -67,10 +70,8 @@ public sealed class ActionService(
     internal Sentence? ObstacleTo(string cluster, OperationRequest request) =>
         live.Find(cluster) is { } there ? new ActionPlanner(request, there.Snapshots.Now).Plan().Value?.Obstacle : null;
 
-    private async Task DoAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
+    private async Task FollowAsync(OperationRun run, LiveCluster cluster, ActionPlan plan)
     {
-        if (plan.Command is { } command)
-            await AskAsync(run, plan, command);
         var (now, failure) = await WaitAsync(run, cluster, plan);
         if (failure is not null)
         {
@@ -84,9 +85,14 @@ public sealed class ActionService(
         if (plan.Stopped(now).ToList() is [_, ..] stopped)
             run.Tell(operation => operation with { StoppedGroups = stopped });
         if (plan.Afterwards(now, false) is { } next)
-            await DoAsync(run, cluster, next);
+        {
+            await AskAsync(run, next);
+            await FollowAsync(run, cluster, next);
+        }
         else if (run.Now.Steps.Any(s => s.Name == InCluster))
+        {
             run.Step(InCluster, OperationState.Done);
+        }
     }
 
     /// <returns>The snapshot that shows the result, or the failure.</returns>
@@ -109,8 +115,10 @@ public sealed class ActionService(
     }
 
     /// <summary>Every agent is asked, whatever the others say; one that fails makes the whole fail.</summary>
-    private async Task AskAsync(OperationRun run, ActionPlan plan, AgentCommand command)
+    private async Task AskAsync(OperationRun run, ActionPlan plan)
     {
+        if (plan.Command is not { } command)
+            return;
         var errors = new List<Sentence>();
         foreach (var node in plan.Nodes)
         {

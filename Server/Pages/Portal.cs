@@ -91,7 +91,7 @@ public sealed partial class Portal(
             : topologies.CreateAsync(actor, CanonicalJson.Read(document), why, cancellationToken));
 
     public Task<Answer<bool>> Delete(string cluster, string etag, CancellationToken cancellationToken = default) =>
-        AsAsync(Roles.Admin, actor => topologies.DeleteAsync(actor, cluster, etag, force: true, cancellationToken));
+        AsAsync(Roles.Admin, actor => admission.DeleteAsync(actor, cluster, etag, force: true, cancellationToken));
 
     public Task<Answer<ClusterAlerts>> TestAlerts(string cluster, CancellationToken cancellationToken = default) =>
         AsAsync(Roles.Operator, actor => alertTest.SendAsync(actor.Name, cluster, cancellationToken));

@@ -61,6 +61,8 @@ public sealed class AgentReview(AgentCatalog catalog, AgentCommands commands)
             Lacking = [.. hosts.Lacking()
                 .Union(absent.Where(one => one.Use.Resource is not null).Select(one => (one.Node, one.Use.Resource!)))],
             Isolated = [.. hosts.Isolated()],
+            SilentPings = [.. hosts.SilentPings()],
+            AllHavePinged = hosts.AllHavePinged(),
         };
     }
 
@@ -76,7 +78,8 @@ public sealed class AgentReview(AgentCatalog catalog, AgentCommands commands)
             _ when !connected => NodeTrouble.Away,
             null => NodeTrouble.TimedOut,
             _ => NodeTrouble.OlderAgent,
-        });
+        })
+        { Pinged = result?.Draft?.Pinged == true };
     }
 
     private static IEnumerable<Use> Uses(ClusterTopology topology)

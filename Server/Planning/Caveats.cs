@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Server.Trials;
+using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -11,8 +12,7 @@ namespace ClusterPortal.Server.Planning;
 /// <summary>The ways in which a change may interrupt service that its prediction cannot show.</summary>
 internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview review)
 {
-    /// <param name="isWhole">The prediction ran until the cluster had come to rest.</param>
-    public IReadOnlyList<string> All(bool isWhole, IReadOnlyList<Impact> impacts)
+    public IReadOnlyList<string> All(ChangeOutcome outcome, IReadOnlyList<Impact> impacts)
     {
         var running = from before in delta.Before.Groups
                       where delta.Groups.Contains(before.Name)
@@ -22,11 +22,14 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
                       select (before, after, owner);
         IEnumerable<Sentence?> caveats =
         [
-            isWhole ? null : (Sentence)$"The prediction ended early, so later interruptions are not listed.",
+            outcome.IsWhole ? null : (Sentence)$"The prediction ended early, so later interruptions are not listed.",
             review.Problems.Any(problem => problem.Code == DraftFinding.RouteShadowed)
                 ? (Sentence)$"A new network replaces part of a route. Clients behind that route would get no replies from any VIP." : null,
-            OfPingQuorum(),
+            review.AllHavePinged ? null : OfPingQuorum(),
             .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
+            .. outcome.Answer.Groups.Select(group => OfUnfinishedMove(group, outcome)),
+            .. delta.CloneChanges().Where(name => view.OwnerOf(name) is not null && impacts.All(impact => impact.Group != name))
+                .Select(name => (Sentence)$"{name} may restart, because nodes disagree for a moment on whether it is a clone."),
             .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
             .. delta.After.Groups.Select(group => OfCloud(group, impacts)),
         ];
@@ -39,9 +42,23 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
         if (delta.After.Quorum is not { Policy: QuorumPolicy.Ping, PingGroup: { } name } || view.Groups.All(g => g.Owners.Count == 0))
             return null;
         return Targets(delta.Before).SequenceEqual(Targets(delta.After), StringComparer.Ordinal) ? null
-            : (Sentence)$"No node has pinged the new targets of {name} yet. If they do not answer, quorum is lost and every group stops.";
+            : (Sentence)($"Not every node has pinged the new targets of {name} yet. "
+                + $"If they do not answer, quorum is lost and every group stops.");
 
         IEnumerable<string> Targets(ClusterTopology topology) => topology.PingGroups.Where(g => g.Name == name).SelectMany(g => g.Addresses);
+    }
+
+    /// <summary>Nothing starts an unmanaged group, or a group on a node in maintenance.</summary>
+    private Sentence? OfUnfinishedMove(PredictedGroup group, ChangeOutcome outcome)
+    {
+        var isUnderWay = outcome.UnderWay.Contains(group.Group, StringComparer.Ordinal)
+            || view.Group(group.Group)?.Reports.Any(r => r.Report.State == GroupState.Stopping) == true;
+        return isUnderWay && group.After is not null && IsLeftAlone(delta.After) && !IsLeftAlone(delta.Before)
+            ? (Sentence)$"{group.Group} is still moving or restarting, and may stay stopped if this change comes first. Wait until it runs."
+            : null;
+
+        bool IsLeftAlone(ClusterTopology topology) => topology.Groups.Any(g => g.Name == group.Group && g.Unmanaged == true)
+            || topology.Nodes.Any(node => node.Name == group.After && node.Maintenance);
     }
 
     private static Sentence? OfCloud(Group group, IReadOnlyList<Impact> impacts) =>

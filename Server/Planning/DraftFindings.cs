@@ -6,7 +6,10 @@ namespace ClusterPortal.Server.Planning;
 
 /// <summary>One node's part in the check of a draft.</summary>
 /// <param name="Trouble">Why its findings are missing or incomplete; null: they are not.</param>
-internal sealed record NodeReply(string Node, DraftCheck Asked, IReadOnlyList<DraftFinding> Findings, NodeTrouble? Trouble);
+internal sealed record NodeReply(string Node, DraftCheck Asked, IReadOnlyList<DraftFinding> Findings, NodeTrouble? Trouble)
+{
+    public bool Pinged { get; init; }
+}
 
 internal enum NodeTrouble
 {
@@ -70,6 +73,14 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
             && draft.Paths.All(path => broken.Contains(path.Name, StringComparer.Ordinal) || !LocalInterfaces.Uses(node, path))
         select reply.Node;
 
+    public IEnumerable<PingLoss> SilentPings() =>
+        from one in All
+        where one.Finding.Code == DraftFinding.PingSilent
+        from declared in draft.PingGroups.Where((_, i) => one.Finding.Pointer == $"/pingGroups/{i}/addresses")
+        select new PingLoss(one.Node, declared.Name);
+
+    public bool AllHavePinged() => replies.Count(reply => reply.Pinged) == draft.Nodes.Count;
+
     private string? PathAt(string pointer, Node node) => pointer.Split('/') switch
     {
         ["", "paths", var i, ..] => At(draft.Paths, i)?.Name,
@@ -91,6 +102,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
             { Code: DraftFinding.RouteShadowed } => (Sentence)$"Clients behind that route would get no replies. Check the prefix length.",
             { Code: DraftFinding.RoutingDown } => $"Routers would not learn the VIP from there. Set up the routing daemon first.",
             { Code: DraftFinding.RoutedOnLink } => $"Hosts in that network would not follow a failover. Choose an address outside it.",
+            { Code: DraftFinding.PingSilent } => $"Correct the address, or let it answer ICMP echo requests.",
             { Code: DraftFinding.InUse } => $"Choose another one, or release it there first.",
             _ => (Sentence)$"Correct the name, or prepare the nodes first.",
         };

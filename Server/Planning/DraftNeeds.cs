@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -34,7 +35,10 @@ internal sealed class DraftNeeds
         var needs = Needs(draft, node).Where(n => !needed.Contains((n.Owner, n.Need.Kind, n.Need.Name))).Select(n => n.Need).ToList();
         var mounts = Groups(draft, node).SelectMany(g => g.Group.Resources).Where(resource => resource.Has(ResourceTraits.Mounts));
         var routes = Routes(before, draft, node);
-        return groups.Count + needs.Count == 0 && routes is null ? null : new DraftCheck(groups, needs, [.. mounts]) { Routes = routes };
+        List<DraftPing> pings = [.. draft.PingGroups.Index().Where(g => !KnownPings.IsUnchanged(g.Item, before))
+            .Select(g => new DraftPing($"/pingGroups/{g.Index}/addresses", g.Item.Addresses))];
+        return groups.Count + needs.Count + pings.Count == 0 && routes is null ? null
+            : new DraftCheck(groups, needs, [.. mounts]) { Routes = routes, Pings = pings is [] ? null : pings };
 
         List<DraftChange> Changes(Group group) => [.. group.Resources.Index().Where(r => !known.Contains(Text(r.Item)))
             .Select(r => new DraftChange(r.Index,

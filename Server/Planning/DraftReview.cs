@@ -17,4 +17,9 @@ public sealed record DraftReview
 
     /// <value>The nodes that could open none of their heartbeat paths.</value>
     public IReadOnlyList<string> Isolated { get; init; } = [];
+
+    /// <value>The new or altered ping groups that do not answer a node.</value>
+    public IReadOnlyList<PingLoss> SilentPings { get; init; } = [];
+
+    public bool AllHavePinged { get; init; }
 }

@@ -63,7 +63,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         var later = Later?.Predict().Outlook.Impacts.Where(impact => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence) ?? [];
         all = [.. side.Fencing(fast).Concat(later).Concat(all).DistinctBy(impact => (impact.Kind, impact.Subject))];
         return (fast with { Answer = fast.Answer with { Groups = [.. groups], Notes = [.. notes] } },
-            new(all, new Caveats(view, delta, review).All(fast.IsWhole, all)) { Latent = side.Latent(final) });
+            new(all, new Caveats(view, delta, review).All(fast, all)) { Latent = side.Latent(final) });
     }
 
     /// <summary>The nodes that the change adds, and those that are cut off now and get other addresses or paths.</summary>
@@ -120,7 +120,8 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         : [];
 
     private KnownHosts Hosts(TimeSpan untimed) =>
-        new(status, delta.Before) { Lacking = review.Lacking, Isolated = review.Isolated, Untimed = untimed };
+        new(status, delta.Before)
+        { Lacking = review.Lacking, Isolated = review.Isolated, SilentPings = review.SilentPings, Untimed = untimed };
 
     private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
         new Prediction(Running is null ? status : status with { Topology = Running },

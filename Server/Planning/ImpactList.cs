@@ -35,7 +35,7 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
         && ((slow.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)
             - (fast.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)).Duration() < _noise;
 
-    private IEnumerable<Impact> OfGroup(Group group) => InService(group)
+    private IEnumerable<Impact> OfGroup(Group group) => InService(group).Concat(OfOtherCopies(group))
         .Select(resource => resource switch
         {
             IpResource vip => Of(ImpactKind.Vip, vip.Address, group.Name, Served.Vip(IPAddress.Parse(vip.Address))),
@@ -51,6 +51,10 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
             : IsOnItsWay(group) ? group.Resources
             : group.Resources.Where(resource => resource is IpResource vip ? view.HoldersOf(vip.Address).Any()
                 : view.Reports.SelectMany(r => r.Resources).Any(r => r.Resource == resource.Name && r.State == GroupState.Started));
+
+    /// <summary>The edit of a clone may wait on some nodes only.</summary>
+    private IEnumerable<Resource> OfOtherCopies(Group group) => view.Reports.Where(_ => group.OnEveryMember).SelectMany(r => r.Groups)
+        .Where(copy => copy.Group == group.Name && copy.DeferredEdit is not null).SelectMany(copy => RunningResources.Of(group, copy));
 
     /// <summary>It is between two nodes, and would be served in a moment. A change of its own resources may be its repair.</summary>
     private bool IsOnItsWay(Group group)
@@ -94,7 +98,7 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
             var impact = next is null ? Stop(service, group, $"{Subject(ImpactKind.Service, service.Name)} stops.")
                 : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what);
             var health = view.HealthOf(service.Name);
-            var afterwards = impact is { Effect: ImpactEffect.Move, To: { } to } ? view.HealthOn(to, service.Name) : health;
+            var afterwards = fast?.Serving.OtherNodesOf(what) is { } directors ? view.HealthOn(directors, service.Name) : health;
             // A fallback is not the service. But where clients have nothing else, they would miss it.
             if (next is not null && !(health.Taking(service).Any() ? afterwards.Taking(next).Any() : Answers(next, afterwards)))
             {

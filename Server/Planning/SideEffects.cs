@@ -12,26 +12,13 @@ internal sealed class SideEffects(ClusterView view, TopologyDelta delta, Operati
     /// <summary>Not the node that an operator asks to fence.</summary>
     public IEnumerable<Impact> Fencing(ChangeOutcome outcome) =>
         from node in outcome.Fenced
-        where !(action?.Kind == OperationKind.Fence && node == (action.Target ?? action.Node)) && !IsKnownOff(node)
+        where !(action?.Kind == OperationKind.Fence && node == (action.Target ?? action.Node)) && !KnownOff.HasShutDown(view, node)
+        where delta.Before.Nodes.Count == 2 || !KnownOff.WasFenced(view, node) // a larger cluster repeats that whatever is changed
         select new Impact(ImpactKind.Node, node, ImpactEffect.Fence, Sentence.Text(
             $"Node {node} is fenced, because it does not answer and might run a group that has to start. That group waits for it."));
 
     public IReadOnlyList<Impact> Latent(ChangeOutcome outcome) =>
         [.. delta.After.Groups.SelectMany(group => new[] { Deferral(group, outcome), FailoverLoss(group, outcome) }).OfType<Impact>()];
-
-    /// <summary>A virtual cluster does not know that the real one has fenced the node already, or has seen it shut down.</summary>
-    private bool IsKnownOff(string node)
-    {
-        var last = view.Status.RecentEvents.Where(e => e.Kind switch
-        {
-            EventKind.NodeFenced => e.Data.GetValueOrDefault("target") == node,
-            EventKind.NodeUp => e.Data.GetValueOrDefault("peer") == node,
-            EventKind.AgentStarted or EventKind.AgentStopped => e.Node == node,
-            _ => false,
-        }).MaxBy(e => e.At);
-        return !view.IsReporting(node) && last?.Kind is EventKind.NodeFenced or EventKind.AgentStopped
-            && last.Data.GetValueOrDefault("reason") != "replaced";
-    }
 
     private Impact? Deferral(Group group, ChangeOutcome outcome)
     {
@@ -61,8 +48,9 @@ internal sealed class SideEffects(ClusterView view, TopologyDelta delta, Operati
     {
         var candidates = reports.FirstOrDefault(r => r.Node == owner.Membership.Coordinator)?.Placement
             .FirstOrDefault(plan => plan.Group == group.Name)?.Candidates ?? [];
-        // A constraint rules a node out only while the other group stays where it is.
-        if (!candidates.Any(c => c.Node != owner.Node && (c.Verdict != "ruled-out" || c.Reason is "with" or "after" or "followers")))
+        // A constraint rules a node out only while the other group stays where it is, and a lost ping only beside a better node.
+        if (!candidates.Any(c => c.Node != owner.Node
+            && (c.Verdict != "ruled-out" || c.Reason is "with" or "after" or "followers" or "ping-lost")))
             return $"no node but {owner.Node} may run it";
         var votes = topology.Nodes.FirstOrDefault(node => node.Name == owner.Node)?.Votes ?? 0;
         if (topology.Quorum is { Policy: QuorumPolicy.Majority or QuorumPolicy.Witness, NoQuorum: not NoQuorumPolicy.Ignore }

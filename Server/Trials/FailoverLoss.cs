@@ -35,11 +35,13 @@ internal sealed class FailoverLoss(TrialBaseline before, ClusterView view, TimeS
 
     /// <summary>A standby that the revision itself rules out is in its plan, and no fault.</summary>
     private IEnumerable<TrialFinding> OfStandbys(IReadOnlyList<NodeReport> updated) =>
-        from problem in view.Problems
-        where problem.Code == ProblemCode.NoStandby
-        where view.Group(problem.Subject)?.Plan?.Candidates.Any(c => c.Reason is "failed" or "condition" or "host" or "ping-lost"
-            && updated.Any(report => report.Node == c.Node && !report.Conditions.Any(condition =>
-                condition.Group == problem.Subject && condition.State == ConditionState.Pending))
-            && _reserves.Contains(TrialBaseline.Fault("standby", c.Node, problem.Subject))) == true
-        select new TrialFinding(FindingKind.Suspect, $"no other node can take over {problem.Subject} any more");
+        from one in view.Groups
+        where one.Plan?.Candidates.Any(c => c.Reason is "failed" or "condition" or "host" or "ping-lost"
+            && updated.Any(report => report.Node == c.Node && !report.Membership.Standby && !report.Conditions.Any(condition =>
+                condition.Group == one.Name && condition.State == ConditionState.Pending))
+            && !view.Status.Topology.Nodes.Any(node => node.Name == c.Node && node.Standby)
+            && _reserves.Contains(TrialBaseline.Fault("standby", c.Node, one.Name))
+            && before.Known?.Contains(TrialBaseline.Fault(c.Reason, c.Node), StringComparer.Ordinal) != true) == true
+        where view.Problems.Any(problem => problem.Code == ProblemCode.NoStandby && problem.Subject == one.Name)
+        select new TrialFinding(FindingKind.Suspect, $"no other node can take over {one.Name} any more");
 }

@@ -9,6 +9,10 @@ namespace ClusterPortal.Server.Trials;
 /// </summary>
 internal static class ServiceHealth
 {
+    /// <summary>All its checks fail while those of another node pass, so its results say nothing about a new service.</summary>
+    public static bool ReachesNoServer(NodeReport report, ClusterView view) => report.Checks.Count > 0
+        && report.Checks.All(c => c.State == CheckState.Down) && view.Reports.Any(r => r.Checks.Any(c => c.State == CheckState.Up));
+
     /// <summary>
     /// The services that this node checks and of which no candidate is up. Dead: all have failed. Else some have no result yet.
     /// </summary>

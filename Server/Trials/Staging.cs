@@ -105,6 +105,8 @@ internal sealed record Staging
         var (was, now) = (before.Timing, after.Timing);
         if (was != now && 2L * Math.Max(was.KeepaliveMs, now.KeepaliveMs) > Math.Min(was.DeadtimeMs, now.DeadtimeMs))
             return $"nodes with the old and the new timing would declare each other dead";
+        if (delta.CloneChanges().FirstOrDefault() is { } cloned)
+            return $"nodes would disagree on whether {cloned} is a clone";
         if (delta.ChangesScores())
             return $"it changes ping groups or the weights of conditions, which compare the nodes with each other";
         var placement = delta.ChangesPlacement();

@@ -46,6 +46,12 @@ internal sealed class TopologyDelta
         return [.. After.VirtualServices.Where(service => !known.Contains(Text(service)))];
     }
 
+    /// <summary>The groups that become clones, or cease to be.</summary>
+    public IEnumerable<string> CloneChanges() =>
+        from next in After.Groups.Where(g => Groups.Contains(g.Name) && g.Resources.Count > 0)
+        where Before.Groups.Any(old => old.Name == next.Name && old.Resources.Count > 0 && old.OnEveryMember != next.OnEveryMember)
+        select next.Name;
+
     /// <summary>The fence devices that are added or altered.</summary>
     public IEnumerable<string> FenceDevices() =>
         After.FenceDevices.ExceptBy(Before.FenceDevices.Select(Text), Text, StringComparer.Ordinal).Select(device => device.Name);

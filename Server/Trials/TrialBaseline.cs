@@ -90,6 +90,10 @@ internal sealed record TrialBaseline
             [
                 .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
                 .. nodes.SelectMany(report => FaultsOf(report, delta, running)),
+                .. from report in nodes
+                   where ServiceHealth.ReachesNoServer(report, view)
+                   from service in after.VirtualServices
+                   select Fault("dead", report.Node, service.Name),
             ],
             Reserves = [.. ReservesOf(view)],
             Watch = TimeSpan.FromMilliseconds(
@@ -114,6 +118,7 @@ internal sealed record TrialBaseline
                 .Select(g => Fault("unfit", report.Node, g.Name)),
             .. ServiceHealth.Doubtful(report, delta.Before.VirtualServices, []).Where(s => s.IsDead)
                 .Select(s => Fault("dead", report.Node, s.Service)),
+            .. report.Pings.Where(ping => !ping.Reachable).Select(_ => Fault("ping-lost", report.Node)),
             .. report.Warnings.Select(warning => Fault(NodeWarning.CodeOf(warning), report.Node)),
         ];
 

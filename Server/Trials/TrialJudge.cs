@@ -193,6 +193,8 @@ internal sealed class TrialJudge
         where condition.RulesOut || condition.State == ConditionState.Pending
         // A promotion score lapses while its clone restarts.
         let isScore = _view.Group(condition.Group)?.Declared.Resources.Any(r => r is PrimaryResource && r.Name == condition.Name) == true
+        where !isScore || !(report.Membership.Standby
+            || _view.Status.Topology.Nodes.Any(node => node.Name == report.Node && (node.Standby || node.Maintenance))) // it starts no copy
         select condition.State == ConditionState.Pending
             ? new TrialFinding(FindingKind.Pending, $"{condition.Name} has no result on {report.Node} yet")
             : new TrialFinding(!isScore ? FindingKind.Certain : IsBusy(condition.Group) ? FindingKind.Pending : FindingKind.Suspect,

@@ -11,6 +11,9 @@ internal sealed record ChangeOutcome(WhatIfAnswer Answer, ServingLog Serving, bo
 
     public required IReadOnlyList<NodeReport> After { get; init; }
 
+    /// <value>The groups that earlier requests start or stop. The prediction lets those finish first.</value>
+    public required IReadOnlyList<string> UnderWay { get; init; }
+
     /// <value>What the nodes' executors did, in order.</value>
     public required IReadOnlyList<HostStep> Steps { get; init; }
 

@@ -33,6 +33,9 @@ internal sealed class KnownHosts
     /// <value>The nodes that have said they could open none of their heartbeat paths.</value>
     public IReadOnlyCollection<string> Isolated { get; init; } = [];
 
+    /// <value>The ping groups of the draft that a node has tried in vain.</value>
+    public IReadOnlyList<PingLoss> SilentPings { get; init; } = [];
+
     /// <value>What a start or stop takes that no node has timed.</value>
     public TimeSpan Untimed { get; init; }
 

@@ -49,6 +49,7 @@ public sealed class Prediction
         TellPings(topology, []);
         _cluster.Settle();
 
+        UpdateClones();
         // Only now, because a service does not start while a node is missing, although it goes on running.
         var off = topology.Nodes.Where(n => !IsOn(n)).ToList();
         off.ForEach(n => _cluster[n.Name]!.PowerOff());
@@ -57,6 +58,8 @@ public sealed class Prediction
         _cutsNow.ForEach(_cluster.Cut);
         if (off.Count + _cutsNow.Count > 0)
             _cluster.Settle();
+        foreach (var fenced in off.Where(n => KnownOff.WasFenced(ClusterView.Of(status), n.Name)))
+            _cluster.WasFenced(fenced.Name);
         TellConditions(topology);
         _cluster.Follow(topology);
         foreach (var node in _cluster.Nodes)
@@ -68,6 +71,7 @@ public sealed class Prediction
 
         _cluster.Settle();
         PutBack();
+        _cluster.Changed.Clear();
     }
 
     /// <value>Nodes that the draft adds or readdresses, and that hear the others with it. Other nodes stay away or cut off.</value>
@@ -104,11 +108,13 @@ public sealed class Prediction
     /// <summary>What a change or an operator's action would do, until the cluster has come to rest. To be asked once.</summary>
     internal ChangeOutcome Change(ClusterTopology? draft, OperationRequest? action, KnownHosts hosts)
     {
-        var before = _cluster.Reports();
-        var answer = Answer(new WhatIfQuestion { Seconds = ChangeSeconds }, draft, action, hosts, toTheEnd: true);
+        var (before, underWay) = (_cluster.Reports(), _cluster.Changed.ToList());
+        var answer = Answer(new WhatIfQuestion { Seconds = ChangeSeconds, PingsLost = hosts.SilentPings },
+            draft, action, hosts, toTheEnd: true);
         return new(answer, _cluster.Serving, _cluster.IsWhole)
         {
             Before = before,
+            UnderWay = underWay,
             After = _cluster.Reports(),
             Steps = _cluster.Steps,
             Fenced = _cluster.Fenced,
@@ -227,7 +233,7 @@ public sealed class Prediction
     {
         List<ConditionReport> conditions = [.. ReportOf(node.Name)?.Conditions ?? []];
         if (conditions.RemoveAll(one => one.Group == group && one.Kind == ConditionReport.ServedKind) > 0)
-            node.Take(KnownConditions.Of(conditions, _topology, _topology));
+            node.Take(KnownConditions.Of(ClusterView.Of(_status), node.Name, conditions, _topology, _topology));
         node.Take(new CleanupRequested(group));
     }
 
@@ -241,7 +247,7 @@ public sealed class Prediction
     private void TellConditions(ClusterTopology topology)
     {
         foreach (var node in _cluster.Nodes)
-            node.Take(KnownConditions.Of(ReportOf(node.Name)?.Conditions ?? [], _topology, topology));
+            node.Take(KnownConditions.Of(ClusterView.Of(_status), node.Name, ReportOf(node.Name)?.Conditions ?? [], _topology, topology));
     }
 
     /// <summary>The lone node of a pair waits for its links without a time limit, so it takes nothing over.</summary>
@@ -253,7 +259,7 @@ public sealed class Prediction
         foreach (var node in _cluster.Nodes)
         {
             var lostHere = lost.Where(loss => loss.Node == node.Name).Select(loss => loss.Group);
-            node.Take(KnownPings.Of(ReportOf(node.Name)?.Pings ?? [], topology, lostHere));
+            node.Take(KnownPings.Of(ReportOf(node.Name)?.Pings ?? [], _topology, topology, lostHere));
         }
     }
 
@@ -289,23 +295,43 @@ public sealed class Prediction
         Nodes = [.. _topology.Nodes.Select(n => n with { Maintenance = false, Standby = false })],
         Groups = [.. _topology.Groups.Select(g => g with
         {
-            Resources = Running(g),
+            Resources = Running(g, Deferring(g) ?? _owners[g.Name]),
             Unmanaged = null,
-            Preferences = _owners[g.Name] is { } owner ? [new NodePreference(owner, 1)] : [],
+            Preferences = [.. _topology.Nodes
+                .Where(n => n.Name == _owners[g.Name] || (g.OnEveryMember && ReportOf(n.Name)?.Runs(g.Name) == true))
+                .Select(n => new NodePreference(n.Name, 1))],
             PreferredOnly = true,
             Constraints = [],
             Disabled = _owners[g.Name] is null,
         })],
     };
 
-    private IReadOnlyList<Resource> Running(Group group) => _owners[group.Name] is { } owner && ReportOf(owner) is { } report
+    /// <summary>A node on which the edit of this clone waits.</summary>
+    private string? Deferring(Group group) => !group.OnEveryMember ? null : _topology.Nodes
+        .FirstOrDefault(n => ReportOf(n.Name)?.Groups.Any(g => g.Group == group.Name && g.DeferredEdit is not null) == true)?.Name;
+
+    /// <summary>The nodes that are not in maintenance take such an edit now, while no constraint can move a group for it.</summary>
+    private void UpdateClones()
+    {
+        if (_topology.Groups.All(group => Deferring(group) is null))
+            return;
+        _cluster.Follow(_topology with
+        {
+            Nodes = [.. _topology.Nodes.Select(n => n with { Standby = false })],
+            Groups = [.. Pinned().Groups.Zip(_topology.Groups, (pinned, declared) =>
+                declared is { OnEveryMember: true, Unmanaged: not true } ? pinned with { Resources = declared.Resources } : pinned)],
+        });
+        _cluster.Settle();
+    }
+
+    private IReadOnlyList<Resource> Running(Group group, string? owner) => owner is not null && ReportOf(owner) is { } report
         ? RunningResources.Of(group, report.Groups.First(g => g.Group == group.Name))
         : group.Resources;
 
     /// <summary>A group that runs elsewhere than the rules would have it is moved there, and each pin is set again.</summary>
     private void PutBack()
     {
-        var elsewhere = _owners.Where(o => o.Value is not null && _cluster.OwnerOf(o.Key) != o.Value).ToList();
+        var elsewhere = _owners.Where(o => o.Value is not null && !_cluster[o.Value]!.Answers(o.Key)).ToList();
         var pinned = ClusterView.Of(_status).Groups.Where(group => group.PinnedTo is not null).ToList();
         elsewhere.ForEach(o => Move(o.Key, o.Value));
         if (elsewhere.Count > 0)

@@ -34,7 +34,7 @@ internal static class ReadinessReasons
         var plan = outcome.Reports.OrderByDescending(r => r.Membership.Quorate).SelectMany(r => r.Placement)
             .FirstOrDefault(p => p.Group == group);
         if (outcome.After[group].Any() || !outcome.Reports.Any(r => r.Membership.Quorate))
-            return Unreachable(topology, outcome, lost);
+            return Unreachable(status, topology, outcome, lost);
         return plan?.WaitingFor switch
         {
             "fencing" => Unfenced(status, topology, plan.WaitingOn ?? lost),
@@ -46,9 +46,11 @@ internal static class ReadinessReasons
         };
     }
 
-    private static (string, Sentence) Unreachable(ClusterTopology topology, FailureOutcome outcome, string lost)
+    private static (string, Sentence) Unreachable(ClusterStatus status, ClusterTopology topology, FailureOutcome outcome, string lost)
     {
-        var largest = outcome.Reports.MaxBy(r => r.Membership.Votes)?.Membership.Partition ?? [];
+        // Of two equal parts, the one that the lost node belonged to is the rest of the cluster.
+        var peers = ClusterView.Of(status).ReportOf(lost)?.Peers ?? [];
+        var largest = outcome.Reports.MaxBy(r => (r.Membership.Votes, peers.Any(p => p.Node == r.Node && p.Up)))?.Membership.Partition ?? [];
         var missing = topology.Nodes.Where(n => n.Name != lost && n.Votes > 0 && !largest.Contains(n.Name, StringComparer.Ordinal));
         if (string.Join(", ", missing.Select(n => n.Name)) is { Length: > 0 } names)
             return Missing(names);

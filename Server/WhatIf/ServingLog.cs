@@ -55,7 +55,14 @@ internal sealed class ServingLog(VirtualTime time)
 
     public bool HasMigrated(string group) => _migrated.Contains(group);
 
-    /// <summary>Null if some node served it all the time, or none did at the beginning. To be asked when the log is complete.</summary>
+    /// <summary>The nodes that serve it now; null: those that did at the beginning, or none.</summary>
+    public IReadOnlyCollection<string>? OtherNodesOf(Served what) =>
+        _nodes.GetValueOrDefault(what) is { Count: > 0 } now && !now.SetEquals(_first.GetValueOrDefault(what) ?? []) ? now : null;
+
+    /// <summary>
+    /// Null if one node served it all the time, or none did at the beginning. The copies of a clone do not wait for each other, so an
+    /// overlap of two proves nothing. To be asked when the log is complete.
+    /// </summary>
     /// <param name="successor">What it is called after the change.</param>
     public Interruption? Of(Served what, Served successor)
     {
@@ -74,7 +81,7 @@ internal sealed class ServingLog(VirtualTime time)
                 downSince = at;
         }
 
-        return downSince is null ? null
+        return downSince is null && nodes.Except(_index[what].Select(i => _changes[i].Node), StringComparer.Ordinal).Any() ? null
             : serving.Count == 0 ? new(from, To: null, TimeSpan.Zero)
             : new(from, serving.Exists(s => s.Node == from) ? from : serving[0].Node, TimeSpan.FromTicks(downtime));
     }

@@ -55,6 +55,9 @@ internal sealed class VirtualCluster
     /// <value>The nodes that a fence device was asked about since <see cref="Begin"/>.</value>
     public SortedSet<string> Fenced { get; } = new(StringComparer.Ordinal);
 
+    /// <value>The groups that have started or stopped since this was cleared.</value>
+    public HashSet<string> Changed { get; } = new(StringComparer.Ordinal);
+
     public IReadOnlyList<NodeReport> Reports() => [.. Nodes.Where(n => n.IsOn).Select(n => n.Report())];
 
     public VirtualNode? this[string name] => Nodes.FirstOrDefault(n => n.Name == name);
@@ -198,6 +201,14 @@ internal sealed class VirtualCluster
         });
     }
 
+    /// <summary>The node is off, and was fenced long ago.</summary>
+    public void WasFenced(string node)
+    {
+        _nodes.ForEach(other => other.Take(new NodeFenced(node)));
+        if (KnownOff.Expires(_topology))
+            Run(TimeSpan.FromMilliseconds(_topology.Timing.InitdeadMs));
+    }
+
     public void Say(VirtualNode node, EmitEvent said)
     {
         if (_start is { } start)
@@ -206,6 +217,7 @@ internal sealed class VirtualCluster
 
     public void Moved(string group)
     {
+        Changed.Add(group);
         if (!_answering.TryGetValue(group, out var seen) || OwnerOf(group) is not null == seen.Answers)
             return;
         _answering[group] = (!seen.Answers, Time.Now, seen.Silent + (seen.Answers ? 0 : Time.Now - seen.Since));

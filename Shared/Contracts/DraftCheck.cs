@@ -13,7 +13,12 @@ public sealed record DraftCheck(IReadOnlyList<DraftGroup> Groups, IReadOnlyList<
 
     /// <value>Null: the node gets no new routed VIP, and the routing settings stay.</value>
     public DraftRoutes? Routes { get; init; }
+
+    /// <value>The ping groups that are new or have other addresses; null: none.</value>
+    public IReadOnlyList<DraftPing>? Pings { get; init; }
 }
+
+public sealed record DraftPing(string Pointer, IReadOnlyList<string> Addresses);
 
 /// <param name="Vips">The addresses of the routed VIPs to check.</param>
 public sealed record DraftRoutes(BgpRouting Routing, IReadOnlyList<string> Vips);
@@ -53,7 +58,11 @@ public enum DraftNeedKind
 }
 
 /// <param name="Complete">False: the node reached a limit of time or size, and may lack more.</param>
-public sealed record DraftAnswer(IReadOnlyList<DraftFinding> Findings, bool Complete);
+public sealed record DraftAnswer(IReadOnlyList<DraftFinding> Findings, bool Complete)
+{
+    /// <value>The node has tried all of <see cref="DraftCheck.Pings"/>. An agent before 0.4.0 ignores them.</value>
+    public bool Pinged { get; init; }
+}
 
 /// <param name="Code">One of the constants.</param>
 /// <param name="Detail">A clause that does not name the node, so that equal findings of several nodes can be merged.</param>
@@ -68,6 +77,7 @@ public sealed record DraftFinding(string Pointer, string Code, string Detail, Dr
     public const string RoutingDown = "routing-down";
     public const string RoutedOnLink = "routed-on-link";
     public const string InUse = "in-use";
+    public const string PingSilent = "ping-silent";
 
     public KeyedMessage? KeyedDetail { get => KeyedText.Of(Detail); init => Detail = KeyedText.Link(Detail, value); }
 }

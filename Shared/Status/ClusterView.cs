@@ -163,8 +163,10 @@ public sealed class ClusterView
     }
 
     /// <summary>The same by the checks of one director, such as the standby that would take over.</summary>
-    public ServerHealth HealthOn(string node, string service) =>
-        new(ChecksOf(service).Where(found => found.Node == node).Select(found => found.Check));
+    public ServerHealth HealthOn(string node, string service) => HealthOn([node], service);
+
+    public ServerHealth HealthOn(IReadOnlyCollection<string> nodes, string service) =>
+        new(ChecksOf(service).Where(found => nodes.Contains(found.Node, StringComparer.Ordinal)).Select(found => found.Check));
 
     /// <summary>A time from a current report on the portal's clock, whatever the node's clock shows.</summary>
     internal DateTimeOffset? OnPortalClock(NodeReport report, DateTimeOffset? at) =>

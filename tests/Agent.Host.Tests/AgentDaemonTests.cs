@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Daemon;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Linux;
@@ -108,6 +109,19 @@ public sealed class AgentDaemonTests : IDisposable
         daemon.Duties.Revisions.ApplyRevision(_samples.Revision());
         Assert.Equal(1, state.ReadRevision()?.Number);
         Assert.Empty(daemon.Duties.Status.Report().LoopLateness);
+    }
+
+    [Fact]
+    public async Task A_draft_check_names_the_ping_groups_of_which_no_address_answers()
+    {
+        await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
+        daemon.Start();
+        DraftCheck draft = new([], [], []) { Pings = [new("/pingGroups/0/addresses", ["192.0.2.1", "192.0.2.2"])] };
+
+        var answer = (await daemon.Duties.Commands.ExecuteAsync(new(Guid.Empty, DraftCheck.Verb) { Draft = draft })).Draft!;
+        Assert.Equal((true, "a ping to 192.0.2.1, 192.0.2.2 gets no answer"), (answer.Pinged, Assert.Single(answer.Findings).Detail));
+        Assert.Empty(DraftPings.Silent(
+            draft.Pings, (address, _) => address.ToString() == "192.0.2.2" ? TimeSpan.Zero : null, CancellationToken.None));
     }
 
     /// <summary>Without a revision each handler refuses or has nothing to do.</summary>

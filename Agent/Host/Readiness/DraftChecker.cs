@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
@@ -6,7 +7,8 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Host.Readiness;
 
 /// <summary>Answers the portal's check of a draft. It changes nothing, and runs none of the draft's programs.</summary>
-internal sealed class DraftChecker(IKernel kernel, AddressOwnership ownership, TimeProvider time)
+internal sealed class DraftChecker(
+    IKernel kernel, AddressOwnership ownership, Func<IPAddress, TimeSpan, TimeSpan?> ping, TimeProvider time)
 {
     private const int MostFindings = 1_024;
 
@@ -30,14 +32,19 @@ internal sealed class DraftChecker(IKernel kernel, AddressOwnership ownership, T
         var probed = true;
         using var deadline = new CancellationTokenSource(Longest, time);
         var end = deadline.Token;
+        var pinging = draft.Pings is { } groups ? RunAsync(() => DraftPings.Silent(groups, ping, end), found, end) : Task.FromResult(true);
         var complete = await Task.WhenAll(
+            pinging,
             RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()), found, end),
             RunAsync(() => observing ? [] : network.TakenAddresses(ownership, Probes, out probed), found, end),
             RunAsync(() => DraftRouting.Check(draft.Routes, kernel), found, end),
             RunAsync(() => new DraftFiles(draft, end).Missing(), found, end));
         return new CommandResult(Ok: true)
         {
-            Draft = new DraftAnswer([.. found.Take(MostFindings)], complete.All(part => part) && probed && found.Count <= MostFindings),
+            Draft = new DraftAnswer([.. found.Take(MostFindings)], complete.All(part => part) && probed && found.Count <= MostFindings)
+            {
+                Pinged = await pinging,
+            },
         };
     }
 

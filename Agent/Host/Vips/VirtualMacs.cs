@@ -29,6 +29,9 @@ internal sealed class VirtualMacs(string node, IKernel kernel, AddressKeeper kee
     private readonly HashSet<int> _own = [];
     private volatile Dictionary<string, (ConditionState State, Sentence Detail)> _troubles = new(StringComparer.Ordinal);
     private List<IpResource> _wanted = [];
+
+    /// <summary>The devices of the groups whose edits wait. No start waits for those.</summary>
+    private HashSet<string?> _deferred = [];
     private Worker? _worker;
     private Instant _lookAt;
 
@@ -52,6 +55,9 @@ internal sealed class VirtualMacs(string node, IKernel kernel, AddressKeeper kee
         lock (_lock)
         {
             _wanted = Of(topology, node);
+            var isInMaintenance = topology.Nodes.Any(declared => declared.Name == node && declared.Maintenance);
+            _deferred = [.. topology.Groups.Where(group => isInMaintenance || group.Unmanaged == true)
+                .SelectMany(group => group.Resources.OfType<IpResource>()).Select(vip => vip.Device)];
             Look(_lookAt);
         }
     }
@@ -121,7 +127,11 @@ internal sealed class VirtualMacs(string node, IKernel kernel, AddressKeeper kee
         // After an edit, the agent's previous device goes once its VIPs have stopped.
         if (links.Find(other => (other.Name == name || (other.Lower == parent.Index && other.HardwareAddress.Equals(address)))
             && !Matches(other, vip, links) && (other.Name == name || _own.Contains(other.Index))) is { } rival)
-            return (_own.Contains(rival.Index) ? ConditionState.Pending : ConditionState.Failing, IsTaken(rival.Name));
+        {
+            return !_own.Contains(rival.Index) ? (ConditionState.Failing, IsTaken(rival.Name))
+                : _deferred.Contains(name) ? null : (ConditionState.Pending, IsTaken(rival.Name));
+        }
+
         try
         {
             var link = links.Find(other => other.Name == name);

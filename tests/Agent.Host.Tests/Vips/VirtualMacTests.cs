@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Host.Tests.Vips;
 
 /// <summary>examples/virtual-mac.yaml, for a client that never updates its ARP entry.</summary>
@@ -5,6 +7,7 @@ namespace ClusterPortal.Agent.Host.Tests.Vips;
 public sealed class VirtualMacTests
 {
     private const string Mac = "00:00:5e:00:01:33";
+    private const string OtherMac = "00:00:5e:00:01:34";
 
     [RootFact]
     public void The_switch_follows_the_owner_and_no_other_node_draws_the_traffic()
@@ -33,6 +36,28 @@ public sealed class VirtualMacTests
         cluster.Until(() => Pings(cluster, 3) && !cluster.Run(1, "ip address").Contains("10.88.0.50", StringComparison.Ordinal),
             "the hung agent's VIP stays");
         Assert.Equal(sent, cluster.Run(1, "cat /sys/class/net/vrrp.51/statistics/tx_packets"));
+    }
+
+    [RootFact]
+    public void A_deferred_edit_of_the_address_is_not_pending()
+    {
+        using var cluster = new AgentCluster(hosts: 3);
+        var topology = Examples.Read("virtual-mac");
+        var edited = (IpResource)topology.Groups[0].Resources[0] with { VirtualMac = new() { Address = OtherMac, Device = "vrrp.51" } };
+        cluster.StartAll(topology);
+        cluster.Until(() => Pings(cluster, 4) && Port(cluster) == "n1e0", "the VIP does not answer");
+
+        Give(isUnmanaged: true);
+        cluster.Until(() => cluster.Report(1) is { Groups: [{ DeferredEdit: not null }], Conditions: [] }, "the edit does not just wait");
+        Give(isUnmanaged: false);
+        cluster.Until(() => cluster.Run(1, "ip link").Contains(OtherMac, StringComparison.Ordinal), "the edit is not applied");
+
+        void Give(bool isUnmanaged)
+        {
+            cluster.Kill(3);
+            cluster.Store(3, topology with { Groups = [topology.Groups[0] with { Resources = [edited], Unmanaged = isUnmanaged }] });
+            cluster.Start(3); // it passes the revision on
+        }
     }
 
     private static bool Pings(AgentCluster cluster, int host) =>

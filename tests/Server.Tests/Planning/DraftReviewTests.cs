@@ -70,6 +70,37 @@ public sealed class DraftReviewTests(PortalFixture portal)
         Assert.Equal(ruledOut, review.Lacking.Count);
     }
 
+    [Theory]
+    [InlineData("192.0.2.2", "")]
+    [InlineData("192.0.2.99", "stop stop")]
+    public async Task The_nodes_try_a_new_target_of_the_ping_quorum(string target, string effects)
+    {
+        var sample = Samples.Topology(Samples.Name());
+        var pair = sample with
+        {
+            Nodes = [.. sample.Nodes.Take(2)],
+            Quorum = new() { Policy = QuorumPolicy.Ping, PingGroup = "gateway", AcceptSplitRisk = true },
+            PingGroups = [new() { Name = "gateway", Addresses = ["192.0.2.1"] }],
+        };
+        await portal.CreateAsync(pair);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, pair, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, pair, "lb2", "lb1");
+        await portal.UntilAsync(pair.Name, s => s.Nodes.All(n => n is { Report: not null, Connected: true }));
+        lb1.Checks = lb2.Checks = check => new(
+            [.. check.Pings!.Where(ping => ping.Addresses is ["192.0.2.99"])
+                .Select(ping => new DraftFinding(ping.Pointer, DraftFinding.PingSilent, "no answer", DraftEffect.Fails))], Complete: true)
+        { Pinged = true };
+
+        var plan = await PlanAsync();
+        Assert.Equal(effects, string.Join(' ', plan.Impacts.Select(impact => impact.Effect)));
+        Assert.Empty(plan.Caveats);
+        lb2.Checks = _ => new([], Complete: true); // as 0.3.0 answers
+        Assert.Single((await PlanAsync()).Caveats);
+
+        async Task<TopologyPlan> PlanAsync() => (await portal.Services.GetRequiredService<PlanService>().PlanAsync(pair.Name,
+            pair with { PingGroups = [new() { Name = "gateway", Addresses = [target] }] }, askNodes: true, CancellationToken.None)).Value!;
+    }
+
     private Task<DraftReview> ReviewAsync(ClusterTopology draft) => portal.Services.GetRequiredService<AgentReview>()
         .ReviewAsync(portal.Live.Find(draft.Name)!, portal.Live.Find(draft.Name)!.Head.Topology, draft, CancellationToken.None);
 }

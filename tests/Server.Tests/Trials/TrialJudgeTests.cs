@@ -37,6 +37,19 @@ public sealed class TrialJudgeTests
     }));
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_failed_stop_is_named_and_not_called_an_outage(bool isLast)
+    {
+        GroupReport blocked = new() { Group = "vip", State = GroupState.Blocked, FailedResource = "app", Error = "exit code 1" };
+        var now = (Before with { Cluster = Before.Cluster with { Revision = 2 } })
+            .With("lb1", r => r with { RevisionNumber = 2, Groups = [blocked] });
+
+        var finding = TrialJudge.Of(Baseline, ClusterView.Of(now), new HashSet<string> { "lb1" }, isLast, TimeSpan.Zero);
+        Assert.Equal("vip cannot be stopped on lb1: exit code 1", finding?.Text.ToString());
+    }
+
+    [Theory]
     [InlineData(GroupState.Failed, "exit code 7")]
     [InlineData(GroupState.Starting, null)] // a retry has cleared the group's error
     public void The_result_keeps_the_newest_failed_resource_and_its_error(GroupState state, string? error)

@@ -138,6 +138,20 @@ public sealed class ReadinessTests
         Assert.Equal(3, ReadinessCheck.After(Healthy(Three), Three, before, stays).Risks.Count);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_risks_of_a_change_name_the_node_that_is_cut_off_unless_it_is_readdressed(bool repairs)
+    {
+        var cut = All(Healthy(Three), r => r with { Peers = [.. r.Peers.Select(p => p with { Up = r.Node != "b" && p.Node != "b" })] });
+        var b = repairs ? Three.Nodes[1] with { Addresses = [new("lan", "192.0.2.12")] } : Three.Nodes[1];
+
+        var risks = ReadinessCheck.After(cut, Three, Three with { Nodes = [Three.Nodes[0], b, Three.Nodes[2]] },
+            [new("vip", "a", "a", null, [])]).Risks;
+        Assert.Equal(repairs, risks.Count == 0);
+        Assert.All(risks, risk => Assert.Contains("already without b.", risk.Remedy, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Only_what_matters_outdates_a_result()
     {

@@ -1,17 +1,19 @@
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 
-namespace ClusterPortal.Server.Operations;
+namespace ClusterPortal.Server.Admission;
 
 /// <summary>
 /// Imports the predecessor's files from the observing nodes as a new revision. The files hold secrets, so only the report is returned.
 /// </summary>
-public sealed class CollectService(LiveClusters live, CutOverService cutOver, TopologyService topologies, AuditLog audit)
+public sealed class CollectService(
+    LiveClusters live, AdmissionService admission, CutOverService cutOver, TopologyService topologies, AuditLog audit)
 {
     public async Task<Answer<ImportReport>> CollectAsync(
         Actor actor, string cluster, CollectRequest request, bool dryRun, CancellationToken cancellationToken)
@@ -95,6 +97,12 @@ public sealed class CollectService(LiveClusters live, CutOverService cutOver, To
         }
 
         var edit = new TopologyEdit(actor, head.Name, topology, head.ETag, Sentence.Text($"imported from the nodes"));
-        return (await topologies.SaveAsync(edit, cancellationToken)).Error;
+        // Groups may have started while the nodes sent their files.
+        var saved = await admission.InTurnAsync(head.Name,
+            async () => live.Find(head.Id) is { } there && Refusal(there.Snapshots.Now) is { } refusal
+                ? Answers.Not<RevisionInfo>(Codes.Conflict, refusal)
+                : await topologies.SaveAsync(edit, cancellationToken),
+            cancellationToken);
+        return saved.Error;
     }
 }
