@@ -15,6 +15,7 @@ internal sealed partial class ChangeRun
     private void Overlap()
     {
         Watch();
+        _fenced.Clear();
         if (_random.OneIn(2))
             TwoOperators();
         else
@@ -149,19 +150,19 @@ internal sealed partial class ChangeRun
     /// <summary>Clients use whatever is served, whichever revision declared it.</summary>
     private void Watch() => _clients =
     [
-        .. _portal.Revisions.Reverse().SelectMany(revision => Client.For(_cluster, revision))
+        .. _portal.Revisions.Reverse().SelectMany(ClientsOf)
             .DistinctBy(client => client.Key, StringComparer.Ordinal).Where(client => client.Node is not null),
     ];
 
     private void RequireConsent(bool hasEnded = true)
     {
         var impacts = _consented.SelectMany(outlook => outlook.Impacts).ToList();
-        var warned = _portal.Revisions.SelectMany(revision => Client.For(_cluster, revision with
+        var warned = _portal.Revisions.SelectMany(revision => ClientsOf(revision with
         {
             Groups = [.. revision.Groups.Where(group => _consented.SelectMany(outlook => outlook.Caveats)
                 .Any(caveat => caveat.StartsWith($"{group.Name} may restart", StringComparison.Ordinal)))],
         }));
-        Require(new Guarantees(impacts, _clients) { MayRestart = [.. warned] }.NothingUnannounced());
+        Require(new Guarantees(impacts, _clients) { MayRestart = [.. warned], Fenced = _fenced }.NothingUnannounced());
         Require(_clients.Where(client => hasEnded && client.Node is null
                 && !impacts.Exists(impact => client.IsSubjectOf(impact) && impact.Effect == ImpactEffect.Stop))
             .Select(client => $"stopped without consent: {client}"));

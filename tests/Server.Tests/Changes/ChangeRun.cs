@@ -1,5 +1,8 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Topologies;
+using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -23,32 +26,41 @@ internal sealed partial class ChangeRun
     private readonly SimulatedPortal _portal;
     private readonly List<string> _story = [];
     private readonly List<ClusterTopology> _good = [];
+    private readonly List<string> _fenced = [];
     private List<Client> _clients = [];
 
-    private ChangeRun(ulong seed, Mutant mutant, TextWriter? log)
+    private ChangeRun(ulong seed, Mutant mutant, TextWriter? log, bool isBasic)
     {
         _random = new(seed);
-        _edits = new(_random.Fork());
-        var topology = _edits.Cluster(nodes: _random.OneIn(4) ? 5 : 3);
+        _edits = new(_random.Fork()) { UsesAllFields = !isBasic };
+        var topology = isBasic ? _edits.Cluster(nodes: _random.OneIn(4) ? 5 : 3) : _edits.GrownCluster();
         _cluster = new(topology, seed, log, paths: 1);
         _cluster.Troubles.Behaviour = SimulatedHosts.BehaviourOf;
         _cluster.Troubles.MissingInterface = SimulatedHosts.MissingInterface;
         _cluster.Scheduler.AfterEach = () => _clients.ForEach(client => client.Ask());
-        _portal = new(_cluster, topology, _random.Fork(), mutant);
+        _portal = new(_cluster, topology, _random.Fork(), mutant)
+        {
+            Checks = isBasic ? null : new(_cluster, _random.Pick(["n1", "n2"]), _random.Pick(Enum.GetValues<StandingFault>())),
+        };
+        _cluster.Listener = Hear;
+        _story.Add($"{topology.Nodes.Count} nodes, {_portal.Checks}");
     }
 
     /// <summary>The story up to the first broken guarantee; null if all held.</summary>
-    public static string? Failure(ulong seed, Mutant mutant, TextWriter? log = null)
+    /// <param name="isBasic">Only the basic edits, and no standing fault. A new field does not change the story of such a seed.</param>
+    public static string? Failure(ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false)
     {
-        var run = new ChangeRun(seed, mutant, log);
+        var run = new ChangeRun(seed, mutant, log, isBasic);
         try
         {
             run.Play();
             return null;
         }
-        catch (InvariantException broken)
+        catch (Exception broken)
         {
-            return $"seed {seed}: {broken.Message}\n    {string.Join("\n    ", run._story)}";
+            foreach (var (index, revision) in run._portal.Revisions.Index())
+                log?.WriteLine($"revision {index + 1}: {CanonicalJson.Write(revision)}");
+            return $"seed {seed}: {(broken is InvariantException ? broken.Message : broken)}\n    {string.Join("\n    ", run._story)}";
         }
     }
 
@@ -58,9 +70,27 @@ internal sealed partial class ChangeRun
             throw new InvariantException(found);
     }
 
+    private List<Client> ClientsOf(ClusterTopology topology) => Client.For(_cluster, topology, _portal.Checks);
+
+    /// <summary>Of the events, a plan reads those that tell whether an absent node is off.</summary>
+    private void Hear(string node, EmitEvent said)
+    {
+        _portal.HasNews = true;
+        // Where one vote is a quorum, more than two nodes fence an absent one again after each initdead, whatever the operator does.
+        if (said.Kind == EventKind.NodeFenced && !(_portal.Topology.Nodes.Count > 2 && KnownOff.Expires(_portal.Topology)
+            && _portal.Events.Exists(e => e.Kind == said.Kind && e.Data["target"] == said.Data["target"])))
+            _fenced.Add(said.Data["target"]);
+        var id = _portal.Events.Count + 1;
+        if (said.Kind is EventKind.NodeFenced or EventKind.NodeUp)
+            _portal.Events.Insert(0,
+                new(id, _portal.Topology.Name, node, id, Pictures.Now + _cluster.Elapsed, said.Kind, said.Severity, said.Data));
+    }
+
     private void Play()
     {
         _cluster.PowerOnAll();
+        foreach (var machine in _cluster.Machines)
+            _portal.Checks?.Follow(machine, machine.Topology);
         Settle();
         for (var step = 0; step < Steps; step++)
         {
@@ -104,7 +134,7 @@ internal sealed partial class ChangeRun
         Require(AllServed(restorable, began));
         Begin("the same at once", edit.Draft, action: null);
         Make(edit.Draft, isStaged: false);
-        if (Client.For(_cluster, edit.Draft).TrueForAll(client => client.Node is not null))
+        if (ClientsOf(edit.Draft).TrueForAll(client => client is { Node: not null, UsesFallback: false }))
             throw new InvariantException($"rolled back ({harm}), although a plain apply serves everything");
     }
 
@@ -119,7 +149,9 @@ internal sealed partial class ChangeRun
         var hasStandby =
             view.Reports.Any(r => r.Node != owner && good.Nodes.Any(n => n.Name == r.Node && n.Roles.Contains(NodeRole.Director)));
         var (_, guarantees) = Begin(typo.What + (isStaged ? ", staged" : ""), typo.Draft, action: null);
-        var served = _clients;
+        // An unmanaged group stops with a clone that it needs, and by definition nothing starts it again.
+        var served = _clients.FindAll(client => !good.Groups.Any(g => g.Name == typo.Group && g.OnEveryMember)
+            || !good.Groups.Any(g => g.Name == client.Group && g.Unmanaged == true && Planner.Follows(good, g.Name, typo.Group)));
         if (isStaged && Make(typo.Draft, isStaged) is null)
             throw new InvariantException("the rollout kept the mistake");
         if (!isStaged)
@@ -130,8 +162,9 @@ internal sealed partial class ChangeRun
 
         Require(typo.Mistake switch
         {
-            Mistake.Appended => guarantees.NothingInterrupted(),
-            Mistake.OnStandby when isStaged && hasStandby => guarantees.NothingInterrupted(),
+            Mistake.Appended or Mistake.CostsFailover => guarantees.NothingInterrupted(),
+            Mistake.OnStandby when isStaged && hasStandby && view.Reports.Any(r => r.Node != owner && IsFit(r, good, typo.Group)) =>
+                guarantees.NothingInterrupted(),
             Mistake.DeadServers when isStaged && hasStandby && view.Reports.Any(r => IsIdleDirector(r, good)) =>
                 guarantees.NothingInterrupted(),
             Mistake.Visible or Mistake.OnStandby when !isStaged => guarantees.NothingUnannounced(),
@@ -139,11 +172,16 @@ internal sealed partial class ChangeRun
         });
         if (!isStaged)
             RollBack(good, typo);
-        Require(AllServed(Client.For(_cluster, good).Where(client => served.Exists(was => was.Key == client.Key)), _cluster.Elapsed));
+        Require(AllServed(ClientsOf(good).Where(client => served.Exists(was => was.Key == client.Key)), _cluster.Elapsed));
     }
 
-    private static bool IsIdleDirector(NodeReport report, ClusterTopology topology) =>
-        report.Groups.All(g => g.State.IsIdle()) && topology.Nodes.Any(n => n.Name == report.Node && n.Roles.Contains(NodeRole.Director));
+    private static bool IsFit(NodeReport report, ClusterTopology topology, string group) =>
+        Planner.IsCandidate(topology, topology.Groups.First(g => g.Name == group), report.Node) && !report.Runs(group)
+        && !report.Conditions.Any(condition => condition.Group == group && condition.RulesOut);
+
+    private bool IsIdleDirector(NodeReport report, ClusterTopology topology) => _portal.Checks?.ReachesServers(report.Node) != false
+        && report.Groups.All(g => g.State.IsIdle())
+            && topology.Nodes.Any(n => n.Name == report.Node && n.Roles.Contains(NodeRole.Director));
 
     private void RollBack(ClusterTopology good, Edit typo)
     {
@@ -151,7 +189,7 @@ internal sealed partial class ChangeRun
         var (_, guarantees) = Begin("roll back" + (isStaged ? ", staged" : ""), good, action: null);
         if (Make(good, isStaged) is { } harm)
             throw new InvariantException($"the rollback was rolled back: {harm}");
-        if (typo.Mistake is Mistake.Appended or Mistake.DeadServers)
+        if (typo.Mistake is Mistake.Appended or Mistake.DeadServers or Mistake.CostsFailover)
             Require(guarantees.NothingInterrupted());
     }
 
@@ -185,7 +223,7 @@ internal sealed partial class ChangeRun
         var error = _portal.Act(action, waits ? prepared : prepared with { WaitsFor = _ => null });
         var moved = plan.Where(i => i.Effect == ImpactEffect.Move && (i.From == action.Node || i.Group == action.Group)).ToList();
         if (waits && error is null)
-            Require(_clients.Where(c => moved.Exists(i => i.Subject == c.Subject && i.To != c.Node)).Select(c => $"done, but {c}"));
+            Require(_clients.Where(c => moved.Exists(i => i.Subject == c.Subject && !c.IsOn(i.To))).Select(c => $"done, but {c}"));
         if (error is not null && moved.Count > 0 && plan.All(i => i.Effect != ImpactEffect.Stop)
             && _portal.Topology.Groups.All(g => g.Unmanaged != true))
             throw new InvariantException($"the action failed against its plan: {error}");
@@ -207,22 +245,24 @@ internal sealed partial class ChangeRun
     private void Fault()
     {
         var (topology, machine) = (_portal.Topology, _cluster[_random.Pick(_portal.Topology.Nodes).Name]);
-        if (topology.Groups.Any(g => g.Unmanaged == true) || topology.Nodes.Count(n => n.Votes > 0) < 3)
+        if (topology.Groups.Any(g => g.Unmanaged == true) || !BearsLoss(topology))
             return;
         var edit = _edits.Valid(topology);
         var isDuring = _random.OneIn(2) && IsAccepted(edit.Draft) && edit.Draft.Nodes.SequenceEqual(topology.Nodes)
-            && edit.Draft.Groups.All(g => g.Unmanaged != true);
+            && edit.Draft.Groups.All(g => g.Unmanaged != true) && BearsLoss(edit.Draft);
         var (plan, _) =
             Begin($"{machine.Name} loses power" + (isDuring ? $" during: {edit.What}" : ""), isDuring ? edit.Draft : topology, null);
         var served = _clients.Where(client => !plan.Any(i => i.Subject == client.Subject && i.Effect == ImpactEffect.Stop)).ToList();
-        var elsewhere = topology.Groups.Concat(edit.Draft.Groups).Any(g => g.Constraints.Count > 0) ? []
-            : _clients.FindAll(client => client.Node != machine.Name);
+        var elsewhere = Bystanders.Of(_clients, topology.Groups.Concat(isDuring ? edit.Draft.Groups : []),
+            _clients.Where(client => !_cluster.Machines.Any(other => other != machine && client.IsOn(other.Name))).Select(c => c.Group)
+                .Concat(topology.Groups.Select(g => g.Name)
+                    .Where(g => ClusterView.Of(_portal.Status()).Group(g)!.Owners.SequenceEqual([machine.Name]))));
         _cluster.Scheduler.After(TimeSpan.FromMilliseconds(isDuring ? _random.Below(15_000) : 0), machine.PowerOff);
         if (isDuring)
             _story.Add($"  {_portal.RollOut(edit.Draft) ?? "done"}");
         _cluster.Run(TimeSpan.FromSeconds(15));
         Settle();
-        Require(new Guarantees(plan, elsewhere).NothingUnannounced());
+        Require(new Guarantees(plan, elsewhere) { Fenced = _fenced.FindAll(node => node != machine.Name) }.NothingUnannounced());
         if (!isDuring && edit.Draft.Nodes.SequenceEqual(topology.Nodes) && edit.Draft.Groups.All(g => g.Unmanaged != true))
         {
             Change(edit);
@@ -236,22 +276,27 @@ internal sealed partial class ChangeRun
         Require(AllServed(served, _cluster.Elapsed));
     }
 
+    private bool BearsLoss(ClusterTopology topology) => topology.Quorum.Policy == QuorumPolicy.Ping
+        ? ClusterView.Of(_portal.Status()).Reports.All(report => report.Pings.All(ping => ping.Reachable))
+        : topology.Nodes.Count(n => n.Votes > 0) >= 3 || topology.Quorum.Policy == QuorumPolicy.TwoNode;
+
     private bool IsAccepted(ClusterTopology draft) => CanonicalJson.Write(draft) != CanonicalJson.Write(_portal.Topology)
-        && Voters.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null;
+        && Voters.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null && _portal.Checks?.WouldHideFault(draft) != true;
 
     private (IReadOnlyList<Impact> Plan, Guarantees Guarantees) Begin(string what, ClusterTopology draft, OperationRequest? action)
     {
         var (plan, caveats) = _portal.Plan(draft, action);
         // While an edit waits, clients still use what an earlier revision declared.
         var mayWait = _portal.Topology.Groups.Any(g => g.Unmanaged == true) || _portal.Topology.Nodes.Any(n => n.Maintenance);
-        var earlier = _portal.Revisions.Where(_ => mayWait).Reverse().SelectMany(old => Client.For(_cluster, old))
+        var earlier = _portal.Revisions.Where(_ => mayWait).Reverse().SelectMany(ClientsOf)
             .Where(client => client.Kind != ImpactKind.Service);
-        _clients = [.. Client.For(_cluster, _portal.Topology).Concat(earlier).DistinctBy(client => client.Key, StringComparer.Ordinal)
+        _clients = [.. ClientsOf(_portal.Topology).Concat(earlier).DistinctBy(client => client.Key, StringComparer.Ordinal)
             .Where(client => client.Node is not null)];
         _story.Add($"{_cluster.Elapsed.TotalSeconds:0} s: {what}: {string.Join(' ', plan.Select(impact => impact.Message))}");
         _cluster.Trace.Write("operator", $"{_story[^1]}");
         var warned = _portal.Topology.Groups.Where(g => caveats.Any(c => c.StartsWith($"{g.Name} may restart", StringComparison.Ordinal)));
-        return (plan, new(plan, _clients) { MayRestart = Client.For(_cluster, _portal.Topology with { Groups = [.. warned] }) });
+        _fenced.Clear();
+        return (plan, new(plan, _clients) { Fenced = _fenced, MayRestart = ClientsOf(_portal.Topology with { Groups = [.. warned] }) });
     }
 
     /// <summary>Returns why it was rolled back; null if it was not.</summary>
@@ -267,7 +312,8 @@ internal sealed partial class ChangeRun
     }
 
     private static IEnumerable<string> AllServed(IEnumerable<Client> clients, TimeSpan since) =>
-        clients.Where(client => client.Node is null || client.LastGap > since.Ticks).Select(client => $"not served in the end: {client}");
+        clients.Where(client => client.Node is null || client.LastGap > since.Ticks).Where(client => !client.IsOnFaultyDirector())
+            .Select(client => $"not served in the end: {client}");
 
     private void Settle()
     {

@@ -3,7 +3,10 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Changes;
 
-/// <summary>CHANGE_SEEDS=FIRST..LAST plays other seeds, on all cores. A single seed also writes every step of every machine.</summary>
+/// <summary>
+/// CHANGE_SEEDS=FIRST..LAST plays other seeds, on all cores. A single seed also writes every step of every machine. CHANGE_RESULTS names
+/// a file that gets each result at once.
+/// </summary>
 public sealed class ChangeSeedTests(ITestOutputHelper output)
 {
     private const int Seeds = 200;
@@ -17,13 +20,22 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
             .Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToList();
         var (first, last) = asked is null ? (1, Seeds) : (asked[0], asked[^1]);
         using var log = first == last ? new StringWriter(CultureInfo.InvariantCulture) : null;
+        using var results = Environment.GetEnvironmentVariable("CHANGE_RESULTS") is { } path
+            ? TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }) : null;
 
         var failures = Enumerable.Range(first, last - first + 1).AsParallel().AsOrdered()
             .WithDegreeOfParallelism(asked is null ? 1 : Environment.ProcessorCount)
-            .Select(seed => ChangeRun.Failure((ulong)seed, Mutant.None, log)).OfType<string>().ToList();
+            .Select(Play).OfType<string>().ToList();
 
         output.WriteLine(log?.ToString() ?? $"{last - first + 1} seeds, {failures.Count} failed");
         Assert.True(failures.Count == 0, $"{failures.Count} seeds fail:\n{string.Join('\n', failures.Take(40))}");
+
+        string? Play(int seed)
+        {
+            var failure = ChangeRun.Failure((ulong)seed, Mutant.None, log);
+            results?.WriteLine(failure ?? $"# seed {seed} passes");
+            return failure;
+        }
     }
 
     [Theory]
@@ -34,15 +46,15 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     [InlineData(8079)]
     [InlineData(8088)]
     [InlineData(9493)] // the end of a maintenance beside a dependent group
-    public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None));
+    public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None, isBasic: true));
 
     [Theory]
     [MemberData(nameof(Mutants))]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
     {
         var caught = Enumerable.Range(1,
-            Seeds).Select(seed => (Seed: (ulong)seed, Failure: ChangeRun.Failure((ulong)seed, Mutant.All[mutant])))
-            .FirstOrDefault(run => run.Failure is not null && ChangeRun.Failure(run.Seed, Mutant.None) is null).Failure;
+            Seeds).Select(seed => (Seed: (ulong)seed, Failure: ChangeRun.Failure((ulong)seed, Mutant.All[mutant], isBasic: true)))
+            .FirstOrDefault(run => run.Failure is not null && ChangeRun.Failure(run.Seed, Mutant.None, isBasic: true) is null).Failure;
 
         output.WriteLine(caught ?? "");
         Assert.NotNull(caught);

@@ -11,6 +11,7 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
 {
     private long? _downSince;
     private long _down;
+    private Machine? _server;
 
     /// <value>With <see cref="Subject"/>: how a plan would name it.</value>
     public string Kind => kind;
@@ -19,8 +20,20 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
 
     public string Key => key;
 
+    /// <value>For a virtual service, the group of its VIP.</value>
+    public required string Group { get; init; }
+
+    /// <value>A virtual service that had only its fallback when the client came.</value>
+    public bool UsesFallback { get; init; }
+
     /// <value>Null: it gets no answer now.</value>
-    public string? Node { get; private set; }
+    public string? Node => _server?.Name;
+
+    /// <value>Its VIP answers, but on a director whose checks all fail. Placement does not look at health checks.</value>
+    public Func<bool> IsOnFaultyDirector { get; init; } = () => false;
+
+    /// <value>In one of the last two revisions.</value>
+    public bool IsOfClone => cluster.Revisions.TakeLast(2).Any(revision => revision.Groups.Any(g => g.Name == Group && g.OnEveryMember));
 
     public int Gaps { get; private set; }
 
@@ -30,25 +43,25 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
     public double DowntimeMs => TimeSpan.FromTicks(_down + (cluster.Scheduler.Now - _downSince ?? 0)).TotalMilliseconds;
 
     /// <summary>One for everything that the topology wants served.</summary>
-    public static List<Client> For(Cluster cluster, ClusterTopology topology)
+    public static List<Client> For(Cluster cluster, ClusterTopology topology, SimulatedChecks? checks = null)
     {
         topology = EnabledResources.Of(topology);
-        var resources = topology.Groups.Where(group => !group.Disabled).SelectMany(group => group.Resources).ToList();
         List<Client> clients =
         [
-            .. resources.OfType<IpResource>()
-                .Select(vip => new Client(cluster, ImpactKind.Vip, vip.Address, vip.Address, Answers(vip.Address))),
-            .. resources.OfType<OcfResource>()
-                .Select(program => new Client(cluster, ImpactKind.Resource, program.Name, program.Is(), Runs(program))),
-            .. from service in SimulatedTable.Services(topology)
-               where service.RealServers.Any(server => server is { Drain: false, Weight: > 0 })
-               let answers = Answers(service.Address!)
-               select new Client(cluster, ImpactKind.Service, service.Name, $"{service.Address}:{service.Port}",
-                   machine => answers(machine) && SimulatedTable.Forwards(machine.Topology, service.Address!, service.Port)),
+            .. from declared in topology.Groups.Where(g => !g.Disabled)
+               from resource in declared.Resources.Where(r => r is not DirectorResource)
+               select resource is IpResource vip
+                   ? new Client(cluster, ImpactKind.Vip, vip.Address, vip.Address, Answers(vip.Address)) { Group = declared.Name }
+                   : new Client(cluster, ImpactKind.Resource, resource.Name, KeyOf(resource), Runs(cluster, KeyOf(resource)))
+                   { Group = declared.Name },
+            .. SimulatedTable.Services(topology).Select(service => OfService(cluster, topology, service, checks)).OfType<Client>(),
         ];
-        clients.ForEach(client => client.Node = client.Server());
+        clients.ForEach(client => client._server = client.Server());
         return clients;
     }
+
+    /// <summary>A clone is served by several nodes. Null: by none.</summary>
+    public bool IsOn(string? node) => node is null ? Node is null : cluster[node].Powered && isServedBy(cluster[node]);
 
     /// <summary>While its rename waits, a program runs under its previous name.</summary>
     public bool IsSubjectOf(Impact impact) =>
@@ -56,7 +69,7 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
 
     public void Ask()
     {
-        var (before, now) = (Node, Node = Server());
+        var (before, now) = (_server, _server = Server());
         if (before is not null && now is null)
             (_downSince, LastGap, Gaps) = (cluster.Scheduler.Now, cluster.Scheduler.Now, Gaps + 1);
         else if (now is not null && _downSince is { } since)
@@ -68,23 +81,69 @@ internal sealed class Client(Cluster cluster, string kind, string subject, strin
     private static Func<Machine, bool> Answers(string vip)
     {
         var address = IPAddress.Parse(vip);
-        return machine => machine.Kernel.Addresses.Count > 0 && machine.Kernel.Answers(address, machine.Now);
+        return machine => machine.Kernel.Answers(address, machine.Now)
+            || (machine.Agent is { } agent && agent.Anycast.Contains(vip, StringComparer.Ordinal));
     }
 
-    /// <summary>A rename adds a suffix to the name, which is the end of the identity.</summary>
-    private static Func<Machine, bool> Runs(OcfResource program)
+    /// <summary>Null: by its declaration it takes no connections.</summary>
+    private static Client? OfService(Cluster cluster, ClusterTopology topology, VirtualService service, SimulatedChecks? checks)
     {
-        var (plain, renamed) =
-            ((program with { Name = program.Is() }).Identity, (program with { Name = program.Is() + Edits.Renamed }).Identity);
-        return machine => machine.Kernel.Services.Contains(plain) || machine.Kernel.Services.Contains(renamed);
+        var answers = Answers(service.Address!);
+        var usesFallback = service.Fallback is not null && !cluster.Machines.Any(m => m.Powered && answers(m) && Forwards(m, false));
+        var known = new (ClusterTopology? Topology, bool Forwards)[cluster.Machines.Count];
+        return !SimulatedTable.Forwards(topology, service, reachesServers: true, orFallback: true) ? null
+            : new(cluster, ImpactKind.Service, service.Name, $"{service.Protocol} {service.Address}:{service.Port}", IsServedBy)
+            {
+                Group = topology.Groups.FirstOrDefault(g => g.Resources.Any(r => (r as IpResource)?.Address == service.Address))
+                    ?.Name ?? "",
+                UsesFallback = usesFallback,
+                IsOnFaultyDirector = () => cluster.Machines.Any(m => m.Powered && answers(m) && checks?.ReachesServers(m.Name) == false),
+            };
+
+        bool Forwards(Machine machine, bool orFallback) =>
+            SimulatedTable.Forwards(machine.Topology, service, checks?.ReachesServers(machine.Name) != false, orFallback);
+
+        bool IsServedBy(Machine machine)
+        {
+            if (!ReferenceEquals(known[machine.Index].Topology, machine.Topology))
+                known[machine.Index] = (machine.Topology, Forwards(machine, usesFallback));
+            return known[machine.Index].Forwards && answers(machine);
+        }
     }
 
-    private string? Server()
+    private static string KeyOf(Resource resource) => (resource as OcfResource)?.Is() ?? resource.Name;
+
+    /// <summary>The kernel knows a program by its identity, which an edit may change.</summary>
+    private static Func<Machine, bool> Runs(Cluster cluster, string key)
     {
+        var (revisions, identities) = (0, Array.Empty<string>());
+        return machine =>
+        {
+            if (revisions < cluster.Revisions.Count)
+            {
+                revisions = cluster.Revisions.Count;
+                identities = [.. cluster.Revisions.SelectMany(revision => revision.Groups).SelectMany(group => group.Resources)
+                    .Where(resource => KeyOf(resource) == key).Select(resource => resource.Identity).Distinct(StringComparer.Ordinal)];
+            }
+
+            foreach (var identity in identities)
+            {
+                if (machine.Kernel.Services.Contains(identity))
+                    return true;
+            }
+
+            return false;
+        };
+    }
+
+    private Machine? Server()
+    {
+        if (_server is { Powered: true } && isServedBy(_server))
+            return _server;
         for (var i = 0; i < cluster.Machines.Count; i++)
         {
             if (cluster.Machines[i] is { Powered: true } machine && isServedBy(machine))
-                return machine.Name;
+                return machine;
         }
 
         return null;

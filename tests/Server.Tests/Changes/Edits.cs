@@ -21,13 +21,16 @@ internal enum Mistake
 
     /// <summary>The new real servers do not answer. Only their checks show that.</summary>
     DeadServers,
+
+    /// <summary>Clients notice nothing until a node fails.</summary>
+    CostsFailover,
 }
 
 /// <param name="Group">The group that a mistake is in.</param>
 internal sealed record Edit(string What, ClusterTopology Draft, Mistake Mistake = Mistake.None, string? Group = null);
 
 /// <summary>Draws clusters, and an administrator's valid edits and typos.</summary>
-internal sealed class Edits(Prng random)
+internal sealed partial class Edits(Prng random)
 {
     public const string Renamed = "-2";
 
@@ -63,15 +66,19 @@ internal sealed class Edits(Prng random)
         };
     }
 
-    public Edit Valid(ClusterTopology now) => Draw(now, (g, other) => random.Below(3) switch
+    public Edit Valid(ClusterTopology now) => Draw(now, (g, other) => random.Below(UsesAllFields ? 7 : 3) switch
     {
         0 => OfResources(now, g, other),
         1 => OfGroups(now, g, other),
-        _ => random.OneIn(2) ? OfServices(now) : OfNodes(now),
+        2 => random.OneIn(2) ? OfServices(now) : OfNodes(now),
+        3 => OfFeatures(now, g, other),
+        _ => OfField(now),
     });
 
     public Edit Typo(ClusterTopology now) => Draw(now, (g, _) =>
     {
+        if (UsesAllFields && random.OneIn(5))
+            return OfFeatureTypos(now, g);
         var fault = random.Pick(["fails", "hangs", "dies", "never runs", "missing"]);
         var (kind, program) = (fault == "missing" ? Mistake.Visible : Mistake.Hidden, g.Resources.OfType<OcfResource>().FirstOrDefault());
         var broken = program is null ? null : Replace(g, program, program.With("fault", fault));
@@ -88,7 +95,8 @@ internal sealed class Edits(Prng random)
             5 => new($"append a VIP with a wrong interface to {g.Name}",
                 With(now, g with { Resources = [.. g.Resources, Vip() with { Interface = SimulatedHosts.MissingInterface }] }),
                     Mistake.Appended, g.Name),
-            6 when now.VirtualServices is [var service, ..] => new($"dead servers for {service.Name}",
+            6 when now.VirtualServices is [{ Check.Type: not (CheckType.On or CheckType.Off) } service, ..] => new(
+                $"dead servers for {service.Name}",
                 With(now, service with { RealServers = [new() { Address = SimulatedTable.DeadNetwork + "1" }] }), Mistake.DeadServers,
                     service.Group),
             _ => null,
@@ -122,11 +130,11 @@ internal sealed class Edits(Prng random)
     }
 
     /// <summary>Until the portal would accept one as a change.</summary>
-    private Edit Draw(ClusterTopology now, Func<Group, Group, Edit?> draw)
+    private Edit Draw(ClusterTopology now, Func<Group, Group, Edit?> draw, int mostTries = 200)
     {
-        for (var tries = 0; tries < 200; tries++)
+        for (var tries = 0; tries < mostTries; tries++)
         {
-            if (draw(random.Pick(now.Groups), random.Pick(now.Groups)) is { } edit && edit.Draft.Groups.Count > 0
+            if (draw(random.Pick(now.Groups), random.Pick(now.Groups)) is { } edit && edit.Draft.Groups.Count > 0 && EndsSoon(edit.Draft)
                 && edit.Draft.Groups.All(group => group.Resources.Count > 0) && !TopologyRules.Forbid(TopologyRules.Check(edit.Draft))
                 && edit.Draft.VirtualServices.All(s =>
                     edit.Draft.Groups.Any(g => g.Resources.Any(r => (r as IpResource)?.Address == s.Address)))

@@ -17,9 +17,14 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     /// <value>The clients of groups that a caveat names.</value>
     public IReadOnlyList<Client> MayRestart { get; init; } = [];
 
+    /// <value>The nodes that the cluster has fenced during the step.</value>
+    public IReadOnlyList<string> Fenced { get; init; } = [];
+
     public IEnumerable<string> NothingUnannounced() => clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null)
         .Where(client => client.Node is null || MayRestart.All(warned => warned.Key != client.Key))
-        .Select(client => $"not announced: {client}");
+        .Select(client => $"not announced: {client}")
+        .Concat(Fenced.Where(node => !plan.Any(i => i.Effect == ImpactEffect.Fence && i.Subject == node))
+            .Select(node => $"not announced: {node} is fenced"));
 
     public IEnumerable<string> NothingInterrupted() => clients.Where(client => client.Gaps > 0).Select(client => $"interrupted: {client}");
 
@@ -29,11 +34,17 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     {
         foreach (var impact in plan)
         {
+            if (impact.Effect == ImpactEffect.Fence && Fenced.Contains(impact.Subject))
+                continue;
             var client = clients.FirstOrDefault(c => c.IsSubjectOf(impact));
             if (mayMove && client is { Gaps: > 0, Node: not null } && impact.To is not null && client.Node != impact.To)
                 continue;
+            // The copies of a clone restart at the same moment only in the worst case, which is what a plan shows.
+            if (client is { IsOfClone: true } && impact.To is not null && client.IsOn(impact.To)
+                && !(client.DowntimeMs > impact.DowntimeMs))
+                continue;
             var early = ToleranceMs + slackMs + (impact.Kind == ImpactKind.Resource ? LongestStopMs : 0);
-            if (client is null || client.Gaps == 0 || client.Node != impact.To
+            if (client is null || client.Gaps == 0 || !client.IsOn(impact.To)
                 || client.DowntimeMs > impact.DowntimeMs + ToleranceMs + slackMs || client.DowntimeMs < impact.DowntimeMs - early)
                 yield return $"announced \"{impact.Message}\", seen {client?.ToString() ?? "no client"}";
         }

@@ -9,6 +9,8 @@ internal static class SimulatedHosts
 {
     public const string MissingInterface = "eht0";
 
+    private static readonly TimeSpan OtherStart = TimeSpan.FromMilliseconds(400);
+
     public static OcfResource Program(string name, int startMs) => new OcfResource { Name = name, Type = "app" }
         .With("is", name).With("startMs", startMs.ToString(CultureInfo.InvariantCulture));
 
@@ -24,7 +26,8 @@ internal static class SimulatedHosts
 
     public static ProgramBehaviour BehaviourOf(Resource resource)
     {
-        var program = (OcfResource)resource;
+        if (resource is not OcfResource program)
+            return resource is RouteResource or RuleResource ? new(default, default) : new(OtherStart, OtherStart / 4);
         var start = TimeSpan.FromMilliseconds(int.Parse(program.Parameters["startMs"], CultureInfo.InvariantCulture));
         return program.Parameters.GetValueOrDefault("fault") switch
         {

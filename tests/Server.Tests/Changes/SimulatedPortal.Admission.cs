@@ -54,6 +54,8 @@ internal sealed partial class SimulatedPortal
             Apply(change(Topology));
         foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
             Command(machine, action);
+        if (plan.Command is not null)
+            cluster.Run(TimeSpan.FromMilliseconds(2)); // the turn lasts until the agents have answered
         return () =>
         {
             Act(action, plan with { Command = null, Change = null, ThroughWithin = Rollout.LookEvery });

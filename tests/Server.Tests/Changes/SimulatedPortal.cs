@@ -21,6 +21,15 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
     /// <summary>Null: no rollout is under way.</summary>
     private HashSet<string>? _released;
 
+    /// <value>Null: the nodes run no conditions, pings or tests of fence devices.</value>
+    public SimulatedChecks? Checks { get; init; }
+
+    /// <value>An agent has logged an event since the portal last looked.</value>
+    public bool HasNews { get; set; }
+
+    /// <value>Newest first.</value>
+    public List<ClusterEvent> Events { get; } = [];
+
     public IReadOnlyList<ClusterTopology> Revisions => _revisions;
 
     public ClusterTopology Topology => _revisions[^1];
@@ -31,7 +40,8 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         var now = Pictures.Now + cluster.Elapsed;
         foreach (var machine in cluster.Machines.Where(machine => machine.Healthy))
         {
-            var report = SimulatedTable.AddTo(machine.Agent!.Report() with { At = now }, machine.Topology);
+            var report = machine.Agent!.Report() with { At = now };
+            report = SimulatedTable.AddTo(Checks?.AddTo(report) ?? report, machine.Topology, Checks?.ReachesServers(machine.Name) != false);
             _nodes[machine.Name] = new() { Name = machine.Name, Enrolled = true, Connected = true, ReportedAt = now, Report = report };
         }
 
@@ -41,6 +51,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
             At = now,
             Cluster = new(Guid.Empty, Topology.Name, _revisions.Count, "", Pictures.Now),
             Topology = Topology,
+            RecentEvents = [.. Events],
             Operations = [.. _operations],
             Nodes = [.. Topology.Nodes.Select(node => _nodes.GetValueOrDefault(node.Name) ?? new() { Name = node.Name })],
         };
@@ -86,7 +97,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
                     Apply(Previous);
                     return back.Harm.ToString();
                 default:
-                    cluster.Run(Rollout.LookEvery);
+                    AwaitReports();
                     break;
             }
         }
@@ -101,7 +112,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
             Apply(change(Topology));
         foreach (var machine in plan.Command is null ? [] : plan.Nodes.Select(node => cluster[node]))
             Command(machine, action);
-        for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; cluster.Run(Rollout.LookEvery))
+        for (var until = cluster.Elapsed + plan.ThroughWithin; cluster.Elapsed < until; AwaitReports())
         {
             var status = Status();
             var failure = plan.Failure(status);
@@ -119,6 +130,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
     public void PowerOn(Machine machine)
     {
         machine.PowerOn(cluster.AnyRate());
+        Checks?.Follow(machine, machine.Topology);
         if (_released?.Contains(machine.Name) != false)
             Give([machine]);
     }
@@ -135,6 +147,16 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         });
     }
 
+    /// <summary>Agents report once a second and after each event. To judge the same reports again would double the cost of a run.</summary>
+    private void AwaitReports()
+    {
+        var until = cluster.Elapsed + TimeSpan.FromSeconds(1);
+        HasNews = Checks is null;
+        do
+            cluster.Run(Rollout.LookEvery);
+        while (!HasNews && cluster.Elapsed < until);
+    }
+
     private void Commit(ClusterTopology draft)
     {
         _revisions.Add(draft);
@@ -149,10 +171,13 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
         {
             cluster.Scheduler.After(TimeSpan.FromMilliseconds(random.Below(20)), () =>
             {
+                if (revision >= machine.Agent?.Core.Revision)
+                    Checks?.Follow(machine, cluster.Revisions[revision]);
                 machine.TakeRevision(revision);
                 if (!machine.Declared)
                     machine.AskToStop();
                 machine.StartAgent(); // of a node that the revision brings back
+                Checks?.Follow(machine, machine.Topology);
             });
         }
     }

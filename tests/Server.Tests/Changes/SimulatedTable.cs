@@ -13,36 +13,45 @@ internal static class SimulatedTable
 
     private static readonly ConditionalWeakTable<ClusterTopology, List<VirtualService>> Held = [];
 
-    public static NodeReport AddTo(NodeReport report, ClusterTopology topology) =>
-        topology.Nodes.Any(node => node.Name == report.Node && node.Roles.Contains(NodeRole.Director)) ? report with
+    public static NodeReport AddTo(NodeReport report, ClusterTopology topology, bool reachesServers = true) =>
+        topology.MayDirect(report.Node) ? report with
         {
-            Table = new() { Kind = TableKind.Kernel, Services = [.. Services(topology).Select(Row)] },
+            Table = new() { Kind = TableKind.Kernel, Services = [.. Services(topology).Select(service => Row(service, reachesServers))] },
             Checks = [.. Services(topology).SelectMany(service => service.RealServers.Select(server => new CheckReport
             {
                 Service = service.Name,
                 RealServer = IpvsCompiler.ServerName(service, server),
-                State = Answers(server) ? CheckState.Up : CheckState.Down,
+                State = Passes(service, server, reachesServers) ? CheckState.Up : CheckState.Down,
             }))],
         } : report;
 
     /// <summary>A director with this topology passes a new connection to a server that answers.</summary>
-    public static bool Forwards(ClusterTopology topology, string address, int port) =>
-        Services(topology).Exists(service => service.Address == address && service.Port == port && service.RealServers.Any(Takes));
+    /// <param name="asked">As the client knows it. Only its protocol, address and port count.</param>
+    public static bool Forwards(ClusterTopology topology, VirtualService asked, bool reachesServers, bool orFallback) =>
+        Services(topology).Exists(service =>
+            (service.Protocol, service.Address, service.Port) == (asked.Protocol, asked.Address, asked.Port)
+            && (Taking(service, reachesServers).Any() || (orFallback && service is { Fallback: not null, Check.Type: not CheckType.Off })));
 
     public static List<VirtualService> Services(ClusterTopology topology) =>
         Held.GetValue(topology, t => [.. t.Groups.Where(group => !group.Disabled).SelectMany(group => IpvsCompiler.ServicesOf(t, group))]);
 
-    private static bool Answers(RealServer server) => !server.Address.StartsWith(DeadNetwork, StringComparison.Ordinal);
+    private static bool Passes(VirtualService service, RealServer server, bool isReached) => (server.Check ?? service.Check).Type switch
+    {
+        CheckType.On => true,
+        CheckType.Off => false,
+        _ => isReached && !server.Address.StartsWith(DeadNetwork, StringComparison.Ordinal),
+    };
 
-    private static bool Takes(RealServer server) => Answers(server) && server is { Weight: > 0, Drain: false };
+    private static IEnumerable<RealServer> Taking(VirtualService service, bool reachesServers) =>
+        service.RealServers.Where(server => server is { Weight: > 0, Drain: false } && Passes(service, server, reachesServers));
 
-    private static ServiceReport Row(VirtualService service) => new()
+    private static ServiceReport Row(VirtualService service, bool reachesServers) => new()
     {
         Name = service.Name,
         Protocol = "TCP",
         Local = $"{service.Address}:{service.Port}",
         Scheduler = service.Scheduler,
-        Destinations = [.. service.RealServers.Where(Takes)
+        Destinations = [.. Taking(service, reachesServers)
             .Select(server => new DestinationReport
             {
                 Remote = IpvsCompiler.ServerName(service, server),
