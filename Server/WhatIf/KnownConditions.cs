@@ -17,7 +17,8 @@ internal static class KnownConditions
         var known = Unchanged([.. reported.Select(one => OnceStarted(view, view.ReportOf(node)!, one))], before, after).ToList();
         var untried = from declared in after.Groups
                       from condition in GroupConditions.Of(declared)
-                      where condition is not FileCondition && (condition.Nodes.Count == 0 || condition.Nodes.Contains(node))
+                      where condition is not FileCondition
+                          && (condition.Nodes.Count == 0 || condition.Nodes.Contains(node, StringComparer.Ordinal))
                           && !known.Exists(one => one.Group == declared.Name && one.Name == condition.Name)
                       let weight = Math.Max(0, condition.Reverse ? -condition.Weight : condition.Weight)
                       select new ConditionReport
