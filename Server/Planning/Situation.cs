@@ -72,6 +72,11 @@ internal sealed class Situation(
     private static ClusterTopology WithGroupsOf(NodeReport owner, ClusterTopology theirs, ClusterTopology others)
     {
         var held = theirs.Groups.Where(group => owner.Groups.Any(g => g.Group == group.Name && !g.State.IsIdle())).ToList();
+
+        // Each node has its own copy of a clone. The one that counts is the one that a group needs.
+        var needed = held.SelectMany(group => group.Constraints).Select(c => c.Group).ToHashSet(StringComparer.Ordinal);
+        held.RemoveAll(clone => clone.OnEveryMember && !needed.Contains(clone.Name)
+            && others.Groups.Any(group => group.Constraints.Any(c => c.Group == clone.Name)));
         var replaced = others.Groups.Where(group => held.Exists(g => g.Name == group.Name)).ToList();
         var services = held.SelectMany(group => IpvsCompiler.ServicesOf(theirs, group)).ToList();
         var gone = replaced.SelectMany(group => IpvsCompiler.ServicesOf(others, group)).Select(service => service.Name);

@@ -43,5 +43,8 @@ internal sealed class FailoverLoss(TrialBaseline before, ClusterView view, TimeS
             && _reserves.Contains(TrialBaseline.Fault("standby", c.Node, one.Name))
             && before.Known?.Contains(TrialBaseline.Fault(c.Reason, c.Node), StringComparer.Ordinal) != true) == true
         where view.Problems.Any(problem => problem.Code == ProblemCode.NoStandby && problem.Subject == one.Name)
-        select new TrialFinding(FindingKind.Suspect, $"no other node can take over {one.Name} any more");
+        let awaitsClone = updated.SelectMany(report => report.Groups)
+            .Any(needed => needed.State == GroupState.Starting && one.Declared.Constraints.Any(c => c.Group == needed.Group))
+        select new TrialFinding(awaitsClone ? FindingKind.Pending : FindingKind.Suspect,
+            $"no other node can take over {one.Name} any more");
 }

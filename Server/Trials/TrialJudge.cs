@@ -129,7 +129,8 @@ internal sealed class TrialJudge
             var waits = problem.Data.GetValueOrDefault("waiting")
             is WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration
                 || (problem.Code == ProblemCode.NotAttached && problem.Data.ContainsKey("waiting"));
-            var isPending = problem.SubjectKind == SubjectKind.Group && (waits || IsBusy(problem.Subject));
+            var isPending = problem.SubjectKind == SubjectKind.Group ? waits || IsBusy(problem.Subject)
+                : problem.SubjectKind == SubjectKind.Service && _view.Served.OfService(problem.Subject) is { } its && IsBusy(its.Group);
             yield return new(isPending ? FindingKind.Pending : FindingKind.Suspect, isDown ? NotRunning(problem.Subject) : $"{problem.Message}");
         }
     }

@@ -15,8 +15,15 @@ internal static class RunningResources
     private static Resource StandIn(PreviousResource previous, Group group) => previous switch
     {
         _ when group.Resources.FirstOrDefault(r => r.Name == previous.DeclaredAs) is { } same => same with { Name = previous.Name },
-        { Address: { } address } => new IpResource { Name = previous.Name, Address = address, Interface = "" },
-        { IsDirector: true } => new DirectorResource { Name = "" },
+        { Address: { } address } => new IpResource
+        {
+            Name = previous.Name,
+            Address = address,
+            Interface = "",
+            OnEveryMember = group.OnEveryMember,
+            Routed = group.OnEveryMember ? true : null,
+        },
+        { IsDirector: true } => new DirectorResource { Name = "", OnEveryMember = group.OnEveryMember },
         _ => new CommandResource { Name = previous.Name, Start = [], Stop = [], OnEveryMember = group.OnEveryMember },
     };
 }

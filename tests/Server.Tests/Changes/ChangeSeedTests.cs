@@ -49,6 +49,13 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     public void A_seed_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None, isBasic: true));
 
     [Theory]
+    [InlineData(1007)] // a restore while only an idle node has the edit of a clone
+    [InlineData(2085)] // a standby waits for its copy of a new clone
+    [InlineData(2524)] // a virtual service waits for a new clone
+    [InlineData(2722)] // the deferred edit of an active-active VIP
+    public void A_seed_with_all_fields_that_once_failed_passes(ulong seed) => Assert.Null(ChangeRun.Failure(seed, Mutant.None));
+
+    [Theory]
     [MemberData(nameof(Mutants))]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
     {

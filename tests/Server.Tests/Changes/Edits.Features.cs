@@ -89,7 +89,7 @@ internal sealed partial class Edits
         0 when g is { Disabled: false, Unmanaged: not true } => new($"a condition of {g.Name} that never passes",
             With(now, g with { Conditions = [new ProcessCondition { Name = SimulatedChecks.Wrong, Process = "ngnix" }] }),
             Mistake.Hidden, g.Name),
-        1 when now.FenceDevices is [var device, ..] => new($"a wrong password for {device.Name}",
+        1 when now.FenceDevices is [{ Nodes.Count: > 0 } device, ..] => new($"a wrong password for {device.Name}",
             now.Replace(device, device with { Parameters = new Dictionary<string, string> { ["password"] = SimulatedChecks.Wrong } }),
             Mistake.CostsFailover, g.Name),
         _ => null,
