@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ClusterPortal.Server.Api;
@@ -18,9 +19,8 @@ internal static class UnusedParameters
         if (http.Request.Query.Count == 0 || http.GetEndpoint()?.Metadata is not { } endpoint
             || endpoint.GetMetadata<TakesIdempotencyKey>() is null)
             return next(http);
-        var used = endpoint.GetOrderedMetadata<IParameterBindingMetadata>()
-            .Where(parameter => parameter.HasTryParse || parameter.ParameterInfo.ParameterType == typeof(string))
-            .Select(parameter => parameter.Name).Except(http.Request.RouteValues.Keys, StringComparer.OrdinalIgnoreCase);
+        var used = endpoint.GetOrderedMetadata<IParameterBindingMetadata>().SelectMany(parameter => QueryNames(parameter.ParameterInfo))
+            .Except(http.Request.RouteValues.Keys, StringComparer.OrdinalIgnoreCase);
         var unused = http.Request.Query.Keys.Except(used, StringComparer.OrdinalIgnoreCase).ToList();
         if (unused.Find(name => string.Concat(name.Where(char.IsLetter)).Equals("dryRun", StringComparison.OrdinalIgnoreCase)
             && http.Request.Query[name].ToString().ToUpperInvariant() is not ("FALSE" or "0")) is not null)
@@ -33,6 +33,10 @@ internal static class UnusedParameters
             http.Response.Headers[Header] = string.Join(", ", unused.Take(MostNamed).Select(Printable));
         return next(http);
     }
+
+    private static IEnumerable<string> QueryNames(ParameterInfo parameter) => parameter.IsDefined(typeof(AsParametersAttribute), false)
+        ? parameter.ParameterType.GetConstructors().SelectMany(constructor => constructor.GetParameters()).SelectMany(QueryNames)
+        : parameter.ParameterType.IsValueType || parameter.ParameterType == typeof(string) ? [parameter.Name!] : [];
 
     private static string Printable(string name) =>
         string.Concat(name.Take(LongestName).Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' ? c : '?'));

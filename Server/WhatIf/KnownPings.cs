@@ -14,7 +14,8 @@ internal static class KnownPings
         IReadOnlyList<PingReport> reported, ClusterTopology before, ClusterTopology topology, IEnumerable<string> lost)
     {
         var silent = topology.PingGroups
-            .Where(group => Same(group, before).Any(old => reported.Any(p => p.Group == old.Name && !p.Reachable)))
+            .Where(group => Same(group, before).OrderBy(old => old.Name != group.Name).Take(1)
+                .Any(old => reported.Any(p => p.Group == old.Name && !p.Reachable)))
             .Select(group => group.Name).Concat(lost).ToHashSet(StringComparer.Ordinal);
         return PingScoreChanged.Of(
             [.. topology.PingGroups.Select(group => new PingReport(group.Name, !silent.Contains(group.Name), null))],

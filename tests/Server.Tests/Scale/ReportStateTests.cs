@@ -15,7 +15,7 @@ public sealed class ReportStateTests
         "Peers.Paths.LossPercent", "Peers.Paths.Received", "Addresses.GateRemainingMs", "Table.Services.Statistics",
         "Table.Services.ReadAt", "Table.Services.Destinations.ActiveConnections", "Table.Services.Destinations.InactiveConnections",
         "Table.Services.Destinations.PersistentConnections", "Table.Services.Destinations.Statistics", "Checks.At", "Checks.DurationMs",
-        "Checks.FailuresInARow", "Pings.RoundTripMs", "Resources.At", "FenceDevices.At",
+        "Checks.FailuresInARow", "Pings.RoundTripMs", "Observations.AnsweredAt", "Resources.At", "FenceDevices.At",
     ];
 
     [Fact]

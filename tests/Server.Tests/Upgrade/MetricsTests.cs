@@ -26,6 +26,8 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     [Fact]
     public Task Every_metric_keeps_its_name_type_labels_and_buckets() => portal.AsAgentAsync(async hub =>
     {
+        // The hub admits a connection after the handshake. If that came late, this one would replace the next.
+        await hub.InvokeAsync<long>(nameof(IAgentHub.Events), (IReadOnlyList<NodeEvent>)[]);
         await hub.StopAsync(); // a connection's duration is measured at its end
         await hub.StartAsync();
         using var browser = portal.With(token: null);

@@ -81,7 +81,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
         {
             cluster.Run(Sample);
             foreach (var (i, group) in predicted.Groups.Index())
-                downMs[i] += cluster.Owners(group.Group).Count == 0 ? Sample.TotalMilliseconds : 0;
+                downMs[i] += Owners(simulated, group.Group).Count == 0 ? Sample.TotalMilliseconds : 0;
         }
 
         var partitions = Outcomes.Partitions([.. simulated.Reports.Where(r => topology.Nodes.Any(node => node.Name == r.Node))]);
@@ -89,7 +89,7 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
             return $"predicted {Text(predicted.Partitions)}, simulated {Text(partitions)}";
         foreach (var (group, down) in predicted.Groups.Zip(downMs))
         {
-            var owners = cluster.Owners(group.Group);
+            var owners = Owners(simulated, group.Group);
             if (group.After != (owners.Count > 0 ? owners[0] : null))
                 return $"{group.Group} predicted on \"{group.After}\", simulated on \"{string.Join(", ", owners)}\"";
             if (group.After is not null && Math.Abs((group.GapMs ?? 0) - down) > toleranceMs)
@@ -98,6 +98,15 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
 
         return null;
     }
+
+    /// <summary>While an edit waits, the group answers on the addresses that it had.</summary>
+    private static IReadOnlyList<string> Owners(SimulatedCluster simulated, string name) =>
+        simulated.Cluster.Owners(name) is { Count: > 0 } owners ? owners
+        : [.. from report in simulated.Reports
+              let former = report.Groups.Where(g => g.Group == name).SelectMany(g => g.DeferredEdit?.Previous ?? [])
+              let machine = simulated.Cluster[report.Node]
+              where former.Any(r => r.Address is { } vip && machine.Kernel.Answers(System.Net.IPAddress.Parse(vip), machine.Now))
+              select report.Node];
 
     private static string Text(IEnumerable<PredictedPartition> partitions) =>
         string.Join(" | ", partitions.Select(p => $"{string.Join(' ', p.Members)} quorate {p.Quorate} by {p.Coordinator}"));
