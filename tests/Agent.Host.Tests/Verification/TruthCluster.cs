@@ -98,6 +98,8 @@ internal sealed class TruthCluster : AgentCluster
 
     public Action Detach(int host)
     {
+        // The port is a Linux interface, which would go on sending its own router solicitations.
+        Tool.InNamespace(Network.Switch, $"echo 1 >/proc/sys/net/ipv6/conf/n{host}e0/disable_ipv6");
         Network.Detach(host, network: 0);
         return () => Tool.Ip(Network.Switch, $"link set n{host}e0 master br0");
     }
