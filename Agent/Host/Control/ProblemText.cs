@@ -36,7 +36,8 @@ internal static class ProblemText
     public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
     {
         var problems = view.Problems.Where(p => view.Reports.Count > 0 && !OfThePortal.Contains(p.Code, StringComparer.Ordinal))
-            .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning")).ToList();
+            .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning"))
+            .OrderByDescending(p => ClientOutcome.IsOutage(p.Code)).ToList();
         foreach (var problem in problems.Take(MostProblems))
         {
             yield return ("problem", $"{ProblemWords.Severity(problem)}: {problem.Message} [{problem.Code}]");

@@ -160,7 +160,7 @@ internal sealed partial class StatusView
     {
         if (_status.PortalTrouble is { } trouble)
             yield return "The portal reports " + trouble;
-        foreach (var problem in Problems)
+        foreach (var problem in Problems.OrderByDescending(one => ClientOutcome.IsOutage(one.Code)))
         {
             var message = problem.Data.TryGetValue("warning", out var warning)
                 ? $"{problem.Subject}: {Wording.Warning(warning)}"
