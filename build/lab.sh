@@ -128,7 +128,7 @@ make_qemu_kernel() { # folder
 
 # The tests that need ip_vs, all in one boot. Each prints its name when it ends, so that the log shows where a run stopped.
 lab_tests() { # folder for the trx file, filter
-  lab -t 900 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" dotnet vstest \
+  lab -t 900 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" "ROUTING_DAEMONS=${ROUTING_DAEMONS:-}" dotnet vstest \
     tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
     tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \
     "--TestCaseFilter:(FullyQualifiedName~Lab.Tests|FullyQualifiedName~LinuxIpvs|FullyQualifiedName~OnVlan)&$2&Proof!=long" \

@@ -16,10 +16,11 @@ soak() {
     fuzz) soak_fuzz "$@" ;;
     changes) soak_changes "$@" ;;
     truth) soak_truth "$@" ;;
+    routed) soak_routed ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
     *) fail "usage: ./portal soak tests | simulate | mutants | changes | rollouts | pacemaker | machines | guests | clients |" \
-      "keepalived | truth | starts | fuzz; \"./portal help\" has their arguments." ;;
+      "keepalived | truth | routed | starts | fuzz; \"./portal help\" has their arguments." ;;
   esac
 }
 
@@ -29,6 +30,16 @@ soak_tests() { # project
   install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
   if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT; fi
   run_suite "$@"
+  [ $# -gt 0 ] || soak_routed
+}
+
+# The tests of routed VIPs, of every suite, with the newer generation of daemons on the nodes.
+soak_routed() {
+  check_sdk
+  prepare_newer_daemons
+  publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
+  ROUTING_DAEMONS=$newer_daemons test_verb Agent.Host Tests.Bgp.
+  ROUTING_DAEMONS=$newer_daemons test_verb Lab ActiveActiveTests
 }
 
 # Random changes with real agents and the real CLI, under client traffic.

@@ -15,6 +15,11 @@ public sealed class RoutedCluster : AgentCluster
 
     private const int Flows = 32;
     private const int Port = 8080;
+    private const string StartBird = "bird -c $PWD/conf -s $PWD/bird.ctl -P $PWD/bgpd.pid";
+
+    /// <summary>The nodes run the programs in the folder that ROUTING_DAEMONS names, or else the machine's.</summary>
+    private const string DaemonPath = "PATH=${ROUTING_DAEMONS:-/usr/lib/frr}:$PATH";
+
     private readonly BgpDaemon _daemon;
     private readonly TemporaryFolder _daemons = new();
     private readonly NamespaceThread _client;
@@ -48,18 +53,34 @@ public sealed class RoutedCluster : AgentCluster
     /// <value>The router's BFD timing; null: no BFD. By default a busy machine cannot end a session.</value>
     public string? Bfd { get; init; } = "interval 1 s; multiplier 9;";
 
+    /// <value>A node's daemon configuration, given the whole file that routing-config prints for it.</value>
+    public Func<int, string, string> Configuration { get; init; } = (_, printed) => printed;
+
+    /// <value>More of the router's configuration.</value>
+    public string RouterLines { get; init; } = "";
+
     public void Start(Func<ClusterTopology, ClusterTopology>? change = null, string example = "routed-vip")
     {
         StartRouting();
+        StartAgents(change, example);
+    }
+
+    public void StartAgents(Func<ClusterTopology, ClusterTopology>? change = null, string example = "routed-vip")
+    {
         var topology = Examples.Read(example) with { Routing = RoutingOf(_daemons["own"]) };
         StartAll(change?.Invoke(topology) ?? topology);
     }
 
-    public void StartRouting()
+    public void StartDaemons()
     {
         StartRouter();
         foreach (var host in Nodes)
             StartDaemon(host);
+    }
+
+    public void StartRouting()
+    {
+        StartDaemons();
         Wait.Until(() => AskRouter("show protocols").Split("Established").Length > 2 * Nodes.Count, () => AskRouter("show protocols"),
             pauseMs: 200);
     }
@@ -78,14 +99,17 @@ public sealed class RoutedCluster : AgentCluster
 
     public string Home(int host) => Directory.CreateDirectory(_daemons[$"{host}"]).FullName;
 
+    /// <summary>Runs a shell line in a node's daemon folder, with the daemon's programs on the path.</summary>
+    public string AtDaemon(int host, string line) => Run(host, $"{DaemonPath}; cd {Home(host)}; {line}");
+
     public void SignalDaemon(int host, string signal) => Run(host, $"kill -{signal} $(cat {Home(host)}/bgpd.pid)");
 
     public string AskRouter(string command) => Run(Router, $"birdc -s {Home(Router)}/bird.ctl '{command}'");
 
     /// <summary>Edits BIRD's file with sed, or gives FRR these commands.</summary>
-    public void Reconfigure(int host, string bird, params string[] frr) => Run(host, $"cd {Home(host)}; " + (_daemon == BgpDaemon.Bird
+    public void Reconfigure(int host, string bird, params string[] frr) => AtDaemon(host, _daemon == BgpDaemon.Bird
         ? $"sed -i '{bird}' conf; birdc -s bird.ctl configure"
-        : $"vtysh --vty_socket . --config_dir . -c configure {string.Join(' ', frr.Select(line => $"-c '{line}'"))}"));
+        : $"vtysh --vty_socket . --config_dir . -c configure {string.Join(' ', frr.Select(line => $"-c '{line}'"))}");
 
     /// <summary>Until every flow of both families reaches this node through the router.</summary>
     public void WaitForService(int host)
@@ -120,32 +144,38 @@ public sealed class RoutedCluster : AgentCluster
             $"protocol bfd {{ interface \"*\" {{ {Bfd} }}; }}",
             "protocol kernel { merge paths on; ipv4 { export all; }; }",
             "protocol kernel { merge paths on; ipv6 { export all; }; }",
+            RouterLines,
             .. Nodes.SelectMany(host => new[] { Session(host, 4, $"10.0.{host}.11"), Session(host, 6, $"2001:db8:{host}::11") }),
         ]);
-        StartBird(Router);
+        Run(Router, $"cd {Home(Router)}; {StartBird}");
 
         string Session(int host, int family, string address) =>
             $"protocol bgp node{host}v{family} {{ local as 65000; neighbor {address} as 65001; passive; error wait time 1, 2; "
             + $"bfd {(Bfd is null ? "off" : "on")}; ipv{family} {{ import all; export none; }}; }}";
     }
 
-    private void StartBird(int host) => Run(host, $"cd {Home(host)}; bird -c $PWD/conf -s $PWD/bird.ctl -P $PWD/bgpd.pid");
-
     private void StartDaemon(int host)
     {
         Run(host, $"{string.Join(' ', AgentProgram.Command)} routing-config {(_daemon == BgpDaemon.Bird ? "bird" : "frr")} --as 65001 "
             + $"--peer-as 65000 --router-id 10.0.{host}.11 --peer 10.0.{host}.1 --peer 2001:db8:{host}::1 "
             + $"{(Bfd is null ? "--no-bfd" : "")} >{Home(host)}/conf");
+        var file = Path.Combine(Home(host), "conf");
+        File.WriteAllText(file, Configuration(host, File.ReadAllText(file)));
         if (_daemon == BgpDaemon.Bird)
         {
-            StartBird(host);
+            AtDaemon(host, StartBird);
             return;
         }
 
-        Run(host, $$"""
-            cd {{Home(host)}}; touch vtysh.conf; chown -R frr:frr .
-            start() { d=$1; shift; /usr/lib/frr/$d -d -P 0 -f /dev/null -i $PWD/$d.pid -z $PWD/zserv --vty_socket $PWD "$@" >>log 2>&1; }
-            start zebra; start bfdd --bfdctl $PWD/bfdd.sock; start bgpd
+        // FRR 10 has fixed paths for some sockets and state. These mounts exist only in the namespace of this shell and its children.
+        AtDaemon(host, """
+            touch vtysh.conf; chown -R frr:frr .
+            mount -n -t tmpfs tmpfs /etc/frr
+            for d in /run /var/lib /var/tmp; do mount -n -t tmpfs tmpfs $d; install -d -o frr -g frr $d/frr; done
+            start() { "$@" -d -P 0 -i $PWD/$1.pid -z $PWD/zserv --vty_socket $PWD >>log 2>&1 || { cat log; exit 1; }; }
+            if command -v mgmtd; then start mgmtd; fi
+            start zebra; start bfdd; start bgpd
+            if grep -q "^ip route" conf; then start staticd; fi
             vtysh --vty_socket . --config_dir . -f conf
             """);
     }
