@@ -44,6 +44,8 @@ public static class OlderAgents
                 yield return "moveWhenNotServed";
             if (topology.Groups.Any(group => group.Conditions?.Any(condition => condition.Leader is not null) == true))
                 yield return "leader";
+            if (topology.Routing?.Daemon == BgpDaemon.Other)
+                yield return "daemon: other";
         }
     }
 

@@ -42,4 +42,7 @@ public enum BgpDaemon
 {
     [JsonStringEnumMemberName("bird")] Bird,
     [JsonStringEnumMemberName("frr")] Frr,
+
+    /// <summary>Any daemon and protocol, such as OSPF. The agent keeps the devices, and asks nothing.</summary>
+    [JsonStringEnumMemberName("other")] Other,
 }

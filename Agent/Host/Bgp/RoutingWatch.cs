@@ -24,7 +24,7 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     private List<IPAddress> _announced = [];
     private Worker? _worker;
 
-    /// <value>Null: the node may hold no routed VIP.</value>
+    /// <value>Null: the node may hold no routed VIP, or does not ask its daemon.</value>
     public RoutingReport? Report => _found.Report;
 
     public IReadOnlyList<string> Warnings => _found.Warnings;
@@ -85,7 +85,14 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
 
     private Findings Look(Wanted wanted, Findings before)
     {
-        var (refusal, reading) = (KeepDevices(), DaemonReading.Take(wanted.Routing));
+        var refusal = KeepDevices();
+        if (wanted.Routing.Daemon == BgpDaemon.Other)
+        {
+            _announced = []; // unknown from here on, which is no withdrawal
+            return Nothing with { Ipv4 = before.Ipv4.After(refusal, LeaseClock.Now), Ipv6 = before.Ipv6.After(refusal, LeaseClock.Now) };
+        }
+
+        var reading = DaemonReading.Take(wanted.Routing);
         List<IPAddress> held =
         [
             .. keeper.Held.Where(RouteClaims.IsRouted).Select(vip => vip.Address),

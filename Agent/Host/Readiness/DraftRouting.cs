@@ -14,8 +14,8 @@ internal static class DraftRouting
     {
         if (draft is null)
             yield break;
-        var reading = DaemonReading.Take(draft.Routing);
-        var lacks = draft.Vips.Select(vip => vip.Contains(':', StringComparison.Ordinal)).Distinct().Select(reading.Lack);
+        var lacks = draft.Routing.Daemon == BgpDaemon.Other ? []
+            : draft.Vips.Select(vip => vip.Contains(':', StringComparison.Ordinal)).Select(DaemonReading.Take(draft.Routing).Lack);
         if (lacks.FirstOrDefault(lack => lack is not null) is { } first)
             yield return new("/routing", DraftFinding.RoutingDown, Sentence.Text(first), DraftEffect.None);
         var connected = draft.Vips.Zip(kernel.Addresses.InterfacesFor([.. draft.Vips.Select(IPAddress.Parse)]))

@@ -19,6 +19,9 @@ internal static class BgpRules
         if (routing.Socket is { } path
             && (!path.StartsWith('/') || path.Any(char.IsControl) || System.Text.Encoding.UTF8.GetByteCount(path) > LongestSocketPath))
             findings.Error("/routing/socket", "socket-form", $"Give the socket's absolute path, of at most {LongestSocketPath} bytes.");
+        (string Field, bool IsSet)[] queryFields = [("peerings", routing.Peerings.Count > 0), ("socket", routing.Socket is not null)];
+        foreach (var (field, _) in queryFields.Where(one => one.IsSet && routing.Daemon == BgpDaemon.Other))
+            findings.Error($"/routing/{field}", "routed-field", $"With daemon: other, the agent does not ask the daemon. Remove {field}.");
     }
 
     public static void Check(IpResource vip, ClusterTopology topology, string at, Findings findings)
@@ -26,7 +29,7 @@ internal static class BgpRules
         if (vip.Routed != true)
             return;
         if (topology.Routing is null)
-            findings.Error(at + "/routed", "no-routing", $"A routed VIP needs a routing daemon. Set routing.daemon to bird or frr.");
+            findings.Error(at + "/routed", "no-routing", $"A routed VIP needs a routing daemon. Set routing.daemon to bird, frr or other.");
         var hostPrefix = vip.Address.Contains(':', StringComparison.Ordinal) ? 128 : 32;
         (string Field, bool IsSet)[] lanFields =
         [

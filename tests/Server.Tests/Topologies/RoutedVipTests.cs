@@ -21,6 +21,8 @@ public sealed class RoutedVipTests
     [InlineData("routed: true", "routed: true, prefixLength: 32", "/groups/0/resources/1/prefixLength")]
     [InlineData("daemon: bird", "daemon: bird, peerings: [\"a'; down\"]", "/routing/peerings/0")]
     [InlineData("daemon: bird", "daemon: bird, socket: bird.ctl", "/routing/socket")]
+    [InlineData("daemon: bird", "daemon: other, socket: /run/bird.ctl", "/routing/socket")]
+    [InlineData("daemon: bird", "daemon: other, peerings: [tor]", "/routing/peerings")]
     public void A_wrong_field_is_named(string from, string to, string pointer)
     {
         var topology = CanonicalJson.Read(Yaml.ToJson(Text.Replace(from, to, StringComparison.Ordinal)));
@@ -34,6 +36,8 @@ public sealed class RoutedVipTests
         Assert.Null(OlderAgents.Refusal(Empty, Example, Served()));
         var mixed = Served().With("node3", report => report with { AgentVersion = "0.2.0" });
         Assert.EndsWith("Upgrade node3 first.", OlderAgents.Refusal(Empty, Example, mixed)?.Message, StringComparison.Ordinal);
+        var other = Example with { Routing = new() { Daemon = BgpDaemon.Other } };
+        Assert.Contains("cannot read daemon: other", OlderAgents.Refusal(Example, other, Served())?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
