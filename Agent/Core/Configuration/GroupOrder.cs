@@ -12,7 +12,11 @@ internal sealed class GroupOrder
 
     public GroupOrder(IReadOnlyList<Group> groups, Func<string, Group?> find)
     {
-        Clones = [.. groups.Where(group => group.OnEveryMember).OrderBy(group => group.Constraints.Any(IsOptional))];
+        Clones = [.. groups.Where(group => group.OnEveryMember).OrderBy(group => Below(group.Name, find).Count)];
+        GivingWay = (from clone in Clones
+                     from apart in clone.Constraints
+                     where apart.Kind == ConstraintKind.Apart && clone.Unmanaged != true && !Follows(apart.Group, clone.Name, find)
+                     select (apart.Group, Clone: clone.Name)).ToLookup(pair => pair.Group, pair => pair.Clone, StringComparer.Ordinal);
         if (!groups.Any(group => group.Constraints.Any(c => c.Kind == ConstraintKind.After)))
             return;
         foreach (var group in groups)
@@ -22,8 +26,11 @@ internal sealed class GroupOrder
         }
     }
 
-    /// <summary>Those with an optional order come last, so that they see the others starting.</summary>
+    /// <summary>Each comes after those that it follows, so that it sees them starting.</summary>
     public IReadOnlyList<Group> Clones { get; }
+
+    /// <summary>By group: the clones that leave its node. One that the group needs cannot.</summary>
+    public ILookup<string, string> GivingWay { get; }
 
     public static bool IsOptional(GroupConstraint constraint) => constraint is { Kind: ConstraintKind.After, Optional: true };
 
@@ -31,7 +38,9 @@ internal sealed class GroupOrder
     public static bool RestartsWith(Group group, string other) => group.Constraints.Any(c => c.Restart == true && c.Group == other);
 
     /// <summary>A chain of <c>with</c> and <c>after</c> leads from one group to the other.</summary>
-    public static bool Follows(string group, string other, Func<string, Group?> find)
+    public static bool Follows(string group, string other, Func<string, Group?> find) => Below(group, find).Contains(other);
+
+    private static HashSet<string> Below(string group, Func<string, Group?> find)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);
         var open = new Stack<string>([group]);
@@ -44,7 +53,7 @@ internal sealed class GroupOrder
             }
         }
 
-        return seen.Contains(other);
+        return seen;
     }
 
     /// <summary>The group starts after the named one, stops before it, and does not run without it.</summary>

@@ -43,12 +43,13 @@ internal sealed class Coordinator
             var proof = new StopProof(step, cluster, self, peers, quorum, views, grants, fencer, removed, watchdogs, listening, _wakeUp);
             var copies = new CopyCheck(step, cluster, members, groups.Table, groups.Probes, _wakeUp);
             var orders = new OrderBook(step, cluster, peers, quorum, views, copies, _causes);
+            var spread = new RevisionSpread(step, cluster, members, _wakeUp);
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
                 new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
-                currentCopies);
+                currentCopies, spread);
             var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp);
             return new CoordinatorTerm(
-                views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, _causes, _report);
+                views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, spread, _causes, _report);
         };
     }
 

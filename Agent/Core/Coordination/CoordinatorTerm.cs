@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class CoordinatorTerm(
     ViewId view, ClusterConfig cluster, MemberReports members, ViewPlanner planner, OrderBook orders, StopProof proof, CopyCheck copies,
-    GroupDependencies dependencies, GroupDecisions decisions, MoveCauses causes, PlanReport report)
+    GroupDependencies dependencies, GroupDecisions decisions, RevisionSpread spread, MoveCauses causes, PlanReport report)
 {
     private readonly Dictionary<string, GroupHistory> _histories = new(StringComparer.Ordinal);
 
@@ -22,6 +22,7 @@ internal sealed class CoordinatorTerm(
     public void Evaluate()
     {
         members.Invalidate();
+        spread.Update();
         if (orders.ApplyRevision())
             report.Invalidate();
         var groups = cluster.Topology.Groups.ToDictionary(group => group.Name, Survey, StringComparer.Ordinal);

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Core.Coordination;
 /// </summary>
 internal sealed class GroupDecisions(
     ClusterConfig cluster, MemberReports members, OrderBook orders, StopProof proof, CopyCheck copies, MigrationOrders migrations,
-    AppendOrders appends, CurrentCopies currentCopies)
+    AppendOrders appends, CurrentCopies currentCopies, RevisionSpread spread)
 {
     /// <summary>Gives the next order, if one is due, and returns what the group waits for.</summary>
     public Wait Decide(GroupInView group, GroupDependencies dependencies)
@@ -72,6 +72,10 @@ internal sealed class GroupDecisions(
     {
         if (group.StartedOn.Contains(group.Owner) && dependencies.UnreportedBelow(group) is { IsEmpty: false } late)
             return For(WaitReason.Reports, cluster.Best(late));
+        if (group is { Running.Count: 1, Leaving.IsEmpty: true } && spread.Pending is { } revision)
+            return revision;
+        if (group is { MayStay: true, Running.Count: 1, Target: >= 0 } && proof.IsBeingFenced(group.Target))
+            return For(WaitReason.Fencing, group.Target);
         if (dependencies.StopsFirst(group) is { } dependent)
             return new Wait(WaitReason.Dependents, dependent);
         if (WaitsWhileServing(group) is { } outside)
@@ -133,7 +137,7 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Reports, target);
         if (dependencies.NeededBy(group).Find(needed => !needed.Started) is { } first)
             return new Wait(WaitReason.Dependency, first.Name);
-        if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared)) is { } wait)
+        if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared) ?? spread.Pending) is { } wait)
             return wait;
         if (dependencies.StartsFirst(group) is { } earlier)
             return new Wait(WaitReason.Dependency, earlier);

@@ -51,7 +51,7 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
         {
             foreach (var constraint in below[i].Declared.Constraints)
             {
-                if (!_groups.TryGetValue(constraint.Group, out var other) || other.Declared.OnEveryMember || below.Contains(other))
+                if (!_groups.TryGetValue(constraint.Group, out var other) || below.Contains(other))
                     continue;
                 if (!other.Unreported.IsEmpty)
                     return other.Unreported;

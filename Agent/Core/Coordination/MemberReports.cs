@@ -52,7 +52,7 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
         {
             if ((other.Constraints.Any(c => c.Kind == ConstraintKind.Apart && c.Group == group.Name)
                     || group.Constraints.Any(c => c.Kind == ConstraintKind.Apart && c.Group == other.Name))
-                && !ReportOf(target, other.Name).Idle)
+                && !ReportOf(target, other.Name).Idle && !LeavesOnOrder(other.Name, group.Name, target))
                 return new Wait(WaitReason.Apart, other.Name);
             if (other.OnEveryMember && cluster.Order.Requires(group, other.Name) && StateOf(target, other.Name) != GroupState.Started)
                 return new Wait(WaitReason.Dependency, other.Name);
@@ -71,6 +71,10 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
 
         return null;
     }
+
+    /// <summary>A clone takes no orders, so the target stops it when it gets the order to start the group.</summary>
+    private bool LeavesOnOrder(string clone, string group, int target) =>
+        cluster.Order.GivingWay[group].Contains(clone, StringComparer.Ordinal) && StateOf(target, clone) != GroupState.Blocked;
 
     private HeldIdentities HeldBy(int member)
     {

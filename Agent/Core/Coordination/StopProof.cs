@@ -76,6 +76,9 @@ internal sealed class StopProof(
         }
     }
 
+    /// <inheritdoc cref="Fencer.IsUnderWay"/>
+    public bool IsBeingFenced(int member) => fencer.IsUnderWay(member);
+
     /// <summary>The group starts elsewhere only once an unresponsive node is known to be off.</summary>
     public bool NeedsNodeOff(Group group) => quorum.OutlivesLease(group) && !ByTimeout(group);
 

@@ -19,6 +19,9 @@ internal sealed class Fencer(
 
     private readonly IncarnationEvidence _evidence = new(cluster, self, peers, quorum);
     private readonly SortedDictionary<int, Attempt> _attempts = [];
+
+    /// <summary>By node: the end of this node's last request. Not in its attempt, which a peer's earlier success can replace.</summary>
+    private readonly Dictionary<int, Instant> _mayBeHitUntil = [];
     private NodeSet _view;
     private NodeSet _byOperator;
 
@@ -77,6 +80,7 @@ internal sealed class Fencer(
             return;
         (attempt.RequestedAt, attempt.DoneAt, attempt.RetryAt) = (step.Now, Instant.Never, step.Now + RequestTimeout);
         (attempt.Known, attempt.Incarnation) = (_evidence.Snapshot(other), peers[other].Incarnation);
+        _mayBeHitUntil[other] = attempt.RetryAt;
         step.Changed = true;
         NextDeadline = Instant.Min(NextDeadline, attempt.RetryAt);
         step.Emit(EventKind.NodeFencing, EventSeverity.Warning, ("target", cluster.Name(other)), ("reason", reason.Code()));
@@ -103,6 +107,9 @@ internal sealed class Fencer(
 
         return off;
     }
+
+    /// <summary>A request cannot be withdrawn, so a node that has returned meanwhile is about to lose power, or just has.</summary>
+    public bool IsUnderWay(int other) => _mayBeHitUntil.TryGetValue(other, out var until) && peers[other].ReceivedAt <= until;
 
     /// <summary>Its last known incarnation was fenced.</summary>
     public bool IsOff(int other) =>
@@ -168,6 +175,7 @@ internal sealed class Fencer(
 
         step.Changed = true;
         (attempt.RequestedAt, attempt.DoneAt, attempt.Failures) = (Instant.Never, step.Now, 0);
+        _mayBeHitUntil[other] = step.Now;
         // A slow device may hit a machine that has already rebooted. The pause doubles each time, or every boot would be hit again.
         attempt.LateHits = peers[other].Incarnation == attempt.Incarnation ? 0 : Math.Min(attempt.LateHits + 1, 8);
         attempt.RetryAt = step.Now + (cluster.Initdead * (1 << attempt.LateHits));
@@ -181,6 +189,7 @@ internal sealed class Fencer(
         if (!_attempts.TryGetValue(other, out var attempt))
             return;
         Failing = Failing.With(other);
+        _mayBeHitUntil.Remove(other);
         var pause = FirstPause * Math.Pow(2, attempt.Failures);
         pause = pause < LongestPause ? pause : LongestPause;
         (attempt.RequestedAt, attempt.RetryAt, attempt.Failures) = (Instant.Never, step.Now + pause, Math.Min(attempt.Failures + 1, 8));

@@ -12,6 +12,9 @@ internal sealed class Clones(
 {
     private readonly Anycast _anycast = new(step, cluster, self, peers);
 
+    /// <summary>By group: until when the clones that give way to it stay stopped. It may only be restarting.</summary>
+    private readonly Dictionary<string, Instant> _roomUntil = new(StringComparer.Ordinal);
+
     /// <summary>When a clone that runs nowhere is tried again.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
@@ -30,11 +33,35 @@ internal sealed class Clones(
             var (isAnycast, hasLease) = (declared.IsActiveActive(), leaseEnd > step.Now);
             var wanted = (!isAnycast || Announces(declared, local, hasLease)) && Wanted(declared, local);
             var ready = local.Eligibility.State is EligibilityState.Eligible or EligibilityState.Settling;
-            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && (hasLease || isAnycast) && !AnotherStartsFirst(declared))
+            if (wanted && ready && (local.Idle || groups.IsIncomplete(local)) && (hasLease || isAnycast) && !AnotherStartsFirst(declared)
+                && MakeRoom(declared.Name))
                 control.TryStart(local, declared, leaseEnd);
             else if (!wanted && local.State == GroupState.Started && !(Standby && groups.IsNeeded(local)))
                 control.Stop(local, Standby ? StopReason.Standby : StopReason.Ordered);
         }
+    }
+
+    /// <summary>The group is to start here. False until the clones that must be apart from it have stopped.</summary>
+    public bool MakeRoom(string group)
+    {
+        var inTheWay = cluster.Order.GivingWay[group].Select(groups.Get).Where(clone => !clone.Idle).ToList();
+        if (inTheWay.Count > 0)
+            _roomUntil[group] = Instant.Never;
+        inTheWay.FindAll(clone => clone.State != GroupState.Blocked).ForEach(clone => control.Stop(clone, StopReason.Ordered));
+        return inTheWay.Count == 0;
+    }
+
+    private bool GivesWay(string clone, string group)
+    {
+        if (!cluster.Order.GivingWay[group].Contains(clone, StringComparer.Ordinal))
+            return false;
+        if (!groups.Get(group).Idle)
+            _roomUntil[group] = Instant.Never;
+        else if (!_roomUntil.TryGetValue(group, out var until) || until <= step.Now || RunsElsewhere(group, orStarts: true))
+            _roomUntil.Remove(group);
+        else
+            NextDeadline = Instant.Min(NextDeadline, _roomUntil[group] = Instant.Min(until, step.Now + cluster.Deadtime));
+        return _roomUntil.ContainsKey(group);
     }
 
     private bool Announces(Group declared, LocalGroup local, bool hasLease)
@@ -49,8 +76,9 @@ internal sealed class Clones(
         !declared.Disabled && !Standby && !cluster.IsWitness(cluster.Self) && Candidacy.Allows(declared, cluster.Name(cluster.Self))
         && local.Eligibility.State != EligibilityState.Faulted
         && (local.Failures.Count < local.Failures.Threshold || RetryIsDue(declared, local))
-        && declared.Constraints.All(constraint =>
-            !cluster.Order.Requires(declared, constraint) || IsMet(constraint, running: !local.Idle));
+        && declared.Constraints.All(constraint => cluster.Order.Requires(declared, constraint)
+            ? IsMet(constraint, running: !local.Idle)
+            : !GivesWay(declared.Name, constraint.Group));
 
     private bool AnotherStartsFirst(Group declared) => declared.Constraints.Where(GroupOrder.IsOptional).Any(constraint =>
         groups.Get(constraint.Group).Phase is GroupPhase.Changing or GroupPhase.AwaitingMigration

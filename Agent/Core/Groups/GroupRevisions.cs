@@ -46,6 +46,7 @@ internal sealed class GroupRevisions(
         }
 
         var (common, held) = (CommonStart(group, declared), group.KeptCount);
+        group.TakeExclusivity([.. declared.Resources.Take(common)]);
         var runs = group.IsLive || group.Phase is GroupPhase.AwaitingMigration
             || (group.Phase is GroupPhase.LeftRunning && MayDefer(group));
         if (common == held && (common == declared.Resources.Count || (runs && common > 0)))

@@ -170,6 +170,17 @@ internal sealed class LocalGroup(string name)
             SetProven(hash);
     }
 
+    /// <summary>
+    /// A change of <see cref="Resource.Exclusive"/> restarts no VIP, but it changes the hash. A coordinator without the earlier revision
+    /// would not know the old hash, and would start no other group.
+    /// </summary>
+    /// <param name="declared">Those that run as they are declared.</param>
+    public void TakeExclusivity(IReadOnlyList<Resource> declared)
+    {
+        if (Resources.Zip(declared).Any(pair => pair.First.Exclusive != pair.Second.Exclusive))
+            Resources = [.. Resources.Select((held, i) => i < declared.Count ? held with { Exclusive = declared[i].Exclusive } : held)];
+    }
+
     public ChangeGroup BeginStart(IReadOnlyList<Resource> resources, Instant leaseEnd, Instant now)
     {
         Require(Phase is Stopped or Failed or AwaitingMigration or LeftRunning or Running);

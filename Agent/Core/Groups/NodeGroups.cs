@@ -26,10 +26,10 @@ internal sealed class NodeGroups
         _results = new GroupResults(step, cluster, Table, Control, _failures, Revisions);
         Retries = new AppendRetries(step, self, peers, Table, Control);
         Migrations = new GroupMigrations(step, cluster, self, peers, Table, Control);
-        Orders = new OrderFollower(step, cluster, Table, Control, Migrations, new FormerVips(cluster, peers));
+        Clones = new Clones(step, cluster, self, peers, Table, Control);
+        Orders = new OrderFollower(step, cluster, Table, Control, Migrations, new FormerVips(cluster, peers), Clones);
         Inherited = new InheritedGroups(step, cluster, Table, Control, Revisions);
         Proven = new ProvenParts(peers, Table);
-        Clones = new Clones(step, cluster, self, peers, Table, Control);
         Notifications = new Notifications(step, cluster, Table, _eligibility, handover);
     }
 

@@ -11,7 +11,8 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// start needs a lease that rests on grants given in that view.
 /// </summary>
 internal sealed class OrderFollower(
-    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupMigrations migrations, FormerVips formerVips)
+    StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupMigrations migrations, FormerVips formerVips,
+    Clones clones)
 {
     /// <summary>False if an order cannot be obeyed yet. The next evaluation tries again.</summary>
     public bool Obey(ImmutableArray<Order> orders, OrderContext context)
@@ -68,7 +69,7 @@ internal sealed class OrderFollower(
                 return true;
             case GroupState.Stopped or GroupState.Failed or GroupState.Starting when hasLease && cluster.Group(group.Name) is { } declared:
                 // In the coordinator's revision, the same name may stand for other resources.
-                return GroupHash.Of(declared.Resources) == hash && MayResume(group, declared, context)
+                return GroupHash.Of(declared.Resources) == hash && MayResume(group, declared, context) && clones.MakeRoom(group.Name)
                     && control.TryStart(group, FirstStep(group, declared, context), leaseEnd);
             default:
                 return false;

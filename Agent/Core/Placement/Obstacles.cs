@@ -57,8 +57,10 @@ internal static class Obstacles
             return null;
         if (other.Declared.OnEveryMember && constraint.Kind == ConstraintKind.With && StartsAfter(input, other, group))
             return Own(input, other, node).Count > 0 ? ObstacleKind.With : null;
+        if (other.Declared.OnEveryMember && constraint.Kind == ConstraintKind.Apart)
+            return other.Declared.Disabled || !Candidacy.Allows(other.Declared, input.Nodes[node].Name) ? null : ObstacleKind.Apart;
         if (other.Declared.OnEveryMember)
-            return constraint.Kind == ConstraintKind.Apart || !other.Running.Contains(node) ? KindOf(constraint.Kind) : null;
+            return other.Running.Contains(node) ? null : KindOf(constraint.Kind);
         var target = targets.GetValueOrDefault(constraint.Group, -1);
         var broken = constraint.Kind switch
         {
