@@ -48,7 +48,7 @@ internal sealed class Relocation
             return moved is null ? $"{name} does not run on {node} yet" : Because($"{name} does not run on {node} yet", moved, node);
         return Unserved(view).Where(group => !HasNoNode(group))
             .Select(group => Because($"{group.Name} does not serve again yet", group, group.Plan?.Target)).FirstOrDefault()
-            ?? _answers.WaitsFor(view, Followed(view));
+            ?? StartingClone(view) ?? _answers.WaitsFor(view, Followed(view));
     }
 
     /// <summary>The error of a start that has failed on the destination, or on the last node that was left; null: none has.</summary>
@@ -94,6 +94,12 @@ internal sealed class Relocation
                 : $"{group.Name} failed to start on {f.Node}, at resource {f.Resource}: {Sentence.Reported(f.Error)}")
             .FirstOrDefault();
     }
+
+    /// <summary>A clone that runs with a moved group has only that group's node.</summary>
+    private Sentence? StartingClone(ClusterView view) => view.Groups
+        .Where(g => _groups.Contains(g.Name) && g is { Declared.OnEveryMember: true, Owners.Count: 0 }
+            && g.Reports.Any(r => r.Report is { State: GroupState.Starting, FailCount: 0 }))
+        .Select(clone => (Sentence)$"{clone.Name} does not serve again yet").FirstOrDefault();
 
     private static CandidateReport? CandidateOf(GroupView group, string? node) =>
         group.Plan?.Candidates.FirstOrDefault(c => c.Node == node);

@@ -28,6 +28,8 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
             review.AllHavePinged ? null : OfPingQuorum(),
             .. running.SelectMany(g => new[] { OfConditions(g.before, g.after), OfOlderAgent(g.before, g.after, g.owner) }),
             .. outcome.Answer.Groups.Select(group => OfUnfinishedMove(group, outcome)),
+            .. OfNewDependents(outcome),
+            .. OfUnmanagedDependents(),
             .. delta.CloneChanges().Where(name => view.OwnerOf(name) is not null && impacts.All(impact => impact.Group != name))
                 .Select(name => (Sentence)$"{name} may restart, because nodes disagree for a moment on whether it is a clone."),
             .. OfFormerDependents([.. impacts.Select(impact => impact.Group).OfType<string>()]),
@@ -51,15 +53,45 @@ internal sealed class Caveats(ClusterView view, TopologyDelta delta, DraftReview
     /// <summary>Nothing starts an unmanaged group, or a group on a node in maintenance.</summary>
     private Sentence? OfUnfinishedMove(PredictedGroup group, ChangeOutcome outcome)
     {
-        var isUnderWay = outcome.UnderWay.Contains(group.Group, StringComparer.Ordinal)
-            || view.Group(group.Group)?.Reports.Any(r => r.Report.State == GroupState.Stopping) == true;
-        return isUnderWay && group.After is not null && IsLeftAlone(delta.After) && !IsLeftAlone(delta.Before)
+        return IsUnderWay(group.Group, outcome) && group.After is not null && IsLeftAlone(delta.After) && !IsLeftAlone(delta.Before)
             ? (Sentence)$"{group.Group} is still moving or restarting, and may stay stopped if this change comes first. Wait until it runs."
             : null;
 
         bool IsLeftAlone(ClusterTopology topology) => topology.Groups.Any(g => g.Name == group.Group && g.Unmanaged == true)
             || topology.Nodes.Any(node => node.Name == group.After && node.Maintenance);
     }
+
+    private bool IsUnderWay(string group, ChangeOutcome outcome) => outcome.UnderWay.Contains(group, StringComparer.Ordinal)
+        || view.Group(group)?.Reports.Any(r => r.Report.State == GroupState.Stopping) == true;
+
+    /// <summary>The prediction lets earlier requests finish first, but a new constraint applies at once.</summary>
+    private IEnumerable<Sentence> OfNewDependents(ChangeOutcome outcome)
+    {
+        var moving = delta.After.Groups.Select(g => g.Name).Where(name => IsUnderWay(name, outcome)).ToList();
+        return from dependent in delta.After.Groups.Where(g => g.Constraints.Count > 0).Select(g => g.Name)
+               where view.OwnerOf(dependent) is not null
+               let needed = moving.Find(name =>
+                   Planner.Follows(delta.After, dependent, name) && !Planner.Follows(delta.Before, dependent, name))
+               where needed is not null
+               select (Sentence)$"{dependent} may restart, because it is tied to {needed} while that still moves. Wait until it runs.";
+    }
+
+    /// <summary>A node stops the groups above a failed one, managed or not.</summary>
+    private IEnumerable<Sentence> OfUnmanagedDependents() =>
+        from dependent in delta.After.Groups
+        where dependent is { Unmanaged: true, Constraints.Count: > 0 } && view.OwnerOf(dependent.Name) is not null
+        let needed = delta.After.Groups.FirstOrDefault(g => g.Unmanaged != true && delta.Groups.Contains(g.Name)
+            && g.Resources.Any(r => !r.EndsWithLease && delta.Resources.Contains(r))
+            && Planner.Follows(delta.After, dependent.Name, g.Name))
+        where needed is not null
+        select (Sentence)$"{dependent.Name} would stay stopped if {needed.Name} failed after this change, because it is unmanaged.";
+
+    /// <summary>An operator may accept a stop in the belief that a rollback ends it.</summary>
+    public IEnumerable<string> OfRollback(ChangeOutcome rollback, IEnumerable<string?> stopped) =>
+        rollback.Answer.Groups.Where(group => group.After is null && stopped.Contains(group.Group, StringComparer.Ordinal))
+            .Select(group => Sentence.Text($"{group.Group} would stay stopped after a rollback, because it could not start now."))
+            .Concat(rollback.Fenced.Where(node => !KnownOff.HasShutDown(view, node))
+                .Select(node => Sentence.Text($"{node} would be fenced in a rollback, before the stopped groups start again.")));
 
     private static Sentence? OfCloud(Group group, IReadOnlyList<Impact> impacts) =>
         group.Resources.OfType<IpResource>().Any(group.IsInCloud) && impacts.Any(i => i.Group == group.Name && i.To is not null)

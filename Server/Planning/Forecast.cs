@@ -22,6 +22,9 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
     /// <value>The same action at the end of the rollout that is under way. What it would stop then counts too.</value>
     public Forecast? Later { get; init; }
 
+    /// <value>The same request, judged by the other copies of the clones that run under two revisions. Its impacts count too.</value>
+    public Forecast? OtherCopies { get; init; }
+
     public ClusterStatus Status => status;
 
     public TopologyDelta Delta => delta;
@@ -33,7 +36,7 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
             or OperationKind.Restart or OperationKind.Cleanup or OperationKind.Fence;
 
     /// <summary>Null unless every group stays as it is.</summary>
-    public Outlook? WithoutPrediction() => delta.ChangesCluster || IsForAgents(action) ? null
+    public Outlook? WithoutPrediction() => delta.ChangesCluster || IsForAgents(action) || OtherCopies is not null ? null
         : new(new ImpactList(ClusterView.Of(status), delta, fast: null, slow: null) { IsAhead = IsAhead }.All(), Caveats: []);
 
     public (WhatIfAnswer Predicted, Outlook Outlook) Predict()
@@ -61,9 +64,26 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
 
         var side = new SideEffects(view, delta, action);
         var later = Later?.Predict().Outlook.Impacts.Where(impact => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence) ?? [];
-        all = [.. side.Fencing(fast).Concat(later).Concat(all).DistinctBy(impact => (impact.Kind, impact.Subject))];
+        all = [.. side.Fencing(fast).Concat(later).Concat(all).Concat(OtherCopies?.Predict().Outlook.Impacts ?? [])
+            .DistinctBy(impact => (impact.Kind, impact.Subject))];
+        var caveats = new Caveats(view, delta, review);
         return (fast with { Answer = fast.Answer with { Groups = [.. groups], Notes = [.. notes] } },
-            new(all, new Caveats(view, delta, review).All(fast, all)) { Latent = side.Latent(final) });
+            new(all, [.. caveats.All(fast, all), .. OfRollback(caveats, all)]) { Latent = side.Latent(final) });
+    }
+
+    /// <summary>A running group outlasts a lost node or a maintenance, but the same group may be unable to start.</summary>
+    private IEnumerable<string> OfRollback(Caveats caveats, IReadOnlyList<Impact> impacts)
+    {
+        var stopped = impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(impact => impact.Group).ToList();
+        var view = ClusterView.Of(status);
+        var isWhole = view.Problems.Count == 0 && delta.Before.Groups.All(group => group.Unmanaged != true)
+            && delta.Before.Nodes.All(node => !node.Maintenance && view.IsReporting(node.Name));
+        // The agent of a removed node ends, so no prediction can bring it back.
+        if (stopped.Count == 0 || isWhole || action is not null || !delta.ChangesCluster
+            || delta.Before.Nodes.Any(old => delta.After.Nodes.All(node => node.Name != old.Name)))
+            return [];
+        var rollback = Start(joining: []).Rollback(WithoutDelays(delta.After), Hosts(TimeSpan.Zero));
+        return rollback.IsWhole ? caveats.OfRollback(rollback, stopped).Take(ProblemLimits.Most) : [];
     }
 
     /// <summary>The nodes that the change adds, and those that are cut off now and get other addresses or paths.</summary>
@@ -124,9 +144,11 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
         { Lacking = review.Lacking, Isolated = review.Isolated, SilentPings = review.SilentPings, Untimed = untimed };
 
     private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
+        Start(joining).Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
+
+    private Prediction Start(IReadOnlyList<string> joining) =>
         new Prediction(Running is null ? status : status with { Topology = Running },
             WithoutDelays(Running is null ? delta.Before : EnabledResources.Of(Running)))
         { Joining = joining }
-            .After(Running is null ? null : WithoutDelays(delta.Before), Admitted)
-            .Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);
+            .After(Running is null ? null : WithoutDelays(delta.Before), Admitted);
 }

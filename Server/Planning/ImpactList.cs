@@ -96,7 +96,8 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
             var (next, nextGroup) = later[IpvsCompiler.Key(service)].FirstOrDefault();
             var what = service.Address is { } address ? Served.Vip(IPAddress.Parse(address)) : Served.Group(group);
             var impact = next is null ? Stop(service, group, $"{Subject(ImpactKind.Service, service.Name)} stops.")
-                : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what);
+                : Of(ImpactKind.Service, service.Name, group, what, service.Address is null ? Served.Group(nextGroup) : what,
+                    WithoutServers(service, group));
             var health = view.HealthOf(service.Name);
             var afterwards = fast?.Serving.OtherNodesOf(what) is { } directors ? view.HealthOn(directors, service.Name) : health;
             // A fallback is not the service. But where clients have nothing else, they would miss it.
@@ -111,6 +112,12 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
                 yield return impact.Effect == ImpactEffect.Move ? WithConnections(impact, nextGroup) : impact;
         }
     }
+
+    /// <summary>The active-active directors whose checks all fail, while those of another pass.</summary>
+    private List<string> WithoutServers(VirtualService service, string group) =>
+        view.Group(group) is { Declared.OnEveryMember: true } clone && view.HealthOf(service.Name).Taking(service).Any()
+            ? [.. clone.Owners.Where(node => !view.HealthOn(node, service.Name).Taking(service).Any())]
+            : [];
 
     /// <summary>A downtime of milliseconds is not all that clients notice of a move.</summary>
     private Impact WithConnections(Impact move, string nextGroup)
@@ -143,9 +150,9 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
     private Impact Stop(VirtualService service, string group, Sentence message) =>
         new(ImpactKind.Service, service.Name, ImpactEffect.Stop, Sentence.Text(message)) { Group = group, From = view.OwnerOf(group) };
 
-    private Impact? Of(string kind, string name, string group, Served what, Served? successor = null)
+    private Impact? Of(string kind, string name, string group, Served what, Served? successor = null, List<string>? useless = null)
     {
-        if (fast?.Serving.Of(what, successor ?? what) is not var (from, to, downtime))
+        if (fast?.Serving.Of(what, successor ?? what, useless) is not var (from, to, downtime))
             return null;
         var migrates = to is not null && to != from && fast.Serving.HasMigrated(group);
         double? ms = to is not null && !migrates && IsTimed(what, successor) ? Math.Ceiling(downtime.TotalMilliseconds) : null;

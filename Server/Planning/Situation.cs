@@ -25,6 +25,9 @@ internal sealed class Situation(
     /// <value>What the nodes will run if nothing more is released to them.</value>
     public ClusterTopology Due => field ??= Mixed(report => HasRefused(report.Node) ? report.RevisionNumber : dueOn(report.Node));
 
+    /// <value>For a clone that runs under two revisions, this takes the older copies. Otherwise it takes the newer ones.</value>
+    private bool TakesOlderCopies { get; init; }
+
     private bool IsRollingOut => status.Operations.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running });
 
     /// <summary>A new revision. During a rollout it could be saved only afterwards, so it is planned from that rollout's end.</summary>
@@ -51,7 +54,18 @@ internal sealed class Situation(
             Running = isRunning ? null : running,
             Admitted = Admitted(),
             Later = later,
+            OtherCopies = ReferenceEquals(before, Due) && WithOlderCopies() is { } older
+                ? older.From(older.Due, ReferenceEquals(after, before) ? older.Due : after, action, review) : null,
         };
+    }
+
+    /// <summary>Null: it would be the same.</summary>
+    private Situation? WithOlderCopies()
+    {
+        if (TakesOlderCopies || !Due.Groups.Any(group => group.OnEveryMember))
+            return null;
+        var older = new Situation(status, newest, revisions, dueOn) { TakesOlderCopies = true };
+        return ReferenceEquals(older.Due, Due) || CanonicalJson.Write(older.Due) == CanonicalJson.Write(Due) ? null : older;
     }
 
     private bool HasRefused(string node) => status.RecentEvents.Any(e => e.Node == node && e.Kind == EventKind.RevisionRefused
@@ -69,14 +83,14 @@ internal sealed class Situation(
         return ReferenceEquals(mixed, oldest) || !TopologyRules.Forbid(TopologyRules.Check(mixed)) ? mixed : oldest;
     }
 
-    private static ClusterTopology WithGroupsOf(NodeReport owner, ClusterTopology theirs, ClusterTopology others)
+    private ClusterTopology WithGroupsOf(NodeReport owner, ClusterTopology theirs, ClusterTopology others)
     {
         var held = theirs.Groups.Where(group => owner.Groups.Any(g => g.Group == group.Name && !g.State.IsIdle())).ToList();
 
         // Each node has its own copy of a clone. The one that counts is the one that a group needs.
         var needed = held.SelectMany(group => group.Constraints).Select(c => c.Group).ToHashSet(StringComparer.Ordinal);
-        held.RemoveAll(clone => clone.OnEveryMember && !needed.Contains(clone.Name)
-            && others.Groups.Any(group => group.Constraints.Any(c => c.Group == clone.Name)));
+        held.RemoveAll(clone => clone.OnEveryMember && (TakesOlderCopies
+            || (!needed.Contains(clone.Name) && others.Groups.Any(group => group.Constraints.Any(c => c.Group == clone.Name)))));
         var replaced = others.Groups.Where(group => held.Exists(g => g.Name == group.Name)).ToList();
         var services = held.SelectMany(group => IpvsCompiler.ServicesOf(theirs, group)).ToList();
         var gone = replaced.SelectMany(group => IpvsCompiler.ServicesOf(others, group)).Select(service => service.Name);

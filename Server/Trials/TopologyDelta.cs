@@ -46,6 +46,14 @@ internal sealed class TopologyDelta
         return [.. After.VirtualServices.Where(service => !known.Contains(Text(service)))];
     }
 
+    /// <summary>The virtual services that no director had before, neither by their name nor by their address.</summary>
+    public IEnumerable<string> NewServices()
+    {
+        var directed = Before.Groups.Where(group => !group.Disabled).SelectMany(group => IpvsCompiler.ServicesOf(Before, group)).ToList();
+        return After.VirtualServices.ExceptBy(directed.Select(IpvsCompiler.Key), IpvsCompiler.Key).Select(service => service.Name)
+            .Except(directed.Select(service => service.Name), StringComparer.Ordinal);
+    }
+
     /// <summary>The groups that become clones, or cease to be.</summary>
     public IEnumerable<string> CloneChanges() =>
         from next in After.Groups.Where(g => Groups.Contains(g.Name) && g.Resources.Count > 0)

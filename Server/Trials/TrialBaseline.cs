@@ -46,6 +46,9 @@ internal sealed record TrialBaseline
     /// <value>What a failover relied on, as keys of <see cref="Fault"/>: each group's standbys, and each node's fence devices.</value>
     public IReadOnlyList<string> Reserves { get; init; } = [];
 
+    /// <value>The virtual services that no node has checked before, so a standby's failing checks may be an old fault.</value>
+    public IReadOnlyList<string> NewServices { get; init; } = [];
+
     public DateTimeOffset StartedAt { get; init; }
 
     public long RollbackTarget() => InForce ?? Revision - 1;
@@ -95,6 +98,7 @@ internal sealed record TrialBaseline
                    from service in after.VirtualServices
                    select Fault("dead", report.Node, service.Name),
             ],
+            NewServices = [.. delta.NewServices()],
             Reserves = [.. ReservesOf(view)],
             Watch = TimeSpan.FromMilliseconds(
                 (2L * Math.Max(Math.Min(before.Timing.DeadtimeMs, LongestOldDeadtimeMs), after.Timing.DeadtimeMs)) + 1_500),

@@ -207,9 +207,15 @@ internal sealed class TrialJudge
         where _before.Served.Contains(service.Service, StringComparer.Ordinal)
             && !_known.Contains(TrialBaseline.Fault("dead", report.Node, service.Service))
         let isAltered = _before.Staging.Services.Contains(service.Service, StringComparer.Ordinal)
-        where service.IsDead || isAltered
+        where service.IsDead ? !IsNewAndUndecided(service.Service) : isAltered
         select new TrialFinding(!service.IsDead ? FindingKind.Pending : isAltered ? FindingKind.Certain : FindingKind.Suspect,
             $"no real server of {service.Service} answers");
+
+    /// <summary>A new service has no clients to lose, so only the checks of the directors that serve it count.</summary>
+    private bool IsNewAndUndecided(string name) => _before.NewServices.Contains(name, StringComparer.Ordinal)
+        && (_view.Services.FirstOrDefault(s => s.Declared.Name == name) is not { Director: not null } service
+            || (service.Declared.Address is { } vip ? _view.HoldersOf(vip) : [service.Director.Node])
+                .Any(node => _view.HealthOn(node, name).Taking(service.Declared).Any()));
 
     private IEnumerable<TrialFinding> Warnings(NodeReport report) =>
         from warning in report.Warnings

@@ -38,11 +38,12 @@ internal static class KnownConditions
             orderby next.Name != old.Name, report.RulesOut descending
             select report with { Group = next.Name }).DistinctBy(report => (report.Group, report.Name, report.Kind));
 
-    /// <summary>A copy has no promotion score while its node is in standby. Afterwards it catches up with the best.</summary>
+    /// <summary>A copy has no promotion score while standby or maintenance keeps it stopped. Then it catches up with the best.</summary>
     private static ConditionReport OnceStarted(ClusterView view, NodeReport node, ConditionReport condition) =>
-        (node.Membership.Standby || view.Status.Topology.Nodes.Any(declared => declared.Name == node.Node && declared.Standby))
-        && condition.Kind == ConditionReport.HostKind
-        && view.Group(condition.Group)?.Declared.Resources.Any(r => r is PrimaryResource && r.Name == condition.Name) == true
+        condition.Kind == ConditionReport.HostKind
+        && view.Group(condition.Group)?.Declared.Resources.FirstOrDefault(r => r.Name == condition.Name) is PrimaryResource primary
+        && (node.Membership.Standby || view.Status.Topology.Nodes.Any(declared => declared.Name == node.Node && (declared.Standby
+            || (declared.Maintenance && !view.Groups.Any(g => node.Runs(g.Name) && g.Declared.Resources.Any(r => r.Name == primary.Of))))))
             ? view.Reports.SelectMany(r => r.Conditions).Where(c => (c.Group, c.Name) == (condition.Group, condition.Name))
                 .MaxBy(c => c.Weight)!
             : condition;

@@ -121,6 +121,15 @@ public sealed class Prediction
         };
     }
 
+    /// <summary>What the return from this draft would do. To be asked once.</summary>
+    internal ChangeOutcome Rollback(ClusterTopology draft, KnownHosts hosts)
+    {
+        Change(draft, action: null, hosts);
+        foreach (var node in hosts.Isolated)
+            _cluster.Join(node);
+        return Change(_due, action: null, new KnownHosts(_status, _topology));
+    }
+
     private WhatIfAnswer Answer(WhatIfQuestion question, ClusterTopology? draft, OperationRequest? action, KnownHosts hosts, bool toTheEnd)
     {
         ArgumentNullException.ThrowIfNull(question);

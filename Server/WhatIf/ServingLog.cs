@@ -64,15 +64,18 @@ internal sealed class ServingLog(VirtualTime time)
     /// overlap of two proves nothing. To be asked when the log is complete.
     /// </summary>
     /// <param name="successor">What it is called after the change.</param>
-    public Interruption? Of(Served what, Served successor)
+    /// <param name="useless">The nodes whose copy of a clone answers no client.</param>
+    public Interruption? Of(Served what, Served successor, IReadOnlyList<string>? useless = null)
     {
-        if (_first.GetValueOrDefault(what) is not [var from, ..] nodes)
+        if (_first.GetValueOrDefault(what)?.Except(useless ?? [], StringComparer.Ordinal).ToList() is not [var from, ..] nodes)
             return null;
         _index ??= Enumerable.Range(0, _changes.Count).ToLookup(i => _changes[i].What);
         var serving = nodes.Select(node => (What: what, Node: node)).ToList();
         var (downSince, downtime) = ((long?)null, 0L);
         foreach (var (at, changed, node, serves) in _index[what].Union(_index[successor]).Order().Select(i => _changes[i]))
         {
+            if (useless?.Contains(node, StringComparer.Ordinal) == true)
+                continue;
             if (serves && serving.Count == 0)
                 downtime += at - downSince!.Value;
             if (serves)

@@ -19,11 +19,12 @@ internal sealed class VirtualNode : IdealHost
     private readonly List<Effect> _effects = [];
     private readonly byte[] _buffer = new byte[HeartbeatCodec.MaxLength];
     private readonly Dictionary<string, GroupState> _groups = new(StringComparer.Ordinal);
+    private readonly VirtualConditions _conditions;
     private int _timer;
 
     public VirtualNode(VirtualCluster cluster, NodeStart start)
     {
-        (_cluster, Name) = (cluster, start.Name);
+        (_cluster, Name, _conditions) = (cluster, start.Name, new(start.Topology));
         _core = new ClusterNode(start, Now);
         Arm();
     }
@@ -53,7 +54,7 @@ internal sealed class VirtualNode : IdealHost
             return;
         if (input is GroupResult result)
             Set(result.Group, result.State);
-        _core.Step(input, Now, _effects);
+        _core.Step(_conditions.Take(input), Now, _effects);
         var effects = _effects.ToArray();
         _effects.Clear();
         foreach (var effect in effects)
@@ -115,6 +116,8 @@ internal sealed class VirtualNode : IdealHost
     {
         if (_cluster.Serving.Set(what, Name, serves))
             _cluster.Steps.Add(new(Name, resource, serves));
+        if (_conditions.Set(resource, serves) is { } changed)
+            Take(changed);
     }
 
     private void Arm()

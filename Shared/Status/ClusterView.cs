@@ -156,7 +156,8 @@ public sealed class ClusterView
     public ServerHealth HealthOf(string service)
     {
         var directed = (_directed ??= Services.ToLookup(s => s.Declared.Name, StringComparer.Ordinal))[service].FirstOrDefault();
-        List<string?> active = [directed?.Director?.Node, .. directed?.Declared.Address is { } address ? HoldersOf(address) : []];
+        var declared = directed?.Declared ?? Status.Topology.VirtualServices.FirstOrDefault(unmanaged => unmanaged.Name == service);
+        List<string?> active = [directed?.Director?.Node, .. declared?.Address is { } address ? HoldersOf(address) : []];
         var checks = ChecksOf(service).Where(found => active.Contains(found.Node, StringComparer.Ordinal)).ToList();
         return new((checks.Count > 0 ? checks : ChecksOf(service).Where(found => Deciding.Any(r => r.Node == found.Node)))
             .Select(found => found.Check));

@@ -28,6 +28,7 @@ internal sealed partial class ChangeRun
     private readonly List<ClusterTopology> _good = [];
     private readonly List<string> _fenced = [];
     private List<Client> _clients = [];
+    private IReadOnlyList<string> _caveats = [];
 
     private ChangeRun(ulong seed, Mutant mutant, TextWriter? log, bool isBasic)
     {
@@ -60,6 +61,8 @@ internal sealed partial class ChangeRun
         {
             foreach (var (index, revision) in run._portal.Revisions.Index())
                 log?.WriteLine($"revision {index + 1}: {CanonicalJson.Write(revision)}");
+            foreach (var plan in run._cluster.Machines.Where(m => m.Healthy).SelectMany(m => m.Agent!.Report().Placement))
+                log?.WriteLine($"plan of {plan.Group}: {plan.Target}, {PlacementWords.WaitReason(plan)}");
             return $"seed {seed}: {(broken is InvariantException ? broken.Message : broken)}\n    {string.Join("\n    ", run._story)}";
         }
     }
@@ -119,10 +122,8 @@ internal sealed partial class ChangeRun
             return;
         var (isStaged, before) = (_random.OneIn(2), _portal.Topology);
         var (plan, guarantees) = Begin(edit.What + (isStaged ? ", staged" : ""), edit.Draft, action: null);
-        // Nothing starts on a node in maintenance, so a rollback cannot undo an announced stop there.
-        var restorable = _clients.FindAll(client => !before.Nodes.Any(node => node.Name == client.Node && node.Maintenance)
-            || !plan.Any(impact => client.IsSubjectOf(impact) && impact.Effect == ImpactEffect.Stop));
         var (harm, began) = (Make(edit.Draft, isStaged), _cluster.Elapsed);
+        _fenced.RemoveAll(node => harm is not null && Warns($"{node} would be fenced in a rollback"));
         Require(guarantees.NothingUnannounced());
         if (harm is null)
         {
@@ -131,12 +132,19 @@ internal sealed partial class ChangeRun
             return;
         }
 
-        Require(AllServed(restorable, began));
+        Require(AllServed(Restorable(), began));
+        var unfit = Unfit();
         Begin("the same at once", edit.Draft, action: null);
         Make(edit.Draft, isStaged: false);
-        if (ClientsOf(edit.Draft).TrueForAll(client => client is { Node: not null, UsesFallback: false }))
-            throw new InvariantException($"rolled back ({harm}), although a plain apply serves everything");
+        if (ClientsOf(edit.Draft).TrueForAll(client => client is { Node: not null, UsesFallback: false }) && Unfit() <= unfit)
+            throw new InvariantException($"rolled back ({harm}), although a plain apply serves everything and loses no standby");
     }
+
+    private int Unfit() => _cluster.Machines.Where(m => m.Powered).Sum(m => m.Conditions.Count(group => group.Value.RulesOut));
+
+    private bool Warns(string beginning) => _caveats.Any(caveat => caveat.StartsWith(beginning, StringComparison.Ordinal));
+
+    private List<Client> Restorable() => _clients.FindAll(client => !Warns($"{client.Group} would stay stopped"));
 
     /// <summary>A rollout does not keep a mistake, and a rollback ends it without interrupting more than its own plan says.</summary>
     private void Mistype(Edit typo)
@@ -149,9 +157,7 @@ internal sealed partial class ChangeRun
         var hasStandby =
             view.Reports.Any(r => r.Node != owner && good.Nodes.Any(n => n.Name == r.Node && n.Roles.Contains(NodeRole.Director)));
         var (_, guarantees) = Begin(typo.What + (isStaged ? ", staged" : ""), typo.Draft, action: null);
-        // An unmanaged group stops with a clone that it needs, and by definition nothing starts it again.
-        var served = _clients.FindAll(client => !good.Groups.Any(g => g.Name == typo.Group && g.OnEveryMember)
-            || !good.Groups.Any(g => g.Name == client.Group && g.Unmanaged == true && Planner.Follows(good, g.Name, typo.Group)));
+        var served = Restorable();
         if (isStaged && Make(typo.Draft, isStaged) is null)
             throw new InvariantException("the rollout kept the mistake");
         if (!isStaged)
@@ -217,9 +223,6 @@ internal sealed partial class ChangeRun
             Begin($"{action.Kind} {prepared.Subject}", prepared.Change?.Invoke(_portal.Topology) ?? _portal.Topology, action);
         var waits = action is { Kind: OperationKind.Standby } or { Kind: OperationKind.Move, Target: not null }
             && prepared.Obstacle is null;
-        // The group of a deferred edit starts elsewhere if its owner gets the revision before the coordinator does.
-        var mayMove = action.Kind == OperationKind.EndMaintenance
-            && ClusterView.Of(_portal.Status()).Reports.Any(r => r.Groups.Any(group => group.DeferredEdit is not null));
         var error = _portal.Act(action, waits ? prepared : prepared with { WaitsFor = _ => null });
         var moved = plan.Where(i => i.Effect == ImpactEffect.Move && (i.From == action.Node || i.Group == action.Group)).ToList();
         if (waits && error is null)
@@ -228,7 +231,7 @@ internal sealed partial class ChangeRun
             && _portal.Topology.Groups.All(g => g.Unmanaged != true))
             throw new InvariantException($"the action failed against its plan: {error}");
         Settle();
-        Require(guarantees.NothingUnannounced().Concat(guarantees.PlanHappened(slackMs: 0, mayMove)));
+        Require(guarantees.NothingUnannounced().Concat(guarantees.PlanHappened(slackMs: 0)));
     }
 
     /// <summary>An edit waits for the end of the maintenance, whose plan must then announce it.</summary>
@@ -285,7 +288,7 @@ internal sealed partial class ChangeRun
 
     private (IReadOnlyList<Impact> Plan, Guarantees Guarantees) Begin(string what, ClusterTopology draft, OperationRequest? action)
     {
-        var (plan, caveats) = _portal.Plan(draft, action);
+        (var plan, _caveats) = _portal.Plan(draft, action);
         // While an edit waits, clients still use what an earlier revision declared.
         var mayWait = _portal.Topology.Groups.Any(g => g.Unmanaged == true) || _portal.Topology.Nodes.Any(n => n.Maintenance);
         var earlier = _portal.Revisions.Where(_ => mayWait).Reverse().SelectMany(ClientsOf)
@@ -294,7 +297,7 @@ internal sealed partial class ChangeRun
             .Where(client => client.Node is not null)];
         _story.Add($"{_cluster.Elapsed.TotalSeconds:0} s: {what}: {string.Join(' ', plan.Select(impact => impact.Message))}");
         _cluster.Trace.Write("operator", $"{_story[^1]}");
-        var warned = _portal.Topology.Groups.Where(g => caveats.Any(c => c.StartsWith($"{g.Name} may restart", StringComparison.Ordinal)));
+        var warned = _portal.Topology.Groups.Where(g => Warns($"{g.Name} may restart"));
         _fenced.Clear();
         return (plan, new(plan, _clients) { Fenced = _fenced, MayRestart = ClientsOf(_portal.Topology with { Groups = [.. warned] }) });
     }
@@ -323,6 +326,7 @@ internal sealed partial class ChangeRun
             _cluster.Run(TimeSpan.FromSeconds(1));
     }
 
-    private bool IsBusy() => _cluster.Machines.Any(machine => machine.Healthy
-        && machine.Agent!.Report().Groups.Any(group => group.State is GroupState.Starting or GroupState.Stopping));
+    private bool IsBusy() => _cluster.Machines.Any(machine => machine.Healthy && machine.Agent!.Report() is var report
+        && (report.Groups.Any(group => group.State is GroupState.Starting or GroupState.Stopping)
+            || report.Placement.Any(plan => plan.WaitRemainingMs > 0)));
 }

@@ -29,16 +29,13 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     public IEnumerable<string> NothingInterrupted() => clients.Where(client => client.Gaps > 0).Select(client => $"interrupted: {client}");
 
     /// <param name="slackMs">For what depends on the phase of the heartbeats.</param>
-    /// <param name="mayMove">What is served again may be on another node than the plan says.</param>
-    public IEnumerable<string> PlanHappened(double slackMs, bool mayMove = false)
+    public IEnumerable<string> PlanHappened(double slackMs)
     {
         foreach (var impact in plan)
         {
             if (impact.Effect == ImpactEffect.Fence && Fenced.Contains(impact.Subject))
                 continue;
             var client = clients.FirstOrDefault(c => c.IsSubjectOf(impact));
-            if (mayMove && client is { Gaps: > 0, Node: not null } && impact.To is not null && client.Node != impact.To)
-                continue;
             // The copies of a clone restart at the same moment only in the worst case, which is what a plan shows.
             if (client is { IsOfClone: true } && impact.To is not null && client.IsOn(impact.To)
                 && !(client.DowntimeMs > impact.DowntimeMs))

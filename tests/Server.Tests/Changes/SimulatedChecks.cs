@@ -36,6 +36,13 @@ internal sealed class SimulatedChecks(Cluster cluster, string faulty, StandingFa
     /// <summary>A check of the type on would hide the standing fault, so that no plan could know what its end does.</summary>
     public bool WouldHideFault(ClusterTopology draft) => _failsChecks && HasCheckOn(draft);
 
+    /// <summary>Returns what brings the present faults back, as a rollback of the edit that ended them does.</summary>
+    public Action KeepFaults()
+    {
+        var failing = _failing?.ToList() ?? [];
+        return () => _failing?.UnionWith(failing);
+    }
+
     /// <summary>The machine's agent has started, or is about to follow this topology.</summary>
     public void Follow(Machine machine, ClusterTopology topology)
     {

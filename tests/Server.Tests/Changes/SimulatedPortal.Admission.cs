@@ -19,6 +19,8 @@ internal sealed partial class SimulatedPortal
     /// <summary>The number of the revision that the rollout started from.</summary>
     private int _base;
 
+    private Action? _restoreFaults;
+
     public bool IsOnTrial => _released is not null;
 
     public ClusterTopology Previous => _revisions[_base - 1];
@@ -36,7 +38,7 @@ internal sealed partial class SimulatedPortal
     public void Stage(ClusterTopology draft)
     {
         _context = StoredJson.Write(mutant.Baseline(TrialBaseline.Of(Status(), Topology, draft, _revisions.Count + 1)));
-        _base = _revisions.Count;
+        (_base, _restoreFaults) = (_revisions.Count, Checks?.KeepFaults());
         Commit(draft);
         _released = new(StringComparer.Ordinal);
         Add(OperationKind.Apply, "", request: null);

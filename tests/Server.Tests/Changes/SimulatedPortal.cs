@@ -94,6 +94,7 @@ internal sealed partial class SimulatedPortal(Cluster cluster, ClusterTopology f
                     EndRollout();
                     return null;
                 case RolloutStep.RollBack back:
+                    _restoreFaults?.Invoke();
                     Apply(Previous);
                     return back.Harm.ToString();
                 default:

@@ -35,6 +35,23 @@ public sealed class ImpactKindTests
         Assert.Empty(Predict(status, fenced, new(OperationKind.Fence, Target: "lb4")).Impacts);
     }
 
+    [Theory]
+    [InlineData("lb2", "vip would stay stopped after a rollback")]
+    [InlineData("lb4", "lb4 would be fenced in a rollback")]
+    public void A_stop_says_what_its_rollback_needs_while_a_node_is_away(string fenceable, string expected)
+    {
+        var before = Topology with
+        {
+            Nodes = [.. Topology.Nodes, Topology.Nodes[1] with { Name = "lb4", Priority = 1 }],
+            FenceDevices = [new() { Name = "pdu", Agent = "fence_apc", Nodes = ["lb1", fenceable] }],
+        };
+        var (whole, stopped) = (Pictures.Healthy(Topology, "lb1"), Web with { Disabled = true });
+
+        var caveats = Predict(whole with { Topology = before }, before with { Groups = [stopped] }).Caveats;
+        Assert.StartsWith(expected, Assert.Single(caveats), StringComparison.Ordinal);
+        Assert.Empty(Predict(whole, Topology with { Groups = [stopped] }).Caveats);
+    }
+
     [Fact]
     public void A_deferred_edit_says_that_it_waits_and_has_no_steps()
     {

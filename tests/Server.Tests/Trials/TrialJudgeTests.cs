@@ -128,6 +128,14 @@ public sealed class TrialJudgeTests
         Assert.Null(Judge(TrialBaseline.Of(now, Before.Topology, after, revision: 2), now, "lb2"));
     }
 
+    [Fact]
+    public void A_new_service_is_not_judged_by_the_checks_of_a_standby()
+    {
+        var baseline = TrialBaseline.Of(Before, Before.Topology with { VirtualServices = [] }, Before.Topology, revision: 2);
+
+        Assert.Null(Judge(baseline, Before.With("lb2", r => r with { Checks = [Down("192.0.2.21:80"), Down("192.0.2.22:80")] }), "lb2"));
+    }
+
     private static CheckReport Down(string server) => new() { Service = "http", RealServer = server, State = CheckState.Down };
 
     private static string? Harm(ClusterStatus now) => Judge(Baseline, now, "lb2")?.Text.ToString();
