@@ -53,6 +53,8 @@ internal static class KnownConditions
     {
         if (report.Kind == ConditionReport.ServedKind)
             return group.MoveWhenNotServed == true ? group.Name : null;
+        if (report.Kind == ConditionReport.DeliveryKind)
+            return group.DeliveredVips().Any() ? group.Name : null;
         if (report.Kind is not (ConditionReport.HostKind or ConditionReport.RoutingKind))
         {
             return GroupConditions.Of(group).FirstOrDefault(c => c.Name == report.Name) is { } condition

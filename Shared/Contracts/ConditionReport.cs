@@ -16,18 +16,27 @@ public sealed record ConditionReport
     /// <summary>The kind and name of the mark on a node that has yielded an unserved group. That node remains the last resort.</summary>
     public const string ServedKind = "served";
 
+    /// <summary>
+    /// The kind and name of the mark on a node that cannot announce or attach a group's VIPs, or open its probe port. That node remains
+    /// the last resort. Without <see cref="RulesOut"/> it is on probation: it has failed earlier, and may be tried again.
+    /// </summary>
+    public const string DeliveryKind = "delivery";
+
     public required string Group { get; init; }
 
     /// <value>The condition's name; for the kind host, the resource's.</value>
     public required string Name { get; init; }
 
-    /// <value>script, process, systemd, interface, file, host, routing or served.</value>
+    /// <value>script, process, systemd, interface, file, host, routing, served or delivery.</value>
     public required string Kind { get; init; }
 
     public ConditionState State { get; init; }
 
     /// <value>The group may not be placed on this node because of it.</value>
     public bool RulesOut { get; init; }
+
+    /// <value>For the kind delivery: the owner has failed so often that it no longer yields to a node on probation.</value>
+    public bool? RetriesExhausted { get; init; }
 
     /// <value>What it adds to the node's score now.</value>
     public int Weight { get; init; }

@@ -62,6 +62,9 @@ public sealed record Group
 
     /// <summary>A cloud delivers the VIP. Its network may answer ARP for every address, so a probe proves no duplicate.</summary>
     public bool IsInCloud(IpResource vip) => ProbePort is not null || vip is { Attach: not null };
+
+    /// <summary>The VIPs whose traffic a router or a cloud must be told to deliver to the owner.</summary>
+    public IEnumerable<IpResource> DeliveredVips() => Resources.OfType<IpResource>().Where(vip => vip.Routed == true || IsInCloud(vip));
 }
 
 /// <param name="Node">The node's name.</param>

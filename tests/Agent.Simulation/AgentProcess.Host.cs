@@ -72,11 +72,11 @@ public sealed partial class AgentProcess : IEventSink
     {
         var topology = _machine.Topology;
         var groups = topology.Groups.Where(group => !group.Disabled && Planner.IsCandidate(topology, group, _machine.Name)).ToList();
-        var (before, now) = (HostConditions, Eligibility.Of(topology, _needs.Look(groups, _machine.Now)));
+        var (before, now) = (HostConditions, Eligibility.Of(topology, [.. _needs.Look(groups, _machine.Now), .. LookAtDelivery(groups)]));
         HostConditions = now;
         if (before.Count != now.Count || before.Except(now).Any())
             _machine.TellConditions(always: true);
-        if (_lookPending || (now.Count == 0 && _machine.Link == LinkState.Up))
+        if (_lookPending || (now.Count == 0 && _machine.Link == LinkState.Up && _machine.DeliveryFaults.Count == 0))
             return;
         _lookPending = true;
         _cluster.Scheduler.After(HostInterval, () => Guarded(() =>

@@ -20,6 +20,7 @@ public sealed partial class AgentProcess
     public NodeReport Report()
     {
         var report = Core.Report(_machine.Now);
+        var lacks = HostConditions.Where(host => host.Value.State != EligibilityState.Eligible);
         return report with
         {
             Addresses = [.. VipFilterControl.VipsOf(_machine.Topology, _machine.Name).Select(vip => new AddressReport
@@ -28,7 +29,7 @@ public sealed partial class AgentProcess
                 Set = _addresses.Set.Contains(IPAddress.Parse(vip.Address)),
                 GateOpen = _gate.IsOpen(IPAddress.Parse(vip.Address)) && _machine.Now < _addresses.End,
             }), .. Anycast.Select(vip => new AddressReport { Address = vip, Set = true, GateOpen = true, Anycast = true })],
-            Conditions = [.. _machine.Conditions.Concat(HostConditions).Select(condition => new ConditionReport
+            Conditions = [.. _machine.Conditions.Concat(lacks).Select(condition => new ConditionReport
             {
                 Group = condition.Key,
                 Name = LackingResource(condition.Key, condition.Value) ?? "check",
@@ -36,7 +37,8 @@ public sealed partial class AgentProcess
                 State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
                 RulesOut = condition.Value.RulesOut,
                 Weight = condition.Value.Weight,
-            }), .. _machine.PromotionReports],
+            }), .. _machine.PromotionReports, .. _delivery],
+            Cloud = CloudReports() is [_, ..] cloud ? cloud : null,
             ResourceTimes = _programs.Times.All,
             Warnings = _machine.DiskFails ? [.. report.Warnings, NodeWarning.StateUnwritable] : report.Warnings,
         };

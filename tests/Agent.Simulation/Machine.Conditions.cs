@@ -6,6 +6,10 @@ namespace ClusterPortal.Agent.Simulation;
 public sealed partial class Machine
 {
     private readonly Dictionary<string, Eligibility> _conditions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DeliveryFault> _deliveryFaults = new(StringComparer.Ordinal);
+
+    /// <value>By group. A repaired one stays listed, so that the agent goes on looking.</value>
+    public IReadOnlyDictionary<string, DeliveryFault> DeliveryFaults => _deliveryFaults;
 
     public IReadOnlyDictionary<string, Eligibility> Conditions => _conditions;
 
@@ -13,6 +17,12 @@ public sealed partial class Machine
     {
         _conditions[group] = eligibility;
         TellConditions();
+    }
+
+    public void SetDelivery(string group, DeliveryFault fault)
+    {
+        _deliveryFaults[group] = fault;
+        Agent?.DeliveryChanged();
     }
 
     public void ClearConditions()
@@ -33,8 +43,8 @@ public sealed partial class Machine
         foreach (var (group, host) in Agent.HostConditions)
         {
             var declared = sums.GetValueOrDefault(group);
-            if (declared.State == EligibilityState.Eligible || Precedes(host, declared))
-                sums[group] = host with { Weight = declared.Weight };
+            var first = declared.State == EligibilityState.Eligible || Precedes(host, declared) ? host : declared;
+            sums[group] = first with { Weight = host.Weight < 0 ? Math.Min(host.Weight, declared.Weight) : declared.Weight };
         }
 
         foreach (var (group, scored) in Eligibility.Of(Topology, PromotionReports))

@@ -61,10 +61,16 @@ internal sealed class ViewPlanner(
             var group = groups[plan.Group.Declared.Name];
             group.SetPlan(plan, plan.Target < 0 ? -1 : cluster.Roster.IndexOf(input.Nodes[plan.Target].Name));
             group.History.NoteBest(plan.Best, step.Now);
+            if (YieldsDespitePin(plan))
+                moves.Request(group.Name, -1);
         }
 
         return _plan;
     }
+
+    /// <summary>The pin would take the group back to a node that clients did not reach, without proof of a repair.</summary>
+    private static bool YieldsDespitePin(GroupPlan plan) => plan.Group.MoveTarget is >= 0 and var pinned
+        && plan.Group.Running.Contains(pinned) && plan.Candidates[pinned].Obstacles is [{ Kind: ObstacleKind.Host }];
 
     /// <summary>After two halves have merged, several members may run a group. It stays on the one that a fresh plan prefers.</summary>
     private static PlacementInput ChooseOwners(PlacementInput input, Dictionary<string, GroupInView> groups, int[] indexes)

@@ -33,6 +33,9 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
 
     public const int MostCause = ushort.MaxValue;
 
+    private const int ExhaustedWeight = -MostWeight + 1;
+    private const int ProbationWeight = -MostWeight + 2;
+
     /// <summary>The state is Unready, and another condition has no result yet. Heartbeats do not carry this.</summary>
     [JsonIgnore]
     public bool HidesPending { get; init; }
@@ -40,10 +43,16 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
-    /// The node cannot announce a routed VIP of the group, or clients got no answer from it. That travels as the lowest weight and not
-    /// as a state, because the node remains the last resort.
+    /// The node cannot announce or attach a VIP of the group, or clients got no answer from it. That travels as the lowest weights and
+    /// not as a state, because the node remains the last resort.
     /// </summary>
-    public bool IsLastResort => Weight == -MostWeight;
+    public bool IsLastResort => Weight <= ExhaustedWeight;
+
+    /// <summary>A last resort that yields only to a node without a failure.</summary>
+    internal bool HasExhaustedRetries => Weight == ExhaustedWeight;
+
+    /// <summary>A last resort, or on probation: it has failed as the owner, and nothing shows yet that it is repaired.</summary>
+    internal bool IsSuspect => Weight <= ProbationWeight;
 
     /// <summary>By group. A group that is eligible and has no weight is left out.</summary>
     public static IReadOnlyDictionary<string, Eligibility> Of(ClusterTopology topology, IEnumerable<ConditionReport> conditions)
@@ -60,12 +69,14 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     {
         EligibilityState.Faulted => GroupConditions.Of(group).ElementAtOrDefault(Cause)?.Name,
         EligibilityState.Unready => group.Resources.ElementAtOrDefault(Cause)?.Name,
-        _ => IsLastResort ? BgpRouting.VipsOf(group).FirstOrDefault()?.Name ?? ConditionReport.ServedKind : null,
+        _ => IsSuspect ? group.DeliveredVips().FirstOrDefault()?.Name ?? ConditionReport.ServedKind : null,
     };
 
     private static Eligibility Of(Group group, List<ConditionReport> conditions)
     {
         var weight = (int)Math.Clamp(conditions.Sum(condition => (long)condition.Weight), -MostWeight, MostWeight);
+        if (conditions.Find(one => one.Kind == ConditionReport.DeliveryKind) is { } mark && conditions.Remove(mark))
+            weight = !mark.RulesOut ? ProbationWeight : mark.RetriesExhausted == true ? ExhaustedWeight : -MostWeight;
         if (conditions.RemoveAll(one => one is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.ServedKind }) > 0)
             weight = -MostWeight;
         if (conditions.Find(condition => condition is { RulesOut: true, Kind: not ConditionReport.HostKind }) is { } fault)

@@ -177,17 +177,24 @@ public static class Planner
     /// </summary>
     private static void RuleOutLastResorts(GroupFacts group, List<Obstacle>[] obstacles, IEnumerable<GroupFacts> followers)
     {
-        var watched = followers.Prepend(group)
-            .Where(one => !one.Declared.Disabled && (one.Declared.MoveWhenNotServed == true || BgpRouting.VipsOf(one.Declared).Any()))
-            .ToList();
+        var watched = Watched(group, followers).ToList();
         if (watched.Count == 0)
             return;
-        var hasSteady = Enumerable.Range(0, obstacles.Length)
-            .Any(node => obstacles[node].Count == 0 && Unreached(node) == 0 && IsReady(group, node, followers));
+        var mayRetry = group.Owner < 0 || !watched.Exists(one => one.At(group.Owner).Eligibility.HasExhaustedRetries);
+        var hasSteady = Enumerable.Range(0, obstacles.Length).Any(node =>
+            obstacles[node].Count == 0 && (mayRetry ? Unreached(node) : Suspected(node)) == 0 && IsReady(group, node, followers));
         RuleOutWorse(obstacles, Unreached, ObstacleKind.Host, spared: hasSteady ? -1 : group.Owner);
+        if (group.Owner < 0 || obstacles[group.Owner].Count > 0)
+            RuleOutWorse(obstacles, Suspected, ObstacleKind.Host, spared: group.MoveTarget);
 
         int Unreached(int node) => watched.Count(one => one.At(node).Eligibility.IsLastResort);
+
+        int Suspected(int node) => watched.Count(one => one.At(node).Eligibility.IsSuspect);
     }
+
+    /// <summary>Of a group and those that move with it, the ones for which a node can be the last resort.</summary>
+    private static IEnumerable<GroupFacts> Watched(GroupFacts group, IEnumerable<GroupFacts> followers) => followers.Prepend(group)
+        .Where(one => !one.Declared.Disabled && (one.Declared.MoveWhenNotServed == true || one.Declared.DeliveredVips().Any()));
 
     private static int Score(PlacementInput input, GroupFacts group, int node) =>
         (int)group.Declared.ScoreOf(input.Nodes[node].Name, group.At(node).Eligibility.Weight)
@@ -256,7 +263,7 @@ public static class Planner
 
     /// <summary>For a group without weighted conditions: the node has another revision, which adds or still has one.</summary>
     private static bool HasForeignWeight(GroupFacts group, Eligibility reported) =>
-        reported is { Weight: not 0, IsLastResort: false } && !group.Declared.Resources.Any(resource => resource is PrimaryResource);
+        reported is { Weight: not 0, IsSuspect: false } && !group.Declared.Resources.Any(resource => resource is PrimaryResource);
 
     /// <summary>When the conditions will have favoured the best node for long enough to move a group that runs well.</summary>
     private static Instant SteadyAt(PlacementInput input, GroupFacts group, int best, IEnumerable<GroupFacts> followers)
@@ -264,7 +271,7 @@ public static class Planner
         if (best < 0 || group.Owner < 0 || best == group.Owner)
             return Instant.Past;
         var (to, from) = (group.At(best), group.At(group.Owner));
-        if (!IsReady(group, best, followers)
+        if (!IsReady(group, best, followers) || Watched(group, followers).Any(moved => moved.At(best).Eligibility.IsSuspect)
             || followers.Append(group).Any(moved => moved.At(group.Owner).Eligibility.State == EligibilityState.Pending))
             return Instant.Never;
         var damping = group.Declared.Conditions?.Where(c => c.Weight != 0).Max(c => (int?)c.IntervalMs + DampingMarginMs)

@@ -100,6 +100,12 @@ internal static class Actions
         known.Add("the peerings of {group} are settling on {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Settling)));
         known.Add("the peerings of {group} are up on {nodes...}", (s, a) => Condition(s, a[0], a[1], default));
+        known.Add("{group} is not delivered to {nodes...}", (s, a) =>
+            Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.Hidden)));
+        known.Add("{group} cannot be delivered to {nodes...}", (s, a) =>
+            Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.Visible)));
+        known.Add("{group} is delivered to {nodes...} again", (s, a) =>
+            Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.None)));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));
         known.Add("{resource} fails on {node}", (s, a) =>

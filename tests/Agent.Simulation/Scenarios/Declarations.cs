@@ -92,6 +92,10 @@ internal sealed class Declarations
         known.Add("{group} forgets failures after {time...}", (d, a) => d.Group(a[0], group => group with { FailureTimeoutMs = Words.Ms(a[1]) }));
         known.Add("{group} has failback on", (d, a) => d.Group(a[0], group => group with { Failback = new Failback { Mode = FailbackMode.On } }));
         known.Add("{group} has failback off", (d, a) => d.Group(a[0], group => group with { Failback = new Failback() }));
+        known.Add("{group} has a probe port", (d, a) => d.Group(a[0], group => group with
+        {
+            ProbePort = 61_000 + d.Topology.Groups.Count(other => other.ProbePort is not null),
+        }));
         known.Add("{group} is routed", (d, a) =>
         {
             d.Topology = d.Topology with { Routing = new BgpRouting { Daemon = BgpDaemon.Bird } };

@@ -1,0 +1,34 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Simulation;
+
+/// <summary>What the agent learns from a routing daemon or a cloud. The model's tests and calls take no time.</summary>
+public sealed partial class AgentProcess
+{
+    private readonly DeliveryYield _yield = new();
+    private IReadOnlyList<ConditionReport> _delivery = [];
+
+    public void DeliveryChanged() => _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
+
+    private IReadOnlyList<ConditionReport> LookAtDelivery(IEnumerable<Group> groups) => _delivery = _yield.Look(
+        groups.Where(group => !group.OnEveryMember && group.DeliveredVips().Any()).Select(group => FactOf(group.Name)), _machine.Now);
+
+    private DeliveryFact FactOf(string group) => (DrawsCloudTraffic(group), _machine.DeliveryFaults.GetValueOrDefault(group)) switch
+    {
+        (true, DeliveryFault.None) => new(group, DeliveryState.Delivered),
+        (true, _) => new(group, DeliveryState.Undelivered, Sentence.Verbatim("refused")),
+        (false, DeliveryFault.Visible) => new(group, DeliveryState.Unable, Sentence.Verbatim("refused")),
+        _ => new(group, DeliveryState.Able),
+    };
+
+    private List<CloudReport> CloudReports() =>
+    [
+        .. from declared in _machine.Topology.Groups
+           where DrawsCloudTraffic(declared.Name)
+           from address in declared.DeliveredVips().Where(vip => vip.Attach is not null).Select(vip => (string?)vip.Address)
+               .Concat(declared.ProbePort is null ? [] : [null])
+           select new CloudReport(declared.Name, address, FactOf(declared.Name).Reason is null ? CloudState.Ready : CloudState.Failed),
+    ];
+}
