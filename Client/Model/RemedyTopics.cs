@@ -38,10 +38,11 @@ public static class RemedyTopics
         ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",
         ProblemCode.GroupIncomplete => ProblemCode.GroupFailed,
         ProblemCode.PartlyServed or ProblemCode.LinkSilent => ProblemCode.NotServed,
-        ProblemCode.ConditionFailed => "condition",
+        ProblemCode.ConditionFailed or ProblemCode.DeliveryFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,
-        ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced => ProblemCode.RoutingDown,
+        ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced or ProblemCode.StrayRoute =>
+            ProblemCode.RoutingDown,
         ProblemCode.TablesDiffer => ProblemCode.FewerDirectors,
         ProblemCode.AttachUnknown or ProblemCode.ProbePortClosed => ProblemCode.NotAttached,
         ProblemCode.ResourceImpaired => ProblemCode.GroupFailed,

@@ -37,6 +37,7 @@ internal sealed class Relocation
     /// <value>A virtual machine may use up the time of its migration, and then those of a shutdown and a boot.</value>
     public TimeSpan Within => ActionPlan.UsuallyThroughWithin + TimeSpan.FromMilliseconds(Followed(_before)
         .Select(group => group.Enabled.Resources.Where(r => !r.EndsWithLease).Sum(r => (long)r.StopTimeoutMs + r.StartTimeoutMs)
+            + group.Enabled.DeliveredVips().Select(vip => vip.Attach is null ? 0 : vip.StartTimeoutMs).DefaultIfEmpty().Max()
             + (LiveMigration.MachineOf(group.Declared.Resources) is { } vm ? vm.MigrateTimeoutMs ?? LiveMigration.DefaultTimeoutMs : 0))
         .DefaultIfEmpty().Max());
 
@@ -48,10 +49,11 @@ internal sealed class Relocation
             return moved is null ? $"{name} does not run on {node} yet" : Because($"{name} does not run on {node} yet", moved, node);
         return Unserved(view).Where(group => !HasNoNode(group))
             .Select(group => Because($"{group.Name} does not serve again yet", group, group.Plan?.Target)).FirstOrDefault()
+            ?? Arrived(view).Select(group => DeliveryProgress.WaitsFor(view, group)).FirstOrDefault(wait => wait is not null)
             ?? StartingClone(view) ?? _answers.WaitsFor(view, Followed(view));
     }
 
-    /// <summary>The error of a start that has failed on the destination, or on the last node that was left; null: none has.</summary>
+    /// <summary>Why a start or the delivery of traffic has failed on the destination, or on the last node that was left.</summary>
     public Sentence? Failure(ClusterStatus now)
     {
         var view = ClusterView.Of(now);
@@ -62,9 +64,17 @@ internal sealed class Relocation
                 return there;
         }
 
+        // The fault may be that of a group which has to follow. A lost session may return, so the move waits for that as for any obstacle.
+        if (Destination is var (name, target) && view.Group(name) is { } moved && CandidateOf(moved, target) is { Reason: "host" }
+            && Followed(view).FirstOrDefault(g => view.ReportOf(target)?.DeliveryFault(g.Name)?.Kind == ConditionReport.DeliveryKind)
+                is { } unreached)
+            return DeliveryProgress.Fault(view, unreached, target);
+
         return Unserved(view)
             .Where(group => group.Plan is { Target: null } || group.Plan?.Candidates.Any(c => c.Reason == "retry") == true)
-            .Select(group => FailedStart(view, group, node: null)).FirstOrDefault(failure => failure is not null);
+            .Select(group => FailedStart(view, group, node: null))
+            .Concat(Arrived(view).Select(group => DeliveryProgress.LastingFault(view, group)))
+            .FirstOrDefault(failure => failure is not null);
     }
 
     /// <summary>What an operator must know although the action has succeeded.</summary>
@@ -72,6 +82,11 @@ internal sealed class Relocation
     {
         var view = ClusterView.Of(now);
         return Followed(view).Select(group => FailedStart(view, group, node: null)).OfType<Sentence>()
+            .Concat(from followed in Followed(view)
+                    from report in view.Reports
+                    let fault = DeliveryProgress.Fault(view, followed, report.Node)
+                    where fault is not null && DeliveryProgress.Fault(_before, followed, report.Node) is null
+                    select fault)
             .Concat(Unserved(view).Select(group => (Sentence)$"{group.Name} is stopped: no other node may run it."));
     }
 
@@ -120,6 +135,11 @@ internal sealed class Relocation
 
     private IEnumerable<GroupView> Followed(ClusterView view) =>
         view.Groups.Where(group => _groups.Contains(group.Name) && group.IsWanted && !group.Declared.OnEveryMember);
+
+    /// <summary>Those that run where the action has put them. The other directors of an active-active group count too.</summary>
+    private IEnumerable<GroupView> Arrived(ClusterView view) => view.Groups.Where(group => _groups.Contains(group.Name) && group.IsWanted
+        && (group.Name == Destination?.Group ? group.Owners.Contains(Destination.Value.Node, StringComparer.Ordinal)
+            : !group.Owners.SequenceEqual(_before.Group(group.Name)?.Owners ?? [], StringComparer.Ordinal)));
 
     private IEnumerable<GroupView> Unserved(ClusterView view) => Followed(view).Where(group =>
         !(group.Plan?.Target is { } target ? [target] : group.Owners).Any(node => node != Leaving && Serves(view, group, node)));

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -54,7 +55,7 @@ internal static class KnownConditions
         if (report.Kind == ConditionReport.ServedKind)
             return group.MoveWhenNotServed == true ? group.Name : null;
         if (report.Kind == ConditionReport.DeliveryKind)
-            return group.DeliveredVips().Any() ? group.Name : null;
+            return DeliveryYield.SettingsOf(group);
         if (report.Kind is not (ConditionReport.HostKind or ConditionReport.RoutingKind))
         {
             return GroupConditions.Of(group).FirstOrDefault(c => c.Name == report.Name) is { } condition

@@ -241,7 +241,7 @@ public sealed class Prediction
     private void CleanUp(VirtualNode node, string group)
     {
         List<ConditionReport> conditions = [.. ReportOf(node.Name)?.Conditions ?? []];
-        if (conditions.RemoveAll(one => one.Group == group && one.Kind == ConditionReport.ServedKind) > 0)
+        if (conditions.RemoveAll(one => one.Group == group && one.IsYield()) > 0)
             node.Take(KnownConditions.Of(ClusterView.Of(_status), node.Name, conditions, _topology, _topology));
         node.Take(new CleanupRequested(group));
     }

@@ -88,6 +88,12 @@ public sealed class ReadinessCheck
             && outcome.Before[g.Name].Contains(node, StringComparer.Ordinal)).Select(g => g.Name)];
         if (moved.Count > 0 && KnownLeases.SecondsLeft(_status) is not null)
             _risks.Add(ReadinessRisks.OfLongLease(node, moved));
+        var view = ClusterView.Of(_status);
+        _risks.AddRange(from name in moved
+                        from successor in outcome.After[name]
+                        where view.ReportOf(successor)?.DeliveryFault(name) is not null
+                        group name by successor into alike
+                        select ReadinessRisks.OfDelivery(node, [.. alike], alike.Key));
         return true;
     }
 

@@ -31,6 +31,11 @@ internal static class ReadinessRisks
         Sentence.Text($"If router {router} fails, no node could announce {Names(groups)}."),
         Sentence.Text(RiskRemedies.SingleRouter));
 
+    public static ReadinessRisk OfDelivery(string node, IReadOnlyList<string> groups, string successor) => new(
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, ProblemCode.DeliveryFailed,
+        Sentence.Text($"If node {node} fails, {Names(groups)} would run on {successor}, which its traffic cannot reach."),
+        Sentence.Text(RiskRemedies.DeliveryFailed(successor)));
+
     public static ReadinessRisk OfLongLease(string node, IReadOnlyList<string> groups) => new(
         ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, NodeWarning.LongLease,
         Sentence.Text($"If node {node} fails, {Names(groups)} would be down until a lease from a longer deadtime has expired."),

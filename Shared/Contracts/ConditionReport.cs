@@ -22,6 +22,9 @@ public sealed record ConditionReport
     /// </summary>
     public const string DeliveryKind = "delivery";
 
+    /// <summary>The name of that mark while a standby's test fails. Only a test that passes ends it.</summary>
+    public const string StandbyTest = "standby-test";
+
     public required string Group { get; init; }
 
     /// <value>The condition's name; for the kind host, the resource's.</value>

@@ -56,6 +56,8 @@ public static class ProblemCode
     public const string PeeringDown = "peering-down";
     public const string PeeringUnknown = "peering-unknown";
     public const string NotAnnounced = "not-announced";
+    public const string StrayRoute = "stray-route";
+    public const string DeliveryFailed = "delivery-failed";
     public const string FewerDirectors = "fewer-directors";
     public const string TablesDiffer = "tables-differ";
 

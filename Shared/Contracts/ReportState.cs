@@ -77,7 +77,8 @@ public static class ReportState
         All(a.Addresses, b.Addresses) && b == a with { Addresses = b.Addresses, AnsweredAt = b.AnsweredAt };
 
     private static bool Same(RoutingReport? a, RoutingReport? b) => a?.Answers == b?.Answers
-        && All(a?.Peerings, b?.Peerings) && All(a?.UnknownPeerings, b?.UnknownPeerings) && All(a?.Unannounced, b?.Unannounced);
+        && All(a?.Peerings, b?.Peerings) && All(a?.UnknownPeerings, b?.UnknownPeerings) && All(a?.Unannounced, b?.Unannounced)
+        && All(a?.Announced, b?.Announced) && All(a?.Stray, b?.Stray);
 
     private static bool Same(GroupReport a, GroupReport b) =>
         a.DeferredEdit?.Unchanged == b.DeferredEdit?.Unchanged && All(a.DeferredEdit?.Previous, b.DeferredEdit?.Previous)

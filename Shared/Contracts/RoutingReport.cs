@@ -6,7 +6,14 @@ namespace ClusterPortal.Shared.Contracts;
 /// <param name="UnknownPeerings">The topology's peerings that this daemon does not have.</param>
 /// <param name="Unannounced">The routed VIPs that the node holds, and that no established peering is known to export.</param>
 public sealed record RoutingReport(
-    bool Answers, IReadOnlyList<PeeringReport> Peerings, IReadOnlyList<string> UnknownPeerings, IReadOnlyList<string> Unannounced);
+    bool Answers, IReadOnlyList<PeeringReport> Peerings, IReadOnlyList<string> UnknownPeerings, IReadOnlyList<string> Unannounced)
+{
+    /// <value>The routed VIPs that the node holds and exports; null: the daemon has not said, or the agent is older than 0.4.0.</value>
+    public IReadOnlyList<string>? Announced { get; init; }
+
+    /// <value>The routed VIPs that the daemon exports although the node does not hold them; null: none.</value>
+    public IReadOnlyList<string>? Stray { get; init; }
+}
 
 /// <param name="Name">BIRD's protocol name, or FRR's neighbour.</param>
 /// <param name="State">The BGP state in the daemon's words.</param>

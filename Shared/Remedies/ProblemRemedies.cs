@@ -65,6 +65,12 @@ internal static class ProblemRemedies
 
     public static Sentence ExportVips => $"Compare the daemon's export policy with the output of \"clusterportal-agent routing-config\".";
 
+    public static Sentence WithdrawRoute(string node) =>
+        $"Remove the VIP's static route or address on {node}. If there is none, restart its routing daemon.";
+
+    public static Sentence FixDelivery(string nodes) =>
+        $"Repair the routing daemon, the cloud credentials or the probe port on {nodes}. The agent keeps testing.";
+
     public static Sentence AlignTables => $"Check that every director can reach that real server.";
 
     public static Sentence FixAttach(string node) =>

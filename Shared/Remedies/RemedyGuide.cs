@@ -42,6 +42,8 @@ public static class RemedyGuide
         ProblemCode.PeeringDown => [CheckPeering],
         ProblemCode.PeeringUnknown => [CorrectPeerings],
         ProblemCode.NotAnnounced => [ExportVips],
+        ProblemCode.StrayRoute => [WithdrawRoute(Node)],
+        ProblemCode.DeliveryFailed => [FixDelivery(Node), CleanUp(Group, Node)],
         ProblemCode.FewerDirectors => [MakeAvailable(Node)],
         ProblemCode.TablesDiffer => [AlignTables],
         ProblemCode.NotAttached or ProblemCode.AttachUnknown => [FixAttach(Node)],

@@ -54,6 +54,8 @@ public static class RiskRemedies
 
     public static Sentence SingleRouter => $"Peer with a second router, or repair the sessions that are down.";
 
+    public static Sentence DeliveryFailed(string node) => ProblemRemedies.FixDelivery(node);
+
     public static Sentence Standby(string node) => $"{node} is on standby and cannot take over. Bring it online.";
 
     public static Sentence Unmanaged => $"An unmanaged group does not fail over. Let the cluster manage it again.";

@@ -44,12 +44,24 @@ public static class ReportFacts
     public static bool IsUnfit(this CandidateReport candidate) =>
         candidate is { Verdict: "ruled-out", Reason: "standby" or "maintenance" or "failed" or "condition" or "host" or "ping-lost" };
 
+    /// <summary>The mark of a node that has yielded a group, which a cleanup clears.</summary>
+    public static bool IsYield(this ConditionReport condition) =>
+        condition is { Kind: ConditionReport.ServedKind } or { Kind: ConditionReport.DeliveryKind, Name: ConditionReport.DeliveryKind };
+
+    /// <summary>Why a router or a cloud does not, or would not, send the group's traffic to the node; null: no fault is known.</summary>
+    public static ConditionReport? DeliveryFault(this NodeReport report, string group)
+    {
+        ArgumentNullException.ThrowIfNull(report);
+        return report.Conditions.FirstOrDefault(c =>
+            c.Group == group && c is { RulesOut: true, Kind: ConditionReport.RoutingKind or ConditionReport.DeliveryKind });
+    }
+
     /// <summary>The node has something that a cleanup of the group clears.</summary>
     public static bool NeedsCleanup(this NodeReport report, string group)
     {
         ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
-            || report.Conditions.Any(c => c.Group == group && c.Kind == ConditionReport.ServedKind)
+            || report.Conditions.Any(c => c.Group == group && c.IsYield())
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }
 

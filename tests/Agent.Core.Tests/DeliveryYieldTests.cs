@@ -68,7 +68,8 @@ public sealed class DeliveryYieldTests
             {
                 Owner = _owner,
                 Running = NodeSet.None.With(_owner),
-                Candidates = [.. marks.Select(m => new CandidateFacts { Eligibility = Eligibility.Of(topology, m).GetValueOrDefault("web") })],
+                Candidates =
+                    [.. marks.Select(m => new CandidateFacts { Eligibility = Eligibility.Of(topology, m).GetValueOrDefault("web") })],
             };
             if (Planner.Plan(new PlacementInput(members, [facts], _now))[0].Target is var target && target != _owner)
                 (_owner, _movedAt, moves) = (target, _now, moves + 1);

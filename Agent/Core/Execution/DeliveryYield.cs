@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Execution;
 
@@ -29,7 +30,15 @@ public sealed class DeliveryYield
         return [.. byGroup.Select(one => _groups[one.Key].Take(one.MaxBy(fact => Precedence(fact.State))!, now)).OfType<ConditionReport>()];
     }
 
-    /// <summary>An operator has repaired the node.</summary>
+    /// <summary>An earlier result says nothing about the group once this differs.</summary>
+    public static string SettingsOf(Group group)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        return string.Join('\n', group.DeliveredVips().Select(vip => FormattableString.Invariant(
+            $"{vip.Address} {vip.Routed} {group.ProbePort} {vip.StartTimeoutMs} {string.Join(' ', vip.Attach ?? [])}")));
+    }
+
+    /// <summary>An operator has repaired the node, or changed the group's settings.</summary>
     public void Forget(string group) => _groups.Remove(group);
 
     /// <summary>What an owner sees outweighs any test, so a mistaken test never moves a group that is served.</summary>
@@ -81,7 +90,7 @@ public sealed class DeliveryYield
             _yields = false;
             _testSeesFault |= fact.State == DeliveryState.Unable;
             if (fact.State == DeliveryState.Unable)
-                return Report(fact.Reason, isLastResort: true);
+                return Report(fact.Reason, isLastResort: true)! with { Name = ConditionReport.StandbyTest };
             // A test may also fail now and then beside a fault that it cannot see, so this counts as a retry too.
             if (fact.State == DeliveryState.Able && _testSeesFault && HasRetries)
                 _failure = null;

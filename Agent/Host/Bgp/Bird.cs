@@ -11,6 +11,10 @@ internal sealed class Bird : RoutingDaemon
 {
     private const string ProtocolLine = "\n1002-";
 
+    private List<string[]>? _protocols;
+
+    private List<string[]> Protocols => _protocols ??= [.. Lines(Ask("show protocols")).Select(Words)];
+
     public override List<BgpSession> Sessions()
     {
         var protocols = Ask("show protocols all").Split(ProtocolLine).Skip(1).Select(Lines).ToList();
@@ -22,13 +26,28 @@ internal sealed class Bird : RoutingDaemon
             .Where(session => session.Report.Neighbour.Length > 0)]; // a listener for a range of neighbours is no session
     }
 
-    public override IEnumerable<IPNetwork> Exports(PeeringReport peering)
+    /// <summary>Null: the configuration has no table for <see cref="TestRoutes"/>.</summary>
+    public List<IPAddress>? LearnedTestRoutes()
     {
-        foreach (var line in Lines(Ask($"show route exported '{peering.Name}'")))
-        {
-            if (Words(line) is [var first, ..] && IPNetwork.TryParse(first, out var network))
-                yield return network;
-        }
+        var tables = ((string[])["ipv4", "ipv6"]).Select(TestRoutes.TableOf).Where(HasTable).ToList();
+        return tables.Count == 0 ? null : [.. tables.SelectMany(table => Routes("table " + table)).Select(route => route.Host)];
+    }
+
+    public override IEnumerable<ExportedRoute> Exports(PeeringReport peering) => Routes($"exported '{peering.Name}'");
+
+    /// <summary>BIRD can run only a filter that has a name.</summary>
+    public override IEnumerable<IPAddress> WouldReject(PeeringReport peering, IReadOnlyList<IPAddress> vips)
+    {
+        var (family, lines) = (FamilyOf(vips[0]), Lines(Ask($"show protocols all '{peering.Name}'")));
+        var (table, filter) = (TestRoutes.TableOf(family), Field(lines.SkipWhile(line => line != "Channel " + family), "Output filter:"));
+        if (filter == "REJECT" || (Protocols.FindAll(one => one is [_, "Direct", ..]) is [_, ..] direct
+            && direct.TrueForAll(one => one is [_, _, _, "down", ..])))
+            return vips;
+        if (filter is null or "ACCEPT" or "(unnamed)" || !HasTable(table))
+            return [];
+        // A user's filter that passes no test route may ask for something that only real routes have, such as their source.
+        var (all, passed) = (Routes($"table {table}"), Routes($"table {table} filter '{filter}'"));
+        return passed.Count == 0 && filter != DaemonConfig.Policy ? [] : all.Except(passed).Select(route => route.Host).Intersect(vips);
     }
 
     protected override void Greet() => Exchange("");
@@ -59,6 +78,17 @@ internal sealed class Bird : RoutingDaemon
         [.. answer.Split('\n').Select(line => (line is [>= '0' and <= '9', _, _, _, '-', .. var text] ? text : line).Trim())];
 
     private static string[] Words(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private bool HasTable(string table) => Protocols.Exists(one => one is [_, "Kernel", var its, "up", ..] && its == table);
+
+    /// <summary>The line of a route from BGP ends with its origin, such as <c>[AS65000i]</c>.</summary>
+    private List<ExportedRoute> Routes(string selection) =>
+    [
+        .. from words in Lines(Ask("show route " + selection)).Select(Words)
+           let host = words.Length > 0 ? HostOf(words[0]) : null
+           where host is not null
+           select new ExportedRoute(host, IsLearned: words[^1] is ['[', .., 'i' or 'e' or '?', ']']),
+    ];
 
     private string Ask(string command)
     {

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Bgp;
 /// <param name="peers">Empty: only the lines to add to an existing configuration.</param>
 internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAddress> peers, IPAddress? routerId, bool bfd)
 {
-    private const string Policy = "clusterportal";
+    public const string Policy = "clusterportal";
     private const string Buffer = "netlink rx buffer 16777216;";
 
     public IEnumerable<string> Bird()
@@ -29,11 +29,12 @@ internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAd
             }
             # Each BGP channel needs: export filter {{Policy}};
             filter {{Policy}} {
-              if proto != "{{Policy}}_vips" then reject;
+              if proto !~ "{{Policy}}_*" then reject;
               if ifname != "{{ClaimDevice}}" then bgp_path.prepend({{localAs}});
               accept;
             }
             """;
+        yield return string.Join('\n', TestRoutes.BirdConfig());
         foreach (var (i, peer) in peers.Index())
         {
             yield return $$"""

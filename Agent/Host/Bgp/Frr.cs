@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Bgp;
 
@@ -10,13 +11,27 @@ namespace ClusterPortal.Agent.Host.Bgp;
 /// </summary>
 internal sealed class Frr : RoutingDaemon
 {
+    /// <summary>FRR gives it to the routes that it originates.</summary>
+    private const int LocalWeight = 32_768;
+
+    private FrrPolicy? _policy;
+
+    /// <summary>Why zebra would not tell bgpd of a new address; null: it answers, or its socket is not beside bgpd's.</summary>
+    public static Sentence? ZebraTrouble(BgpRouting routing)
+    {
+        var socket = Path.Combine(Path.GetDirectoryName(SocketOf(routing)) ?? "", "zebra.vty");
+        return File.Exists(socket)
+            && Query(routing with { Socket = socket }, zebra => ((Frr)zebra).Exchange("show version\0"), out var trouble) is null
+            ? trouble : null;
+    }
+
     public override List<BgpSession> Sessions()
     {
         using var neighbours = Ask("show bgp neighbors json");
         return [.. Members(neighbours.RootElement).Where(neighbour => Text(neighbour.Value, "bgpState") is not null).Select(Session)];
     }
 
-    public override IEnumerable<IPNetwork> Exports(PeeringReport peering)
+    public override IEnumerable<ExportedRoute> Exports(PeeringReport peering)
     {
         (string Name, bool Carried)[] families = [("ipv4", peering.CarriesIpv4), ("ipv6", peering.CarriesIpv6)];
         foreach (var (family, _) in families.Where(family => family.Carried))
@@ -24,10 +39,20 @@ internal sealed class Frr : RoutingDaemon
             using var routes = Ask($"show bgp {family} unicast neighbors {peering.Name} advertised-routes json");
             foreach (var route in Members(At(routes.RootElement, "advertisedRoutes")))
             {
-                if (IPNetwork.TryParse(route.Name, out var network))
-                    yield return network;
+                var isLocal = At(route.Value, "weight") is { ValueKind: JsonValueKind.Number } weight && weight.GetDouble() >= LocalWeight;
+                if (HostOf(route.Name) is { } host)
+                    yield return new(host, IsLearned: !isLocal);
             }
         }
+    }
+
+    public override IEnumerable<IPAddress> WouldReject(PeeringReport peering, IReadOnlyList<IPAddress> vips)
+    {
+        var (family, policy) = (FamilyOf(vips[0]), _policy ??= ReadPolicy());
+        using var neighbour = Ask($"show bgp neighbors {peering.Name} json");
+        var settings = At(neighbour.RootElement, peering.Name, "addressFamilyInfo", family + "Unicast");
+        var (map, list) = (Text(settings, "routeMapForOutgoingAdvertisements"), Text(settings, "outgoingUpdatePrefixFilterList"));
+        return Text(settings, "outboundEbgpRequiresPolicy") is not null ? vips : vips.Where(vip => !policy.MayExport(vip, map, list));
     }
 
     protected override bool IsComplete(ReadOnlySpan<byte> answer) => answer is [.., 0, 0, 0, _];
@@ -60,6 +85,12 @@ internal sealed class Frr : RoutingDaemon
 
     private static List<JsonProperty> Members(JsonElement value) =>
         value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
+
+    private FrrPolicy ReadPolicy()
+    {
+        Exchange("enable\0");
+        return new(Exchange("write terminal\0")[..^4]);
+    }
 
     private JsonDocument Ask(string command) => JsonDocument.Parse(Exchange(command + "\0").AsMemory(..^4));
 }

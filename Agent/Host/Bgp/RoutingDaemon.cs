@@ -17,6 +17,9 @@ internal sealed record BgpSession(PeeringReport Report, IReadOnlyList<string> Al
         || (IPAddress.TryParse(name, out var address) && address.ToString() == Report.Neighbour);
 }
 
+/// <param name="IsLearned">The daemon only passes on the route of a BGP neighbour.</param>
+internal readonly record struct ExportedRoute(IPAddress Host, bool IsLearned);
+
 /// <summary>One read-only conversation on a routing daemon's control socket.</summary>
 internal abstract class RoutingDaemon : IDisposable
 {
@@ -33,7 +36,7 @@ internal abstract class RoutingDaemon : IDisposable
         where T : class
     {
         var isBird = routing.Daemon == BgpDaemon.Bird;
-        var (name, path) = isBird ? ("BIRD", routing.Socket ?? "/run/bird/bird.ctl") : ("FRR", routing.Socket ?? "/run/frr/bgpd.vty");
+        var (name, path) = (isBird ? "BIRD" : "FRR", SocketOf(routing));
         trouble = null;
         try
         {
@@ -59,12 +62,26 @@ internal abstract class RoutingDaemon : IDisposable
         return null;
     }
 
+    public static string SocketOf(BgpRouting routing) =>
+        routing.Socket ?? (routing.Daemon == BgpDaemon.Bird ? "/run/bird/bird.ctl" : "/run/frr/bgpd.vty");
+
     public abstract List<BgpSession> Sessions();
 
-    /// <summary>The networks that an established session exports.</summary>
-    public abstract IEnumerable<IPNetwork> Exports(PeeringReport peering);
+    /// <summary>The host routes that an established session exports.</summary>
+    public abstract IEnumerable<ExportedRoute> Exports(PeeringReport peering);
+
+    /// <summary>The VIPs that an established session would certainly not export if this node held them.</summary>
+    /// <param name="vips">Of one address family, and at least one.</param>
+    public abstract IEnumerable<IPAddress> WouldReject(PeeringReport peering, IReadOnlyList<IPAddress> vips);
 
     public void Dispose() => _socket.Dispose();
+
+    /// <summary>Null: the text is no host route.</summary>
+    protected static IPAddress? HostOf(string prefix) =>
+        IPNetwork.TryParse(prefix, out var network) && network.PrefixLength == network.BaseAddress.GetAddressBytes().Length * 8
+            ? network.BaseAddress : null;
+
+    protected static string FamilyOf(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6 ? "ipv6" : "ipv4";
 
     protected virtual void Greet()
     {

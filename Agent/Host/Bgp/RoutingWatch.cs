@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Events;
@@ -16,9 +17,10 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-    private static readonly Findings Nothing = new(RouteHealth.Unknown, RouteHealth.Unknown, null, []);
+    private static readonly Findings Nothing = new(RouteHealth.Unknown, RouteHealth.Unknown, null, [], Exports.Unknown);
 
     private readonly ExportCheck _exports = new();
+    private readonly PolicyTest _policy = new(kernel);
     private volatile Wanted? _wanted;
     private volatile Findings _found = Nothing;
     private List<IPAddress> _announced = [];
@@ -32,14 +34,18 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
     /// <summary>Call it before the conditions and the loop get the topology, because they expect the devices.</summary>
     public void Follow(ClusterTopology topology)
     {
-        var vips = topology.Groups.Where(group => Planner.IsCandidate(topology, group, node)).SelectMany(BgpRouting.VipsOf)
-            .Select(vip => (vip.Address, IPAddress.Parse(vip.Address))).ToList();
-        var wanted = _wanted = topology.Routing is { } routing && vips.Count > 0 ? new Wanted(routing, vips) : null;
-        if (wanted is null)
-            return;
-        keeper.Claims.Seconds = wanted.Routing.ClaimSeconds;
-        KeepDevices();
-        if (_worker is null)
+        var own = topology.Groups.Where(group => Planner.IsCandidate(topology, group, node)).ToList();
+        var vips = topology.Groups.SelectMany(BgpRouting.VipsOf).Select(vip => (vip.Address, IPAddress.Parse(vip.Address))).ToList();
+        var wanted = _wanted = topology.Routing is { } routing && vips.Count > 0
+            ? new Wanted(routing, vips, IsCandidate: own.SelectMany(BgpRouting.VipsOf).Any()) : null;
+        if (wanted is { IsCandidate: true })
+        {
+            keeper.Claims.Seconds = wanted.Routing.ClaimSeconds;
+            KeepDevices();
+        }
+
+        _policy.Follow(topology.Routing, [.. own.Where(group => !group.OnEveryMember).SelectMany(AddressesOf).Distinct()]);
+        if (wanted is not null && _worker is null)
             (_worker = new Worker("routing")).Post(Poll);
     }
 
@@ -61,12 +67,33 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
             }));
     }
 
-    public void Dispose() => _worker?.Dispose();
+    /// <summary>A VIP that lacks a session is left to <see cref="Conditions"/>, which knows when the session is back.</summary>
+    public IEnumerable<DeliveryFact> FactsOf(Group group)
+    {
+        var found = _found;
+        foreach (var vip in found.Report is null ? [] : AddressesOf(group))
+        {
+            var test = _policy.FactOf(group.Name, vip);
+            var health = vip.AddressFamily == AddressFamily.InterNetwork ? found.Ipv4 : found.Ipv6;
+            yield return !found.Exports.Held.Contains(vip) ? test
+                : found.Exports.Announced?.Contains(vip) == true ? new(group.Name, DeliveryState.Delivered)
+                : !found.Exports.Missing.Contains(vip) || health.State != ConditionState.Passing ? new(group.Name, DeliveryState.Awaited)
+                : new(group.Name, DeliveryState.Undelivered, test.Reason ?? $"the routing daemon does not export {vip}");
+        }
+    }
+
+    public void Dispose()
+    {
+        _worker?.Dispose();
+        _policy.Dispose();
+    }
+
+    private static IEnumerable<IPAddress> AddressesOf(Group group) => BgpRouting.VipsOf(group).Select(vip => IPAddress.Parse(vip.Address));
 
     private void Poll()
     {
         var (before, next) = (_found, LeaseClock.Now + Interval);
-        var after = _found = _wanted is { } wanted ? Look(wanted, before) : Nothing;
+        var after = _found = _wanted is not { } wanted ? Nothing : wanted.IsCandidate ? Look(wanted, before) : LookForStrays(wanted);
         if (after.Report is null)
             LogRoutes([]);
         foreach (var peering in after.Report?.Peerings ?? [])
@@ -93,20 +120,35 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
         }
 
         var reading = DaemonReading.Take(wanted.Routing);
-        List<IPAddress> held =
+        HashSet<IPAddress> held =
         [
             .. keeper.Held.Where(RouteClaims.IsRouted).Select(vip => vip.Address),
             .. anycast.Reports.Where(vip => vip.Set).Select(vip => IPAddress.Parse(vip.Address)),
         ];
-        var missing = _exports.Missing(wanted.Routing, reading, held);
-        LogRoutes(_exports.Confirmed(held) ?? _announced);
+        var exports = _exports.Look(wanted.Routing, reading, held, wanted.Vips.Select(vip => vip.Address));
+        LogRoutes(exports.Announced?.ToList() ?? _announced);
         return new(
             before.Ipv4.After(refusal ?? reading.Lack(ipv6: false), LeaseClock.Now),
             before.Ipv6.After(refusal ?? reading.Lack(ipv6: true), LeaseClock.Now),
             new RoutingReport(reading.Trouble is null, [.. reading.Sessions.Select(session => session.Report)], reading.Unknown,
-                [.. wanted.Vips.Where(vip => missing.Contains(vip.Address)).Select(vip => vip.Text)]),
+                wanted.AsWritten(exports.Missing))
+            {
+                Announced = exports.Announced is { } announced ? wanted.AsWritten(announced) : null,
+                Stray = exports.Stray.Count > 0 ? wanted.AsWritten(exports.Stray) : null,
+            },
             [.. reading.Sessions.Where(session => session.GracefulRestart)
-                .Select(session => NodeWarning.Of(NodeWarning.GracefulRestart, $"{session.Report.Name}"))]);
+                .Select(session => NodeWarning.Of(NodeWarning.GracefulRestart, $"{session.Report.Name}"))],
+            exports);
+    }
+
+    /// <summary>A node that may hold no routed VIP needs no daemon, but it may have one from an earlier role.</summary>
+    private Findings LookForStrays(Wanted wanted)
+    {
+        if (wanted.Routing.Daemon is not (BgpDaemon.Bird or BgpDaemon.Frr) || !File.Exists(RoutingDaemon.SocketOf(wanted.Routing)))
+            return Nothing;
+        var reading = DaemonReading.Take(wanted.Routing);
+        var stray = wanted.AsWritten(_exports.Look(wanted.Routing, reading, [], wanted.Vips.Select(vip => vip.Address)).Stray);
+        return stray.Count == 0 ? Nothing : Nothing with { Report = new(Answers: true, [], reading.Unknown, []) { Stray = stray } };
     }
 
     private void LogRoutes(List<IPAddress> announced)
@@ -131,7 +173,14 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
         }
     }
 
-    private sealed record Wanted(BgpRouting Routing, List<(string Text, IPAddress Address)> Vips);
+    /// <param name="Vips">All routed VIPs of the cluster.</param>
+    /// <param name="IsCandidate">This node may hold one of them.</param>
+    private sealed record Wanted(BgpRouting Routing, List<(string Text, IPAddress Address)> Vips, bool IsCandidate)
+    {
+        public List<string> AsWritten(HashSet<IPAddress> some) =>
+            [.. Vips.Where(vip => some.Contains(vip.Address)).Select(vip => vip.Text)];
+    }
 
-    private sealed record Findings(RouteHealth Ipv4, RouteHealth Ipv6, RoutingReport? Report, IReadOnlyList<string> Warnings);
+    private sealed record Findings(
+        RouteHealth Ipv4, RouteHealth Ipv6, RoutingReport? Report, IReadOnlyList<string> Warnings, Exports Exports);
 }

@@ -12,21 +12,21 @@ namespace ClusterPortal.Agent.Host.Cloud;
 /// </summary>
 internal sealed class Attachment(string group, IpResource vip, LeaseClock lease, EventLog events, Action changed) : IDisposable
 {
-    /// <summary>The exit status of <c>check</c> when the cloud delivers the address elsewhere or nowhere.</summary>
-    private const int Elsewhere = 3;
-
-    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(10);
+    /// <summary>An API may show a change only after a moment, so the first attach gets this many checks.</summary>
+    private const int MostConfirmations = 3;
 
     private readonly Worker _worker = new("attach");
     private readonly CancellationTokenSource _end = new();
     private volatile CloudReport? _report;
     private int _failures;
 
+    /// <summary>The checks that have found the VIP elsewhere since one last succeeded.</summary>
+    private int _denials;
+
     /// <value>Null until the first check of an adopted VIP has ended.</value>
     public CloudReport? Report => _report;
 
-    public bool IsFor(IpResource other) => vip.Attach!.SequenceEqual(other.Attach!, StringComparer.Ordinal)
-        && vip == other with { Attach = vip.Attach };
+    public bool IsFor(IpResource other) => AttachCommand.IsSame(vip, other);
 
     /// <param name="wasAttached">It is only checked, so that a failing API does not look like an outage.</param>
     public void Start(bool wasAttached) => _worker.Post(wasAttached ? Check : Attach);
@@ -44,60 +44,80 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
     {
         if (_failures == 0)
             Publish(CloudState.Attaching, null);
-        if (Run("attach", vip.StartTimeoutMs, Attach) is not { } end)
+        if (Run(AttachCommand.Attach, Attach) is not { } end)
             return;
-        if (end.Ok)
-        {
-            _failures = 0;
-            events.Emit(EventKind.AddressAttached, EventSeverity.Info, ("address", vip.Address));
-            Publish(CloudState.Ready, null);
-            CheckLater();
-            return;
-        }
+        if (!end.Ok)
+            Fail(end.Failure, Attach);
+        else if (vip.MonitorIntervalMs > 0)
+            Confirm();
+        else
+            Succeed(end);
+    }
 
-        Publish(CloudState.Failed, end);
-        if (++_failures == 1)
-            events.Emit(EventKind.AttachFailed, EventSeverity.Error, ("address", vip.Address), ("reason", _report!.Detail));
-        _worker.PostAt(LeaseClock.Now + TimeSpan.FromSeconds(Math.Min(_failures, LongestRetry.TotalSeconds)), Attach);
+    /// <summary>An error of the check leaves the word of <c>attach</c> standing, unless an earlier check has contradicted it.</summary>
+    private void Confirm()
+    {
+        if (Run(AttachCommand.Check, Confirm) is not { } end)
+            return;
+        _denials += end.ExitCode == AttachCommand.Elsewhere ? 1 : 0;
+        if (end.Ok || _denials == 0)
+            Succeed(end);
+        else if (end.ExitCode != AttachCommand.Elsewhere)
+            Fail(end.Failure, Confirm);
+        else if (_denials < MostConfirmations)
+            _worker.PostAt(LeaseClock.Now + AttachTiming.SecondLook, Confirm);
+        else
+            Fail($"attach succeeds, but check finds the address elsewhere", Attach);
     }
 
     private void Check()
     {
-        if (Run("check", vip.MonitorTimeoutMs, Check) is not { } end)
+        if (Run(AttachCommand.Check, Check) is not { } end)
             return;
-        if (end.ExitCode == Elsewhere)
+        if (end.ExitCode != AttachCommand.Elsewhere)
         {
-            Attach();
+            Watch(end);
             return;
         }
 
-        Publish(end.Ok ? CloudState.Ready : CloudState.Unknown, end);
-        CheckLater();
+        _denials = 1;
+        Attach();
     }
 
-    private void CheckLater()
+    private void Succeed(ProgramEnd end)
     {
+        (_failures, _denials) = (0, 0);
+        events.Emit(EventKind.AddressAttached, EventSeverity.Info, ("address", vip.Address));
+        Watch(end);
+    }
+
+    private void Watch(ProgramEnd last)
+    {
+        Publish(last.Ok ? CloudState.Ready : CloudState.Unknown, last.Failure);
         if (vip.MonitorIntervalMs > 0)
             _worker.PostAt(LeaseClock.Now + TimeSpan.FromMilliseconds(vip.MonitorIntervalMs), Check);
     }
 
-    /// <summary>Null: the node may no longer own the VIP, as when the agent wakes from a pause.</summary>
-    private ProgramEnd? Run(string verb, int timeoutMs, Action again)
+    private void Fail(Sentence? reason, Action retry)
     {
-        if (!lease.Holds || _end.IsCancellationRequested)
-        {
-            _worker.PostAt(LeaseClock.Now + TimeSpan.FromSeconds(1), again);
-            return null;
-        }
-
-        var end = ProgramRun.Run(new ProgramCall([.. vip.Attach!, verb, vip.Address]), TimeSpan.FromMilliseconds(timeoutMs), _end.Token);
-        var secrets = Redactor.Of(new ClusterTopology { Name = "", Groups = [new Group { Name = group, Resources = [vip] }] });
-        return _end.IsCancellationRequested ? null : end with { Output = secrets.Clean(end.Output), Errors = secrets.Clean(end.Errors) };
+        Publish(CloudState.Failed, reason);
+        if (++_failures == 1)
+            events.Emit(EventKind.AttachFailed, EventSeverity.Error, ("address", vip.Address), ("reason", _report!.Detail));
+        _worker.PostAt(LeaseClock.Now + AttachTiming.Retry(_failures), retry);
     }
 
-    private void Publish(CloudState state, ProgramEnd? end)
+    /// <summary>Null: the node may no longer own the VIP, as when the agent wakes from a pause.</summary>
+    private ProgramEnd? Run(Func<IpResource, CancellationToken, ProgramEnd?> command, Action again)
     {
-        _report = new CloudReport(group, vip.Address, state, Sentence.TextOrNull(end?.Failure) ?? "");
+        if (lease.Holds)
+            return command(vip, _end.Token);
+        _worker.PostAt(LeaseClock.Now + TimeSpan.FromSeconds(1), again);
+        return null;
+    }
+
+    private void Publish(CloudState state, Sentence? reason)
+    {
+        _report = new CloudReport(group, vip.Address, state, Sentence.TextOrNull(reason) ?? "");
         changed();
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
@@ -12,10 +13,10 @@ namespace ClusterPortal.Agent.Host.Cloud;
 
 /// <summary>
 /// Keeps the probe ports and attachments in step with the VIPs in service and with the topology, so an edit of either needs no restart.
-/// Safe from any thread.
+/// For the groups that this node could take over, it tests both. Safe from any thread.
 /// </summary>
 /// <param name="changed">The reports have changed.</param>
-internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog events, Action changed) : IDisposable
+internal sealed class CloudTraffic(string node, IGate filter, LeaseClock lease, EventLog events, Action changed) : IDisposable
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
@@ -26,6 +27,8 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
     private readonly ConcurrentDictionary<string, ServedVips> _served = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ProbePort> _ports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Group, string Address), Attachment> _attachments = new();
+    private readonly ConcurrentDictionary<(string Group, string Address), StandbyCheck> _checks = new();
+    private volatile IReadOnlyList<(string Group, IpResource Vip, TimeSpan Interval)> _checkable = [];
     private volatile IReadOnlyList<Group> _groups = [];
     private volatile IReadOnlyList<CloudReport> _portReports = [];
     private bool _retries;
@@ -39,7 +42,32 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
     public void Follow(ClusterTopology topology)
     {
         _groups = [.. topology.Groups.Where(group => group.Resources.OfType<IpResource>().Any(group.IsInCloud))];
+        _checkable =
+        [
+            .. from declared in _groups
+               where !declared.Disabled && Planner.IsCandidate(topology, declared, node)
+               let standbys = topology.Nodes.Count(other => Planner.IsCandidate(topology, declared, other.Name)) - 1
+               from vip in declared.Resources.OfType<IpResource>()
+               where vip is { Attach: not null, MonitorIntervalMs: > 0 }
+               select (declared.Name, vip, AttachTiming.StandbyInterval(vip, standbys)),
+        ];
         ReconcileSoon();
+    }
+
+    public IEnumerable<DeliveryFact> FactsOf(Group group)
+    {
+        var name = group.Name;
+        if (group.ProbePort is { } port)
+        {
+            yield return HasStarted(name) ? FactOf(name, _portReports.FirstOrDefault(report => report.Group == name))
+                : ProbePort.Test(port) is { } refusal ? new(name, DeliveryState.Unable, refusal) : new(name, DeliveryState.Able);
+        }
+
+        foreach (var vip in group.Resources.OfType<IpResource>().Where(vip => vip.Attach is not null))
+        {
+            yield return IsServed(name, vip) ? FactOf(name, _attachments.GetValueOrDefault((name, vip.Address))?.Report)
+                : _checks.GetValueOrDefault((name, vip.Address))?.Fact ?? new(name, DeliveryState.Untested);
+        }
     }
 
     /// <summary>Closes a port before it returns, because the next owner may open its own right after the stop.</summary>
@@ -60,9 +88,20 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
     {
         if (_worker.IsValueCreated)
             _worker.Value.Dispose();
-        foreach (var part in _ports.Values.Concat<IDisposable>(_attachments.Values))
+        foreach (var part in _ports.Values.Concat<IDisposable>(_attachments.Values).Concat(_checks.Values))
             part.Dispose();
     }
+
+    private static DeliveryFact FactOf(string group, CloudReport? report) => report switch
+    {
+        null or { State: CloudState.Attaching } => new(group, DeliveryState.Awaited),
+        { State: not CloudState.Failed } => new(group, DeliveryState.Delivered),
+        { Address: null } => new(group, DeliveryState.Undelivered, Sentence.Reported(report.Detail)),
+        _ => new(group, DeliveryState.Undelivered, $"{report.Address} is not attached: {Sentence.Reported(report.Detail)}"),
+    };
+
+    private bool IsServed(string group, IpResource vip) =>
+        _served.GetValueOrDefault(group)?.Vips.Any(served => served.Address == vip.Address) == true;
 
     private void Close(string group)
     {
@@ -80,6 +119,7 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
     {
         KeepPorts();
         KeepAttachments();
+        KeepChecks();
         changed();
         if (_retries || _portReports.All(report => report.State == CloudState.Ready))
             return;
@@ -134,8 +174,7 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
     private void KeepAttachments()
     {
         var wanted = _groups.SelectMany(group => group.Resources.OfType<IpResource>(), (group, vip) => (Group: group.Name, Vip: vip))
-            .Where(one => one.Vip.Attach is not null
-                && _served.GetValueOrDefault(one.Group)?.Vips.Any(vip => vip.Address == one.Vip.Address) == true)
+            .Where(one => one.Vip.Attach is not null && IsServed(one.Group, one.Vip))
             .ToDictionary(one => (one.Group, one.Vip.Address), one => one.Vip);
         var outdated = _attachments.Where(old => !wanted.TryGetValue(old.Key, out var vip) || !old.Value.IsFor(vip)).ToDictionary();
         foreach (var (key, old) in outdated)
@@ -153,5 +192,18 @@ internal sealed class CloudTraffic(IGate filter, LeaseClock lease, EventLog even
 
         foreach (var old in outdated.Values)
             old.Dispose();
+    }
+
+    private void KeepChecks()
+    {
+        var wanted = _checkable.Where(one => !IsServed(one.Group, one.Vip)).ToDictionary(one => (one.Group, one.Vip.Address));
+        foreach (var (key, old) in _checks.Where(old => !wanted.TryGetValue(old.Key, out var w) || !old.Value.IsFor(w.Vip, w.Interval)))
+        {
+            _checks.TryRemove(key, out _);
+            old.Dispose();
+        }
+
+        foreach (var (key, one) in wanted.Where(one => !_checks.ContainsKey(one.Key)))
+            (_checks[key] = new StandbyCheck(one.Group, one.Vip, one.Interval)).Start();
     }
 }

@@ -32,9 +32,23 @@ internal sealed class ProbePort : IDisposable
 
     public static Sentence Refusal(int port, Exception e) => $"the probe port {port} cannot be opened: {e.Message}";
 
+    /// <summary>Why the port could not be opened; null: it could. The test does not listen, so no probe finds it.</summary>
+    public static Sentence? Test(int port)
+    {
+        try
+        {
+            Bind(port).Dispose();
+            return null;
+        }
+        catch (SocketException e)
+        {
+            return Refusal(port, e);
+        }
+    }
+
     /// <summary>Shared between the agent's own processes, which overlap in a planned restart.</summary>
     /// <exception cref="SocketException">The port is in use.</exception>
-    public static Socket Bind(int port)
+    private static Socket Bind(int port)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try

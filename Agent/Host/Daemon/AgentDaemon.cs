@@ -101,7 +101,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _loop = new LoopLifecycle(parts, ComposeLoop(parts), Memory, _conditions, _duplicates, _delivery);
         _observer = ComposeObserver(parts);
         _revisions = new RevisionFollower(Memory, _loop, _leftOvers, _director, _disk, _observer, TopologyApplied, log);
-        var commands = new NodeCommands(Memory, _loop, _board, _director, Events.Flaps, _unserved, time);
+        var commands = new NodeCommands(Memory, _loop, _board, _director, Events.Flaps, _unserved, _delivery, time);
         var status = ComposeStatus(parts, commands);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
             new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _gate, Events, _diskWatch, log);

@@ -14,7 +14,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
 internal sealed class NodeCommands(
     AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, UnservedGroups unserved,
-    TimeProvider time)
+    VipDelivery delivery, TimeProvider time)
 {
     private volatile Drill _drill = Drill.None;
 
@@ -32,6 +32,7 @@ internal sealed class NodeCommands(
     public CommandResult Cleanup(AgentCommand command)
     {
         flaps.Forget(command.Group ?? "");
+        delivery.Forget(command.Group ?? "");
         unserved.Forget(command.Group ?? "");
         return Act(command, new CleanupRequested(command.Group ?? ""));
     }

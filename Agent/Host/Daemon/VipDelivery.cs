@@ -19,6 +19,9 @@ internal sealed class VipDelivery : IDisposable
     private readonly RoutingWatch _routing;
     private readonly CloudTraffic _cloud;
     private readonly VirtualMacs _macs;
+    private readonly DeliveryYield _yield = new();
+    private readonly Lock _yieldLock = new();
+    private List<(string Group, string Settings)> _settings = [];
 
     public VipDelivery(
         DaemonParts parts, AddressKeeper keeper, LeaseClock lease, EventLog events, ReportBoard board, Action conditionsChanged)
@@ -26,7 +29,7 @@ internal sealed class VipDelivery : IDisposable
         var (node, kernel) = (parts.Identity.Node, parts.Kernel);
         _anycast = new AnycastVips(kernel, events, board.Changed, parts.Loggers.CreateLogger<AnycastVips>());
         _routing = new RoutingWatch(node, kernel, keeper, _anycast, events, conditionsChanged);
-        _cloud = new CloudTraffic(kernel.Gate, lease, events, board.Changed);
+        _cloud = new CloudTraffic(node, kernel.Gate, lease, events, board.Changed);
         _macs = new VirtualMacs(node, kernel, keeper, conditionsChanged);
         board.Published += _ => _anycast.Renew();
     }
@@ -38,6 +41,17 @@ internal sealed class VipDelivery : IDisposable
         _routing.Follow(topology);
         _cloud.Follow(topology);
         _macs.Follow(topology);
+        var before = _settings;
+        _settings = [.. topology.Groups.Select(group => (group.Name, DeliveryYield.SettingsOf(group)))];
+        foreach (var (group, _) in before.Except(_settings))
+            Forget(group);
+    }
+
+    /// <inheritdoc cref="DeliveryYield.Forget"/>
+    public void Forget(string group)
+    {
+        lock (_yieldLock)
+            _yield.Forget(group);
     }
 
     public void Serve(ServedVips served)
@@ -49,8 +63,12 @@ internal sealed class VipDelivery : IDisposable
     /// <summary>An answer to an ARP probe would show that another host has the VIP.</summary>
     public bool CanBeProbed(InterfaceAddress vip) => !RouteClaims.IsRouted(vip) && !_cloud.Delivers(vip.Address);
 
-    public IEnumerable<ConditionReport> Conditions(IReadOnlyList<Group> groups) =>
-        _routing.Conditions(groups).Concat(_macs.Conditions(groups));
+    public IEnumerable<ConditionReport> Conditions(IReadOnlyList<Group> groups)
+    {
+        var facts = groups.Where(group => !group.OnEveryMember).SelectMany(group => _routing.FactsOf(group).Concat(_cloud.FactsOf(group)));
+        lock (_yieldLock)
+            return [.. _routing.Conditions(groups), .. _macs.Conditions(groups), .. _yield.Look(facts, LeaseClock.Now)];
+    }
 
     public NodeReport AddTo(NodeReport report) => report with
     {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Cloud;
 using ClusterPortal.Agent.Host.Vips;
@@ -85,19 +84,6 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
     private static string CodeOf(DraftNeed need) =>
         need.Kind is DraftNeedKind.Port or DraftNeedKind.NewInterface ? DraftFinding.InUse : DraftFinding.InterfaceMissing;
 
-    private static Sentence? PortTrouble(int port)
-    {
-        try
-        {
-            ProbePort.Bind(port).Dispose();
-            return null;
-        }
-        catch (SocketException e)
-        {
-            return ProbePort.Refusal(port, e);
-        }
-    }
-
     private static string PointerOf(DraftGroup group, DraftChange change) =>
         JsonPointer.Append(group.Pointer + "/resources", change.Index);
 
@@ -106,7 +92,7 @@ internal sealed class DraftNetwork(IKernel kernel, DraftCheck draft)
         DraftNeedKind.Interface =>
             AddressPlace.TroubleOf(need.Name, ServiceAddresses.StateOf(links.FirstOrDefault(l => l.Name == need.Name))),
         DraftNeedKind.NewInterface when links.Any(link => link.Name == need.Name && link.Lower == 0) => VirtualMacs.IsTaken(need.Name),
-        DraftNeedKind.Port when ushort.TryParse(need.Name, CultureInfo.InvariantCulture, out var port) => PortTrouble(port),
+        DraftNeedKind.Port when ushort.TryParse(need.Name, CultureInfo.InvariantCulture, out var port) => ProbePort.Test(port),
         DraftNeedKind.Network when kernel.Addresses.InterfaceFor(IPAddress.Parse(need.Name)) is null =>
             (Sentence)$"no interface is on the network of {need.Name}",
         DraftNeedKind.Address when IPAddress.TryParse(need.Name.Split('%')[0], out var address)

@@ -13,7 +13,9 @@ internal static class GroupRules
     {
         var deciding = view.Deciding.Select(r => r.Node).ToHashSet(StringComparer.Ordinal);
         var failing = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.State == ConditionState.Failing).Select(c => (r, c)))
-            .Where(found => found.c.Kind != ConditionReport.RoutingKind)
+            .Where(found => found.c.Kind is not (ConditionReport.RoutingKind or ConditionReport.DeliveryKind))
+            .ToLookup(found => found.c.Group, StringComparer.Ordinal);
+        var undelivered = view.Deciding.SelectMany(r => r.Conditions.Where(c => c.Kind == ConditionReport.DeliveryKind), (r, c) => (r, c))
             .ToLookup(found => found.c.Group, StringComparer.Ordinal);
         var impaired = view.Reports.SelectMany(r => r.Resources.Where(resource => resource.Impaired == true), (r, one) => (r.Node, one))
             .ToLookup(found => found.one.Group, StringComparer.Ordinal);
@@ -23,7 +25,7 @@ internal static class GroupRules
                 :
                 [
                     .. Conditions(view, group, failing[group.Name]), .. Failed(view, group, deciding), .. Unfinished(view, group),
-                    .. Impaired(group, impaired[group.Name]),
+                    .. Impaired(group, impaired[group.Name]), .. Undelivered(view, group, undelivered[group.Name]),
                 ];
             var outage = OutageRules.Of(view, group, faults);
             Finding?[] others = group.IsWanted && !group.Enabled.IsActiveActive()
@@ -61,6 +63,23 @@ internal static class GroupRules
             Nodes = nodes,
             Since = alike.Min(f => view.OnPortalClock(f.Report, f.Condition.Since)),
             Data = [("group", @group.Name), ("condition", alike.Key)],
+        };
+
+    /// <summary>A node on probation can be used, so its earlier failure is only worth knowing.</summary>
+    private static IEnumerable<Finding> Undelivered(
+        ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Mark)> marks) =>
+        from alike in marks.GroupBy(found => found.Mark.RulesOut).OrderByDescending(some => some.Key).Take(1)
+        let nodes = alike.Select(f => f.Report.Node).ToList()
+        let canClear = alike.Any(f => f.Mark.IsYield() && !f.Report.Runs(@group.Name))
+        select new Finding(ProblemCode.DeliveryFailed, alike.Key ? Warning : Info, SubjectKind.Group, @group.Name,
+            ByReason(alike.Select(f => (f.Report.Node, Said(f.Mark.Detail))), (some, detail) => alike.Key
+                ? (Sentence)$"Traffic for {@group.Name} cannot reach {some}: {detail}"
+                : $"{@group.Name} does not fail back to {some}, which its traffic did not reach the last time: {detail}"),
+            canClear ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : ProblemRemedies.FixDelivery(Names(nodes)))
+        {
+            Action = canClear ? new(OperationKind.Cleanup, Group: @group.Name) : null,
+            Nodes = nodes,
+            Since = alike.Min(f => view.OnPortalClock(f.Report, f.Mark.Since)),
         };
 
     private static Sentence? Said(string? detail) => string.IsNullOrEmpty(detail) ? null : Sentence.Reported(detail);

@@ -5,11 +5,11 @@ using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
 namespace ClusterPortal.Shared.Status.Diagnosis;
 
-/// <summary>Routing daemons, their peerings, and routed VIPs that no router knows.</summary>
+/// <summary>Routing daemons, their peerings, and routed VIPs that no router knows or that the wrong node announces.</summary>
 internal static class RouteRules
 {
     public static IEnumerable<Finding> Of(ClusterView view) => view.Status.Topology.Routing is not { } routing ? []
-        : [.. Unknown(view, routing.Peerings), .. view.Reports.SelectMany(report => OfNode(view, report)), .. Unannounced(view)];
+        : [.. Unknown(view, routing.Peerings), .. view.Reports.SelectMany(r => OfNode(view, r)), .. Unannounced(view), .. Stray(view)];
 
     /// <summary>Racks have different routers, so a peering need not exist on every node.</summary>
     private static IEnumerable<Finding> Unknown(ClusterView view, IReadOnlyList<string> peerings)
@@ -62,6 +62,20 @@ internal static class RouteRules
         {
             Nodes = [report.Node],
             Data = [("address", vips[0])],
-            Suspects = Keys(report.Node, ProblemCode.RoutingDown),
+            Suspects = [.. Keys(report.Node, ProblemCode.RoutingDown), .. Keys(held.Name, ProblemCode.DeliveryFailed)],
+        };
+
+    /// <summary>The VIP of a disabled group may be served by something else, such as a predecessor.</summary>
+    private static IEnumerable<Finding> Stray(ClusterView view) =>
+        from report in view.Reports
+        where report.Routing?.Stray is not null
+        let vips = report.Routing!.Stray!.Except(report.HeldAddresses(), StringComparer.Ordinal)
+            .Intersect(view.Groups.Where(one => one.IsWanted).SelectMany(one => one.Addresses), StringComparer.Ordinal).ToList()
+        where vips.Count > 0
+        select new Finding(ProblemCode.StrayRoute, Critical, SubjectKind.Node, report.Node,
+            $"{report.Node} announces {Some(vips)} without holding it, so the traffic that routers send there is lost.",
+            ProblemRemedies.WithdrawRoute(report.Node))
+        {
+            Data = [("address", vips[0])],
         };
 }

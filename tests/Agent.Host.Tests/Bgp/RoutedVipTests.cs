@@ -115,7 +115,7 @@ public sealed class RoutedVipTests
         cluster.Reconfigure(2, "/ipv6/s/export filter clusterportal/export none/",
             "router bgp 65001", "address-family ipv6 unicast", "no redistribute connected");
         cluster.Until(() => cluster.Report(2).Routing!.Unannounced is [Vip6], "the missing export is not reported");
-        Assert.False(cluster.Serves(2));
+        cluster.WaitForService(3);
 
         cluster.Reconfigure(3, "s/graceful restart off/graceful restart on/", "router bgp 65001", "bgp graceful-restart");
         cluster.WaitForStatus(3, NodeWarning.GracefulRestart);

@@ -47,7 +47,8 @@ public sealed class CloudVipTests : IDisposable
         Start();
         _cluster.Until(() => Target == "1", "the owner does not attach");
         File.WriteAllText(_cluster.PathOf("target"), "2");
-        _cluster.Until(() => Target == "1", "the late call is not corrected");
+        _cluster.Until(() => Target == "1" && _cluster.Report(1).Cloud!.All(c => c.State == CloudState.Ready),
+            "the late call is not corrected");
 
         SetFault("echo \"denied $1\" >&2; exit 1");
         _cluster.WaitForStatus(1, "cannot check that 10.9.0.1 is still attached: exit status 1: denied");

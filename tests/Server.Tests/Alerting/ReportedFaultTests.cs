@@ -97,6 +97,11 @@ public sealed class ReportedFaultTests
         ["PeeringReport.CarriesIpv4 PeeringReport.CarriesIpv6"] =
             ("peering-down", r => r with { Routing = Daemon with { Peerings = [Session with { CarriesIpv4 = false }] } }),
         ["RoutingReport.UnknownPeerings"] = ("peering-unknown", r => r with { Routing = Daemon with { UnknownPeerings = ["tor"] } }),
+        ["ConditionReport.RetriesExhausted"] = ("delivery-failed", r => r with
+        {
+            Conditions = [Failing with { Kind = ConditionReport.DeliveryKind, RulesOut = true, RetriesExhausted = true }],
+        }),
+        ["RoutingReport.Stray"] = ("stray-route", r => r with { Addresses = [], Routing = Daemon with { Stray = [Vip] } }),
         ["RoutingReport.Unannounced"] = ("not-announced", r => r with { Routing = Daemon with { Unannounced = [Vip] } }),
         ["CloudReport.State CloudState.Failed"] = ("not-attached", r => r with { Cloud = [new("vip", Vip, CloudState.Failed)] }),
         ["CloudState.Attaching"] = ("not-attached", r => r with { Cloud = [new("vip", Vip, CloudState.Attaching)] }),
@@ -120,7 +125,7 @@ public sealed class ReportedFaultTests
         ("It is a good state.",
         [
             "PathState: Up", "GroupState: Started", "TableKind: None Kernel", "CheckState: Up", "CloudState: Ready",
-            "ConditionState: Passing", "ObservationState: Answered Local",
+            "ConditionState: Passing", "RoutingReport: Announced", "ObservationState: Answered Local",
         ]),
         ("A timeout or a count of tries ends it, in a good state or a fault.",
             ["CheckState: Unknown Failing", "ConditionState: Pending Settling", "ObservationState: Pending"]),

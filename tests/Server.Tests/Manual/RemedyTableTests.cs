@@ -36,6 +36,7 @@ public sealed class RemedyTableTests
         "last-real-server" => RiskRemedies.LastRealServer,
         "leader" => RiskRemedies.Leader,
         "long-lease" => RiskRemedies.LongLease,
+        "delivery-failed" => RiskRemedies.DeliveryFailed(Node),
         "single-router" => RiskRemedies.SingleRouter,
         "last-director" => RiskRemedies.LastDirector,
         "other" => RiskRemedies.Other,

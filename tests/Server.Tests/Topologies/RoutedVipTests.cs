@@ -76,6 +76,29 @@ public sealed class RoutedVipTests
         Assert.Empty(SingleRouters.Of(Served().With("node2", report => report with { Routing = Peered("10.0.2.1") }), Example));
     }
 
+    [Fact]
+    public void Readiness_names_a_successor_that_would_not_announce()
+    {
+        static NodeReport Unable(NodeReport report) => report with
+        {
+            Conditions = [new() { Group = "vip", Name = ConditionReport.StandbyTest, Kind = "delivery", RulesOut = true }],
+        };
+        var one = Served().With("node2", Unable);
+        Assert.DoesNotContain(ReadinessCheck.Of(one, Example).Risks, risk => risk.Reason == "delivery-failed");
+        Assert.Contains(ReadinessCheck.Of(one.With("node3", Unable), Example).Risks,
+            risk => risk is { Reason: "delivery-failed", Name: "node1" });
+    }
+
+    [Fact]
+    public void A_move_ends_when_every_VIP_is_announced()
+    {
+        var move = new Server.Operations.Relocation(ClusterView.Of(Served()), ["vip"]) { Destination = ("vip", "node1") };
+        static ClusterStatus Announcing(params string[] vips) =>
+            Served().With("node1", report => report with { Routing = report.Routing! with { Announced = vips } });
+        Assert.Equal($"node1 does not announce {Vips[1]} yet", $"{move.WaitsFor(Announcing(Vips[0]))}");
+        Assert.Null(move.WaitsFor(Announcing([.. Vips])));
+    }
+
     private static RoutingReport Peered(string router, params string[] unknown) =>
         new(true, [new("tor", router, "Established") { CarriesIpv4 = true, CarriesIpv6 = true }], unknown, []);
 
