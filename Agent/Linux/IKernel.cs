@@ -36,8 +36,11 @@ public interface ILinks
 {
     IReadOnlyList<Link> List();
 
-    /// <summary>Creates a device that only holds addresses, and brings it up. One that is there and up is left alone.</summary>
-    void KeepDummy(string name);
+    /// <summary>Creates a device that only holds addresses, and sets it up or down. Going down removes its IPv6 addresses.</summary>
+    void KeepDummy(string name, bool up = true);
+
+    /// <summary>A dormant device (RFC 2863) carries packets, but is not reported as running.</summary>
+    void SetDormant(string name, bool dormant);
 
     /// <summary>Creates a macvlan device in bridge mode. It stays down, so that it sends nothing before it is configured.</summary>
     void AddMacvlan(string name, Link parent, PhysicalAddress address);

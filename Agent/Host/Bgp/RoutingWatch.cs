@@ -40,7 +40,7 @@ internal sealed class RoutingWatch(string node, IKernel kernel, AddressKeeper ke
             ? new Wanted(routing, vips, IsCandidate: own.SelectMany(BgpRouting.VipsOf).Any()) : null;
         if (wanted is { IsCandidate: true })
         {
-            keeper.Claims.Seconds = wanted.Routing.ClaimSeconds;
+            keeper.Claims.Routing = wanted.Routing;
             KeepDevices();
         }
 

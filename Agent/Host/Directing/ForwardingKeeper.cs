@@ -24,6 +24,7 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
     private readonly List<Sentence> _drift = [];
     private readonly List<Sentence> _trouble = [];
     private readonly DefaultRoutes _gateways = new(kernel.Routes, memory);
+    private IReadOnlyList<string> _dormant = [];
 
     internal SysctlFiles Configured { get; init; } = new();
 
@@ -46,6 +47,9 @@ public sealed class ForwardingKeeper(IKernel kernel, DirectorMemory memory)
             Try(() => _gateways.Restore(IPAddress.Parse(gone)));
         foreach (var end in plan.Tunnels)
             Try(() => OpenTunnel(end));
+        foreach (var device in _dormant.Union(plan.Dormant, StringComparer.Ordinal))
+            Try(() => kernel.Links.SetDormant(device, plan.Dormant.Contains(device, StringComparer.Ordinal)));
+        _dormant = plan.Dormant;
         foreach (var (name, value) in plan.Settings)
             Try(() => Set(name, value));
         foreach (var name in plan.Defaults)

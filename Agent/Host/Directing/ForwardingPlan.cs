@@ -29,6 +29,9 @@ public sealed record ForwardingPlan
 
     public IReadOnlyList<TunnelEnd> Tunnels { get; init; } = [];
 
+    /// <value>Tunnel devices with a copy of a VIP that this node may announce. FRR prefers the copy unless the device is dormant.</value>
+    internal IReadOnlyList<string> Dormant { get; init; } = [];
+
     /// <value>Where the default routes lead, one for each address family that needs it.</value>
     public IReadOnlyList<IPAddress> Gateways { get; init; } = [];
 
@@ -44,6 +47,8 @@ public sealed record ForwardingPlan
         var silent = new HashSet<InterfaceAddress>();
         var tunnels = new HashSet<TunnelEnd>();
         var gateways = new Dictionary<AddressFamily, IPAddress>();
+        var routed = services.All.Where(_ => directs).Select(declared => declared.Group).DistinctBy(g => g.Name, StringComparer.Ordinal)
+            .SelectMany(BgpRouting.VipsOf).Select(vip => IPAddress.Parse(vip.Address)).ToHashSet();
         foreach (var declared in services.All)
         {
             if (directs)
@@ -55,7 +60,7 @@ public sealed record ForwardingPlan
                 foreach (var address in Virtual(declared))
                 {
                     var end = server.Forwarding is ForwardingMethod.Ipip ? End(address, key.Address, server.Tunnel ?? new Tunnel()) : null;
-                    silent.Add(SilentVips.On(end?.Device ?? SilentDevice(declared, address, directs), address));
+                    silent.Add(SilentVips.On(end?.Device ?? (routed.Contains(address) ? BgpRouting.AcceptDevice : "lo"), address));
                     if (end is null)
                         continue;
                     tunnels.Add(end);
@@ -80,6 +85,7 @@ public sealed record ForwardingPlan
             Defaults = directs && services.All.Count > 0 ? ExpirySettings : [],
             Silent = [.. silent],
             Tunnels = [.. tunnels],
+            Dormant = [.. tunnels.Select(end => end.Device).Where(d => silent.Any(a => a.Interface == d && routed.Contains(a.Address)))],
             Gateways = [.. gateways.Values],
         };
     }
@@ -104,11 +110,6 @@ public sealed record ForwardingPlan
             (settings[$"net/ipv4/conf/{vip.Interface}/arp_ignore"], settings[$"net/ipv4/conf/{vip.Interface}/arp_announce"]) = ("1", "2");
         return this with { Settings = settings };
     }
-
-    private static string SilentDevice(DeclaredService declared, IPAddress vip, bool directs) =>
-        directs && BgpRouting.VipsOf(declared.Group).Any(routed => IPAddress.Parse(routed.Address).Equals(vip))
-            ? BgpRouting.AcceptDevice
-            : "lo";
 
     /// <summary>Routers move flows between directors, so each must schedule packets of connections that it has not seen open.</summary>
     private static void ShareFlows(DeclaredService declared, SortedDictionary<string, string> settings)

@@ -46,7 +46,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _log = log;
         Ownership = new AddressOwnership(kernel, lease);
         _lifetimes = new AddressLifetimes(kernel, lease);
-        Claims = new RouteClaims(kernel, lease, _lifetimes);
+        Claims = new RouteClaims(kernel, lease, _lifetimes, _worker);
         _announcements = new AddressAnnouncements(kernel, lease, events, _worker, log);
         _upkeep = new AddressUpkeep(kernel, lease, events, _lifetimes, _announcements, log);
         _watch = new AddressWatch(kernel, _worker, Changed, log);
@@ -134,6 +134,7 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _worker.Post(() =>
         {
             _announcements.Resume(adopted);
+            Claims.Resume(adopted);
             Renew();
         });
     }
@@ -324,8 +325,8 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         _watch.Start();
         _lifetimes.Expect(held.Count(a => a.IPv6));
         _upkeep.Inspect(held);
-        _upkeep.Renew(held);
         Claims.Renew();
+        _upkeep.Renew(held);
     }
 
     private void RenewLater()

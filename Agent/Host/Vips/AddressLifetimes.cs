@@ -50,7 +50,7 @@ internal sealed class AddressLifetimes(IKernel kernel, LeaseClock lease)
         {
             Deprecated = !held.Preferred,
             NoPrefixRoute = held.NoPrefixRoute,
-            // FRR prefers the claim of a routed VIP only if the VIP itself has a higher metric.
+            // FRR 8 prefers the claim of a routed VIP only if the VIP itself has a higher metric.
             Metric = held.Address.PrefixLength == (held.IPv6 ? 128 : 32) && !RouteClaims.IsRouted(held.Address) ? 0 : Metric,
         };
     }

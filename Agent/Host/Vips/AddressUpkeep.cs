@@ -117,7 +117,9 @@ internal sealed partial class AddressUpkeep(
         foreach (var address in flipped)
             address.Preferred = !address.Preferred;
         Write(flipped);
-        var misplaced = serving.FindAll(a => !a.IPv6 && (sources.IsAhead(a.Address) || a.NoPrefixRoute != sources.IsCovered(a.Address)));
+        // No traffic leaves through the device of a routed VIP, and the daemon would announce the temporary copy.
+        var misplaced = serving.FindAll(a => !a.IPv6 && !RouteClaims.IsRouted(a.Address)
+            && (sources.IsAhead(a.Address) || a.NoPrefixRoute != sources.IsCovered(a.Address)));
         foreach (var batch in misplaced.Chunk(AddressLifetimes.BatchLength).TakeWhile(_ => lease.Holds))
             AddAgain(batch, sources);
     }

@@ -8,30 +8,66 @@ namespace ClusterPortal.Agent.Host.Vips;
 
 /// <summary>
 /// A hung or dead owner's route outlives the takeover. So a new owner also keeps each routed VIP on the claim device for a while, and
-/// routers prefer that route. Used by the keeper's thread alone, except for <see cref="Seconds"/>.
+/// routers prefer that route. Used by the keeper's thread alone, except for <see cref="Routing"/>.
 /// </summary>
-internal sealed class RouteClaims(IKernel kernel, LeaseClock lease, AddressLifetimes lifetimes)
+/// <remarks>
+/// FRR announces one of the two addresses. FRR 8 takes the lower metric, but forgets the newer route whichever address goes. FRR 10 takes
+/// the older address. Both see the renewal of an IPv4 host address as a removal and an addition. The order of the writes here satisfies
+/// both, and the host has one of the two addresses throughout.
+/// </remarks>
+internal sealed class RouteClaims(IKernel kernel, LeaseClock lease, AddressLifetimes lifetimes, Worker worker)
 {
-    private readonly Dictionary<InterfaceAddress, (HeldAddress Copy, Instant Until)> _claims = [];
-    private volatile int _seconds;
+    /// <summary>The kernel reports a new IPv6 address from a work queue, so a write that follows at once can overtake it.</summary>
+    private static readonly TimeSpan Ipv6Notice = TimeSpan.FromMilliseconds(10);
 
-    public int Seconds { get => _seconds; set => _seconds = value; }
+    private readonly Dictionary<InterfaceAddress, Claim> _claims = [];
+    private volatile BgpRouting? _routing;
+
+    public BgpRouting? Routing { get => _routing; set => _routing = value; }
 
     public static bool IsRouted(InterfaceAddress address) => address.Interface == BgpRouting.RouteDevice;
 
     public void Begin(IEnumerable<HeldAddress> serving)
     {
-        var now = LeaseClock.Now;
-        foreach (var vip in serving.Where(vip => IsRouted(vip.Address) && vip.Service is not null))
-            _claims[vip.Address] = (new HeldAddress(CopyOf(vip.Address)), now + TimeSpan.FromSeconds(Seconds) + lifetimes.Extension(vip));
-        Write(dueBy: now);
+        var claims = serving.Where(vip => IsRouted(vip.Address) && vip.Service is not null)
+            .Select(vip => new Claim(vip, new HeldAddress(CopyOf(vip.Address)), LeaseClock.Now)).ToList();
+        claims.ForEach(claim => _claims[claim.Vip.Address] = claim);
+        foreach (var batch in claims.Chunk(AddressLifetimes.BatchLength))
+        {
+            var ipv4 = WriteCopies(batch).FindAll(claim => !claim.Vip.IPv6 && NeedsOrder(claim));
+            kernel.Addresses.RemoveAll(ipv4.ConvertAll(claim => claim.Vip.Address));
+            WriteCopies(ipv4);
+            MakeVipsNewer(ipv4);
+        }
+
+        if (claims.FindAll(claim => claim.Vip.IPv6) is [_, ..] ipv6)
+            worker.PostAt(LeaseClock.Now + Ipv6Notice, () => MakeVipsNewer(ipv6));
     }
 
+    /// <summary>Begins the claims of this agent's previous process anew, so that a restart does not end them early.</summary>
+    public void Resume(List<HeldAddress> adopted)
+    {
+        if (!adopted.Exists(vip => IsRouted(vip.Address)))
+            return;
+        try
+        {
+            var listed = kernel.Addresses.List().Select(AddressOwnership.Place).ToHashSet();
+            Begin(adopted.Where(vip => listed.Contains(AddressOwnership.Place(CopyOf(vip.Address)))));
+        }
+        catch (KernelException)
+        {
+            // The claims expire, and the inspection that follows logs the refusal.
+        }
+    }
+
+    /// <summary>Call it just before the VIPs are renewed, which shows FRR 8 that an IPv4 claim has ended.</summary>
     public void Renew()
     {
-        var now = LeaseClock.Now;
-        End([.. _claims.Where(claim => claim.Value.Until <= now).Select(claim => claim.Key)]);
-        Write(dueBy: now + AddressLifetimes.RenewInterval);
+        var (now, length) = (LeaseClock.Now, TimeSpan.FromSeconds(Routing?.ClaimSeconds ?? 0));
+        End([.. _claims.Values.Where(claim => claim.Since + length + lifetimes.Extension(claim.Vip) <= now).Select(c => c.Vip.Address)]);
+        var due = _claims.Values.Where(claim => claim.Copy.RenewAt <= now + AddressLifetimes.RenewInterval);
+        foreach (var batch in due.Chunk(AddressLifetimes.BatchLength))
+            MakeVipsNewer(WriteCopies(batch));
     }
 
     /// <summary>Also removes the claims that the previous process of this agent made.</summary>
@@ -47,6 +83,18 @@ internal sealed class RouteClaims(IKernel kernel, LeaseClock lease, AddressLifet
     private static InterfaceAddress CopyOf(InterfaceAddress vip) => vip with { Interface = BgpRouting.ClaimDevice };
 
     /// <summary>A refused claim only delays the routers, and the next renewal tries again.</summary>
-    private void Write(Instant dueBy) =>
-        lifetimes.Write(_claims.Values.Select(claim => claim.Copy).Where(copy => copy.RenewAt <= dueBy).TakeWhile(_ => lease.Holds));
+    /// <returns>Those that the kernel has taken.</returns>
+    private List<Claim> WriteCopies(IReadOnlyList<Claim> claims) =>
+        [.. claims.Zip(Write(claims.Select(claim => claim.Copy))).Where(pair => pair.Second is null).Select(pair => pair.First)];
+
+    private bool NeedsOrder(Claim claim) =>
+        Routing?.Daemon != BgpDaemon.Bird && claim.Vip is { Service: not null, Foreign: false, MissingSince: null };
+
+    /// <summary>FRR 10 takes an IPv6 address for a new one when its flag noprefixroute changes. FRR 8 ignores that flag.</summary>
+    private void MakeVipsNewer(List<Claim> claims) => Write(claims.Where(NeedsOrder).Select(claim => claim.Vip).SelectMany(vip =>
+        vip.IPv6 ? [new HeldAddress(vip.Address) { NoPrefixRoute = true, Preferred = vip.Preferred }, vip] : new[] { vip }));
+
+    private List<KernelException?> Write(IEnumerable<HeldAddress> addresses) => lifetimes.Write(addresses.TakeWhile(_ => lease.Holds));
+
+    private sealed record Claim(HeldAddress Vip, HeldAddress Copy, Instant Since);
 }

@@ -102,8 +102,21 @@ internal static class LinkMessage
         var writer = request.Writer();
         using (writer.Message(RouteConstants.NewLink, NetlinkConstants.Request | NetlinkConstants.Acknowledge, sequence))
         {
-            writer.Header(new LinkHeader { Flags = up ? changed : 0, Change = changed });
+            writer.Header(new LinkHeader { Flags = up ? changed : changed & ~RouteConstants.FlagUp, Change = changed });
             writer.Put(RouteConstants.LinkName, name);
+        }
+    }
+
+    public static void WriteDormant(NetlinkRequest request, uint sequence, string name, bool dormant)
+    {
+        const ushort operationalState = 16; // IFLA_OPERSTATE
+        const byte isDormant = 5, isUp = 6; // IF_OPER_DORMANT, IF_OPER_UP
+        var writer = request.Writer();
+        using (writer.Message(RouteConstants.NewLink, NetlinkConstants.Request | NetlinkConstants.Acknowledge, sequence))
+        {
+            writer.Header(default(LinkHeader));
+            writer.Put(RouteConstants.LinkName, name);
+            writer.Put(operationalState, dormant ? isDormant : isUp);
         }
     }
 

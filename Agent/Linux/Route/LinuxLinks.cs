@@ -10,10 +10,10 @@ internal sealed class LinuxLinks(NetlinkClient route) : ILinks
 {
     public IReadOnlyList<Link> List() => route.Collect(LinkMessage.WriteDump, LinkMessage.Read, "list links");
 
-    public void KeepDummy(string name)
+    public void KeepDummy(string name, bool up = true)
     {
         var (link, asked) = (Find(name), $"create the device {name}");
-        if (link is { Up: true, NoArp: true })
+        if (link is { NoArp: true } && link.Up == up)
             return;
         if (link is null)
         {
@@ -24,7 +24,13 @@ internal sealed class LinuxLinks(NetlinkClient route) : ILinks
                 answer.OrThrow(asked);
         }
 
-        route.Request((request, sequence) => LinkMessage.WriteUp(request, sequence, name, up: true, noArp: true), asked).OrThrow(asked);
+        route.Request((request, sequence) => LinkMessage.WriteUp(request, sequence, name, up, noArp: true), asked).OrThrow(asked);
+    }
+
+    public void SetDormant(string name, bool dormant)
+    {
+        var asked = $"set the operational state of {name}";
+        route.Request((request, sequence) => LinkMessage.WriteDormant(request, sequence, name, dormant), asked).OrThrow(asked);
     }
 
     public void AddMacvlan(string name, Link parent, PhysicalAddress address)

@@ -34,7 +34,7 @@ public static class RoutedBenchmark
     public static void Run(int runs, int closeRuns)
     {
         var cells = (from fault in Faults
-                     from daemon in Enum.GetValues<BgpDaemon>()
+                     from daemon in (BgpDaemon[])[BgpDaemon.Bird, BgpDaemon.Frr]
                      from ours in (bool[])[true, false]
                      select (Fault: fault, Daemon: daemon, Ours: ours, Series: new Series())).ToList();
         var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, cell.Fault.IsClose ? closeRuns : runs)),

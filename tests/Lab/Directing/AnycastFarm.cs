@@ -18,10 +18,7 @@ internal sealed class AnycastFarm : IDisposable
     public AnycastFarm(BgpDaemon daemon, ForwardingMethod method, bool sync, int directors = 3, string bfd = "interval 1 s; multiplier 9;")
     {
         Cluster = new RoutedCluster(daemon, directors, realServers: 2) { Bfd = bfd };
-        var inner = Cluster.Wrapper;
-        // As in PairAgents: the lab has one slow processor.
-        Cluster.Wrapper = host =>
-            [.. inner(host), "prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice", "env", "DOTNET_TieredCompilation=1"];
+        ShareProcessor(Cluster);
         for (var host = directors + 1; host < Cluster.Router; host++)
         {
             using var there = new NamespaceThread(Cluster.Network.Host(host));
@@ -44,6 +41,14 @@ internal sealed class AnycastFarm : IDisposable
     public RoutedCluster Cluster { get; }
 
     public IEnumerable<string> Servers => _open.Select(connection => connection.Server).Distinct().Order();
+
+    public static void ShareProcessor(RoutedCluster cluster)
+    {
+        var inner = cluster.Wrapper;
+        // As in PairAgents: the lab has one slow processor.
+        cluster.Wrapper = host =>
+            [.. inner(host), "prlimit", "--rtprio=0", "setpriv", "--bounding-set", "-sys_nice", "env", "DOTNET_TieredCompilation=1"];
+    }
 
     public void WaitFor(params int[] directors) => Wait.Until(() => Cluster.NextHops().SequenceEqual(directors),
         () => $"the router uses {string.Join(' ', Cluster.NextHops())}\n{Cluster.Ask(1, "status")}\n{Cluster.Logs()}", pauseMs: 200);

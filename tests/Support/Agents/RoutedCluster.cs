@@ -18,7 +18,7 @@ public sealed class RoutedCluster : AgentCluster
     private const string StartBird = "bird -c $PWD/conf -s $PWD/bird.ctl -P $PWD/bgpd.pid";
 
     /// <summary>The nodes run the programs in the folder that ROUTING_DAEMONS names, or else the machine's.</summary>
-    private const string DaemonPath = "PATH=${ROUTING_DAEMONS:-/usr/lib/frr}:$PATH";
+    private const string DaemonPath = "PATH=$PWD:${ROUTING_DAEMONS:-/usr/lib/frr}:$PATH";
 
     private readonly BgpDaemon _daemon;
     private readonly TemporaryFolder _daemons = new();
@@ -56,6 +56,9 @@ public sealed class RoutedCluster : AgentCluster
     /// <value>A node's daemon configuration, given the whole file that routing-config prints for it.</value>
     public Func<int, string, string> Configuration { get; init; } = (_, printed) => printed;
 
+    /// <value>The agent that prints that file.</value>
+    public string Printer { get; init; } = string.Join(' ', AgentProgram.Command);
+
     /// <value>More of the router's configuration.</value>
     public string RouterLines { get; init; } = "";
 
@@ -92,6 +95,32 @@ public sealed class RoutedCluster : AgentCluster
         return [.. Nodes.Where(host => route.Contains($"via 10.0.{host}.11 ", StringComparison.Ordinal))];
     }
 
+    /// <summary>What the router has from a node: each network with its BGP attributes.</summary>
+    public SortedDictionary<string, string> RoutesFrom(int host)
+    {
+        var (routes, network) = (new SortedDictionary<string, string>(StringComparer.Ordinal), "");
+        foreach (var line in AskRouter($"show route where proto ~ \"node{host}v*\" all").Split('\n'))
+        {
+            if (IPNetwork.TryParse(line.Split(' ')[0], out var next))
+                routes[network = $"{next}"] = "";
+            else if (line.StartsWith("\tBGP.", StringComparison.Ordinal) && !line.Contains("next_hop", StringComparison.Ordinal))
+                routes[network] += line.Trim() + ";";
+        }
+
+        return routes;
+    }
+
+    /// <summary>Until the router has both VIPs from this node, with the AS path of a claim or with the longer one.</summary>
+    public void WaitForRoutes(int host, bool claimed) => Wait.Until(
+        () => RoutesFrom(host).Count(route => route.Key is Vip4 + "/32" or Vip6 + "/128"
+            && route.Value.Contains(claimed ? "as_path: 65001;" : "as_path: 65001 65001;", StringComparison.Ordinal)) == 2,
+        () => $"host {host}, claimed: {claimed}\n{AskRouter("show route all")}\n{AtDaemon(host, "cat conf")}\n{Logs()}", pauseMs: 200);
+
+    /// <summary>How many of a node's routes have changed at the router, for IPv4 and for IPv6.</summary>
+    /// <param name="kind">"updates" or "withdraws".</param>
+    public string Changes(int host, string kind) => string.Join(' ', AskRouter($"show protocols all \"node{host}v*\"").Split('\n')
+        .Where(line => line.Contains($"Import {kind}:", StringComparison.Ordinal)).Select(line => line.Split(' ')[^1]));
+
     public Socket ClientSocket(SocketType type) => _client.Run(() => new Socket(type, ProtocolType.Unspecified));
 
     public BgpRouting RoutingOf(string folder) =>
@@ -99,8 +128,8 @@ public sealed class RoutedCluster : AgentCluster
 
     public string Home(int host) => Directory.CreateDirectory(_daemons[$"{host}"]).FullName;
 
-    /// <summary>Runs a shell line in a node's daemon folder, with the daemon's programs on the path.</summary>
-    public string AtDaemon(int host, string line) => Run(host, $"{DaemonPath}; cd {Home(host)}; {line}");
+    /// <summary>Runs a shell line in a node's daemon folder, with the daemon's programs on the path. vtysh reaches this node.</summary>
+    public string AtDaemon(int host, string line) => Run(host, $"cd {Home(host)}; {DaemonPath}; {line}");
 
     public void SignalDaemon(int host, string signal) => Run(host, $"kill -{signal} $(cat {Home(host)}/bgpd.pid)");
 
@@ -109,7 +138,7 @@ public sealed class RoutedCluster : AgentCluster
     /// <summary>Edits BIRD's file with sed, or gives FRR these commands.</summary>
     public void Reconfigure(int host, string bird, params string[] frr) => AtDaemon(host, _daemon == BgpDaemon.Bird
         ? $"sed -i '{bird}' conf; birdc -s bird.ctl configure"
-        : $"vtysh --vty_socket . --config_dir . -c configure {string.Join(' ', frr.Select(line => $"-c '{line}'"))}");
+        : $"vtysh -c configure {string.Join(' ', frr.Select(line => $"-c '{line}'"))}");
 
     /// <summary>Until every flow of both families reaches this node through the router.</summary>
     public void WaitForService(int host)
@@ -156,7 +185,7 @@ public sealed class RoutedCluster : AgentCluster
 
     private void StartDaemon(int host)
     {
-        Run(host, $"{string.Join(' ', AgentProgram.Command)} routing-config {(_daemon == BgpDaemon.Bird ? "bird" : "frr")} --as 65001 "
+        Run(host, $"{Printer} routing-config {(_daemon == BgpDaemon.Bird ? "bird" : "frr")} --as 65001 "
             + $"--peer-as 65000 --router-id 10.0.{host}.11 --peer 10.0.{host}.1 --peer 2001:db8:{host}::1 "
             + $"{(Bfd is null ? "--no-bfd" : "")} >{Home(host)}/conf");
         var file = Path.Combine(Home(host), "conf");
@@ -169,6 +198,7 @@ public sealed class RoutedCluster : AgentCluster
 
         // FRR 10 has fixed paths for some sockets and state. These mounts exist only in the namespace of this shell and its children.
         AtDaemon(host, """
+            printf '#!/bin/sh\nexec %s --vty_socket %s --config_dir %s "$@"\n' $(command -v vtysh) $PWD $PWD >vtysh; chmod +x vtysh
             touch vtysh.conf; chown -R frr:frr .
             mount -n -t tmpfs tmpfs /etc/frr
             for d in /run /var/lib /var/tmp; do mount -n -t tmpfs tmpfs $d; install -d -o frr -g frr $d/frr; done
@@ -176,7 +206,7 @@ public sealed class RoutedCluster : AgentCluster
             if command -v mgmtd; then start mgmtd; fi
             start zebra; start bfdd; start bgpd
             if grep -q "^ip route" conf; then start staticd; fi
-            vtysh --vty_socket . --config_dir . -f conf
+            ./vtysh -f conf
             """);
     }
 

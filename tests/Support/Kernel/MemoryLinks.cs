@@ -19,13 +19,16 @@ internal sealed class MemoryLinks(IReadOnlyList<Link> links) : ILinks
             return [.. _links];
     }
 
-    public void KeepDummy(string name)
+    public void KeepDummy(string name, bool up = true)
     {
-        if (Find(name) is var link && link is { Up: true })
+        if (Find(name) is var link && link?.Up == up)
             return;
         var index = link?.Index ?? List().Max(other => other.Index) + 1;
-        Set(new Link(index, name, PhysicalAddress.None, Up: true, Carrier: true, Loopback: false) { NoArp = true });
+        Set(new Link(index, name, PhysicalAddress.None, Up: up, Carrier: up, Loopback: false) { NoArp = true });
     }
+
+    /// <summary>A <see cref="Link"/> does not show that state.</summary>
+    public void SetDormant(string name, bool dormant) => Find(name, $"set the operational state of {name}");
 
     public void AddMacvlan(string name, Link parent, PhysicalAddress address) =>
         Set(new Link(List().Max(other => other.Index) + 1, name, address, Up: false, Carrier: false, Loopback: false, parent.Index));
