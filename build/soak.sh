@@ -28,6 +28,8 @@ soak() {
 soak_tests() { # project
   local suite=soak
   install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
+  install_without_services "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
+    "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
   if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT; fi
   run_suite "$@"
   [ $# -gt 0 ] || soak_routed
@@ -40,6 +42,7 @@ soak_routed() {
   publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
   ROUTING_DAEMONS=$newer_daemons test_verb Agent.Host Tests.Bgp.
   ROUTING_DAEMONS=$newer_daemons test_verb Lab ActiveActiveTests
+  ROUTING_DAEMONS=$newer_daemons test_verb Lab RoutedDirectorTests
 }
 
 # Random changes with real agents and the real CLI, under client traffic.
