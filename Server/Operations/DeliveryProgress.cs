@@ -20,11 +20,16 @@ internal static class DeliveryProgress
 
     /// <summary>The owner's fault, once the coordinator knows of it and has no better node.</summary>
     public static Sentence? LastingFault(ClusterView view, GroupView group) =>
-        group is { Owners: [var owner], Plan: { } plan } && plan.Target == owner && WaitsFor(view, group) is not null
-        && view.ReportOf(owner)?.DeliveryFault(group.Name) is { Name: not ConditionReport.StandbyTest }
+        group is { Owners: [var owner], Plan: { } plan } && plan.Target == owner
+        && view.ReportOf(owner) is { } report && Fails(report, group)
         && plan.Candidates.Any(one => one.Node == owner && new Eligibility(default, one.Weight ?? 0).IsLastResort)
             ? Fault(view, group, owner)
             : null;
+
+    /// <summary>A new owner briefly keeps the mark of an earlier failure or test, which says nothing about this attempt.</summary>
+    private static bool Fails(NodeReport owner, GroupView group) =>
+        group.Addresses.Intersect(owner.Routing?.Unannounced ?? [], StringComparer.Ordinal).Any()
+        || (owner.Cloud ?? []).Any(cloud => cloud.Group == group.Name && cloud.State == CloudState.Failed);
 
     private static Sentence? WaitsFor(NodeReport owner, GroupView group)
     {

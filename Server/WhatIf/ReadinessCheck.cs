@@ -89,11 +89,10 @@ public sealed class ReadinessCheck
         if (moved.Count > 0 && KnownLeases.SecondsLeft(_status) is not null)
             _risks.Add(ReadinessRisks.OfLongLease(node, moved));
         var view = ClusterView.Of(_status);
-        _risks.AddRange(from name in moved
-                        from successor in outcome.After[name]
-                        where view.ReportOf(successor)?.DeliveryFault(name) is not null
-                        group name by successor into alike
-                        select ReadinessRisks.OfDelivery(node, [.. alike], alike.Key));
+        _risks.AddRange(moved.SelectMany(name => outcome.After[name], (name, successor) => (Group: name, Successor: successor))
+            .Where(one => view.ReportOf(one.Successor)?.DeliveryFault(one.Group) is not null)
+            .GroupBy(one => one.Successor, one => one.Group, StringComparer.Ordinal)
+            .Select(alike => ReadinessRisks.OfDelivery(node, [.. alike], alike.Key)));
         return true;
     }
 

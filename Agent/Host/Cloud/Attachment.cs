@@ -47,11 +47,22 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
         if (Run(AttachCommand.Attach, Attach) is not { } end)
             return;
         if (!end.Ok)
-            Fail(end.Failure, Attach);
+            Fail(end.Failure, _failures == 0 && vip.MonitorIntervalMs > 0 ? AttachUnlessHere : Attach);
         else if (vip.MonitorIntervalMs > 0)
             Confirm();
         else
             Succeed(end);
+    }
+
+    /// <summary>The VIP may have been here already, or the failed call may have taken effect. Yielding would then do harm.</summary>
+    private void AttachUnlessHere()
+    {
+        if (Run(AttachCommand.Check, AttachUnlessHere) is not { } end)
+            return;
+        if (end.Ok)
+            Succeed(end);
+        else
+            Attach();
     }
 
     /// <summary>An error of the check leaves the word of <c>attach</c> standing, unless an earlier check has contradicted it.</summary>

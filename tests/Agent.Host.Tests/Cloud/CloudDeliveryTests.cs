@@ -58,6 +58,18 @@ public sealed class CloudDeliveryTests
         string Probe() => cluster.Run(4, "curl -s --noproxy '*' -m 1 -w '%{http_code}' http://10.88.0.3:61000/ || true");
     }
 
+    [RootFact]
+    [Trait("Suite", "soak")]
+    public void A_VIP_that_is_attached_already_stays_although_attach_fails()
+    {
+        using var cluster = new AgentCluster(hosts: 3);
+        cluster.Run(4, "ip route add 10.9.0.1 via 10.88.0.1");
+        File.WriteAllText(cluster.PathOf("fault1"), "[ $1 = check ] || exit 1");
+        Start(cluster);
+        cluster.Until(() => cluster.Events(1, EventKind.AddressAttached).Count > 0, "the check does not confirm the attachment");
+        WaitForService(cluster, 1);
+    }
+
     private static void WaitForService(AgentCluster cluster, int host) => cluster.Until(
         () => cluster.Run(4, "ping -c1 -W0.3 10.9.0.1 2>&1 && ip route show 10.9.0.1 || true")
             .Contains($"via 10.88.0.{host} ", StringComparison.Ordinal),

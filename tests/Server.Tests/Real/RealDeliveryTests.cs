@@ -34,6 +34,9 @@ public sealed class RealDeliveryTests(ITestOutputHelper output)
         await cluster.UntilAsync(s => RealCluster.Runs(s, "a") && s.Problems!.All(p => p.Severity != ProblemSeverity.Critical), "a serves");
 
         Assert.NotEqual(OperationState.Done, (await cluster.EndedAsync(await cluster.ApplyAsync(With("/bin/sh", "-c", "exit 3")))).State);
+        (await cluster.PutAsync(cluster.Topology)).Dispose();
+        await cluster.WholeAsync();
+        await cluster.DoAsync(OperationKind.Move, new { group = "vip", target = "a" });
 
         ClusterTopology With(params string[] attach)
         {

@@ -99,6 +99,21 @@ public sealed class RoutedVipTests
         Assert.Null(move.WaitsFor(Announcing([.. Vips])));
     }
 
+    [Fact]
+    public void The_mark_of_an_earlier_failure_does_not_fail_a_move()
+    {
+        var move = new Server.Operations.Relocation(ClusterView.Of(Served()), ["vip"]) { Destination = ("vip", "node1") };
+        var last = new CandidateReport("node1", "chosen", 0, "move") { Weight = -Agent.Core.Model.Eligibility.MostWeight };
+        ClusterStatus Marked(params string[] unannounced) => Served().With("node1", report => report with
+        {
+            Routing = report.Routing! with { Announced = [], Unannounced = unannounced },
+            Conditions = [new() { Group = "vip", Name = "delivery", Kind = "delivery", RulesOut = true, Detail = "refused" }],
+            Placement = [new() { Group = "vip", Target = "node1", Candidates = [last] }],
+        });
+        Assert.Null(move.Failure(Marked()));
+        Assert.Equal("Traffic for vip cannot reach node1: refused", $"{move.Failure(Marked(Vips[0]))}");
+    }
+
     private static RoutingReport Peered(string router, params string[] unknown) =>
         new(true, [new("tor", router, "Established") { CarriesIpv4 = true, CarriesIpv6 = true }], unknown, []);
 
