@@ -18,7 +18,7 @@ namespace ClusterPortal.Server.Admission;
 public sealed partial class AdmissionService(
     ClusterTurns turns, PlanService plans, TopologyService topologies, TrialService trials, ActionService actions, DrillService drills,
     OperationRunner runner, RevisionStore revisions, ClusterLoader loader, LiveClusters live, TimeProvider time,
-    ILogger<AdmissionService> log)
+    Situations situations, ILogger<AdmissionService> log)
 {
     /// <summary>A caller who limits the impact is refused after this time without a turn.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(90);
@@ -47,7 +47,7 @@ public sealed partial class AdmissionService(
         var (request, unused) = ActionInput.Of(given);
         if (request.Kind is OperationKind.RunCheck or OperationKind.SelfTest)
             return new(consent.Mistake is { } mistake ? new(null, mistake) : await StartAsync(), Outlook.Harmless); // they only look
-        return await AdmitAsync(cluster, consent, (there, cancel) => plans.ActionOutlookAsync(there, request, cancel),
+        return await AdmitAsync(cluster, consent, (there, cancel) => ActionOutlookAsync(there, request, cancel),
             async _ => consent.LimitsEffects && actions.ObstacleTo(cluster, request) is { } obstacle
                 ? Answers.Not<ClusterOperation>(Codes.Conflict, obstacle)
                 : await StartAsync(),
@@ -79,6 +79,15 @@ public sealed partial class AdmissionService(
                 await Task.Delay(LookEvery, time, CancellationToken.None);
             return asked;
         }, cancellationToken);
+
+    private async Task<Outlook> ActionOutlookAsync(LiveCluster cluster, OperationRequest request, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        while (Forecast.IsForAgents(request) && time.GetElapsedTime(began) < Situation.LongestDelivery
+            && (await situations.OfAsync(cluster, cancellationToken)).IsDelivering)
+            await Task.Delay(LookEvery, time, cancellationToken);
+        return await plans.ActionOutlookAsync(cluster, request, cancellationToken);
+    }
 
     private async Task<Admitted<T>> ChangeAsync<T>(
         TopologyEdit edit, Consent consent, Func<Task<Answer<T>>> save, CancellationToken cancellationToken)

@@ -16,6 +16,9 @@ internal sealed class Situation(
     /// <summary>How long the reports on another portal may lack the result of an action that has ended.</summary>
     private static readonly TimeSpan LongestLag = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long an action waits for a revision that is on its way.</summary>
+    public static readonly TimeSpan LongestDelivery = TimeSpan.FromSeconds(2);
+
     private readonly ClusterView _view = ClusterView.Of(status);
 
     public ClusterStatus Status => status;
@@ -24,6 +27,9 @@ internal sealed class Situation(
 
     /// <value>What the nodes will run if nothing more is released to them.</value>
     public ClusterTopology Due => field ??= Mixed(report => HasRefused(report.Node) ? report.RevisionNumber : dueOn(report.Node));
+
+    /// <value>A command that is sent now could overtake a revision, and would then act under another topology than its plan.</value>
+    public bool IsDelivering => _view.Reports.Any(report => report.RevisionNumber < dueOn(report.Node) && !HasRefused(report.Node));
 
     /// <value>For a clone that runs under two revisions, this takes the older copies. Otherwise it takes the newer ones.</value>
     private bool TakesOlderCopies { get; init; }

@@ -19,6 +19,8 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Reports, cluster.Best(group.Unreported));
         if (migrations.UnderWay(group) is { } migration)
             return migration;
+        if (group.Running.IsEmpty && (group.Target < 0 || group.Order.NamesOtherThan(group.Target)) && AwaitRevision(group) is { } mixed)
+            return mixed;
         if (group.Running.IsEmpty)
             return group.Target < 0 ? LeaveStopped(group, dependencies) : Start(group, dependencies);
         var state = members.StateOf(group.Owner, group.Name);
@@ -35,6 +37,9 @@ internal sealed class GroupDecisions(
             && !group.LosesDependency && dependencies.NeededBy(group).TrueForAll(needed => needed.Stays);
         return keeps ? Keep(group) : Evict(group, dependencies);
     }
+
+    /// <summary>A move that has begun is not held up.</summary>
+    private Wait? AwaitRevision(GroupInView group) => group.Order.Kind == OrderKind.Stop ? null : spread.Pending;
 
     private Wait Keep(GroupInView group)
     {
@@ -72,7 +77,7 @@ internal sealed class GroupDecisions(
     {
         if (group.StartedOn.Contains(group.Owner) && dependencies.UnreportedBelow(group) is { IsEmpty: false } late)
             return For(WaitReason.Reports, cluster.Best(late));
-        if (group is { Running.Count: 1, Leaving.IsEmpty: true } && spread.Pending is { } revision)
+        if (group.Running.Count == 1 && AwaitRevision(group) is { } revision)
             return revision;
         if (group is { MayStay: true, Running.Count: 1, Target: >= 0 } && proof.IsBeingFenced(group.Target))
             return For(WaitReason.Fencing, group.Target);
@@ -137,7 +142,7 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Reports, target);
         if (dependencies.NeededBy(group).Find(needed => !needed.Started) is { } first)
             return new Wait(WaitReason.Dependency, first.Name);
-        if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared) ?? spread.Pending) is { } wait)
+        if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared) ?? AwaitRevision(group)) is { } wait)
             return wait;
         if (dependencies.StartsFirst(group) is { } earlier)
             return new Wait(WaitReason.Dependency, earlier);

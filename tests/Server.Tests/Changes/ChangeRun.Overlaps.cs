@@ -114,7 +114,7 @@ internal sealed partial class ChangeRun
 
     private void Admit(Request request, Consent consent, ClusterStatus seen)
     {
-        if (PlanOf(request, seen) is not { } outlook)
+        if (PlanOf(request, Forecast.IsForAgents(request.Action) ? _portal.AwaitDelivery(seen) : seen) is not { } outlook)
             return;
         var prepared = request.Action is null ? null : _portal.Prepare(request.Action);
         var what = prepared is null ? request.What : $"{request.Action!.Kind} {prepared.Subject}";

@@ -33,6 +33,15 @@ internal sealed partial class SimulatedPortal
         return OutlookOf(Forecast.IsForAgents(action) ? situation.OfAction(action!) : situation.OfChange(draft, review, action));
     }
 
+    /// <summary>As the admission of an action. Returns the reports that it is then planned from.</summary>
+    public ClusterStatus AwaitDelivery(ClusterStatus seen)
+    {
+        var until = cluster.Elapsed + Situation.LongestDelivery;
+        for (; cluster.Elapsed < until && SituationOf(seen).IsDelivering; seen = Status())
+            cluster.Run(TimeSpan.FromMilliseconds(20));
+        return seen;
+    }
+
     public Outlook PlanCancellation() => OutlookOf(SituationOf(Status()).OfCancellation(Previous));
 
     public void Stage(ClusterTopology draft)
