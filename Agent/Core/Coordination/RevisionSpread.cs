@@ -24,7 +24,7 @@ internal sealed class RevisionSpread(StepContext step, ClusterConfig cluster, Me
         var (sum, newest, oldest) = (0L, cluster.Revision, cluster.Self);
         foreach (var member in members.All)
         {
-            if (cluster.Declared(member) is null || cluster.IsWitness(member))
+            if (member != cluster.Self && (cluster.Declared(member) is null || cluster.IsWitness(member)))
                 continue;
             var revision = members.RevisionOf(member);
             (sum, newest) = (sum + revision, Math.Max(newest, revision));
