@@ -47,8 +47,7 @@ public sealed class CloudVipTests : IDisposable
         Start();
         _cluster.Until(() => Target == "1", "the owner does not attach");
         File.WriteAllText(_cluster.PathOf("target"), "2");
-        _cluster.Until(() => Target == "1" && _cluster.Report(1).Cloud!.All(c => c.State == CloudState.Ready),
-            "the late call is not corrected");
+        _cluster.Until(() => Target == "1" && IsReady(1), "the late call is not corrected");
 
         SetFault("echo \"denied $1\" >&2; exit 1");
         _cluster.WaitForStatus(1, "cannot check that 10.9.0.1 is still attached: exit status 1: denied");
@@ -60,10 +59,12 @@ public sealed class CloudVipTests : IDisposable
         _cluster.Order(1, "standby");
         _cluster.WaitForStatus(2, "node2 cannot attach 10.9.0.1");
         SetFault("");
-        _cluster.Until(() => Target == "2" && _cluster.Report(2).Cloud!.All(c => c.State == CloudState.Ready), "no retry");
+        _cluster.Until(() => Target == "2" && IsReady(2), "no retry");
         Assert.Null(_cluster.Report(1).Cloud);
         Assert.Empty(_cluster.Events(1, EventKind.DuplicateAddress));
     }
+
+    private bool IsReady(int host) => _cluster.TryReport(host)?.Cloud?.All(cloud => cloud.State == CloudState.Ready) == true;
 
     private void SetFault(string line) => File.WriteAllText(_cluster.PathOf("fault"), line);
 
