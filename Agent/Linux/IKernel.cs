@@ -183,6 +183,10 @@ public interface IIpvs
 
     IpvsReading Read();
 
+    /// <summary>Of one service; none if it does not exist.</summary>
+    IReadOnlyList<IpvsDestination> Destinations(IpvsServiceKey service) =>
+        Read().Table.Services.FirstOrDefault(entry => entry.Service.Key == service)?.Destinations ?? [];
+
     /// <summary>In order, many at a time. Each operation is tried, whatever became of those before; answers the refusals.</summary>
     IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations);
 

@@ -40,6 +40,7 @@ public static class RemedyTopics
         ProblemCode.PartlyServed or ProblemCode.LinkSilent => ProblemCode.NotServed,
         ProblemCode.ConditionFailed or ProblemCode.DeliveryFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
+        ProblemCode.SyncUnheard => NodeWarning.Sync,
         ProblemCode.NotBalanced => NodeWarning.NoIpvs,
         ProblemCode.PeeringDown or ProblemCode.PeeringUnknown or ProblemCode.NotAnnounced or ProblemCode.StrayRoute =>
             ProblemCode.RoutingDown,

@@ -125,7 +125,9 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
         if (view.ReportOf(move.From ?? "")?.Table.Services.FirstOrDefault(row => row.Name == move.Subject) is not { } row)
             return move;
         var isFaulty = new[] { move.From, move.To }.SelectMany(node => view.ReportOf(node ?? "")?.Warnings ?? [])
-            .Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Sync);
+            .Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Sync)
+            || (view.ReportOf(move.From ?? "")?.Table.SyncUnheard is not null
+                && view.ReportOf(move.To ?? "")?.Table.SyncUnheard?.Contains(move.From, StringComparer.Ordinal) == true);
         var open = row.Destinations.Sum(destination => (long)destination.ActiveConnections);
         var fate = !HasSync(delta.Before, move.Group) || !HasSync(delta.After, nextGroup)
             ? (Sentence)$"Its connections (now {open}) are reset, because the group has no syncDaemon."

@@ -60,6 +60,7 @@ public static class ProblemCode
     public const string DeliveryFailed = "delivery-failed";
     public const string FewerDirectors = "fewer-directors";
     public const string TablesDiffer = "tables-differ";
+    public const string SyncUnheard = "sync-unheard";
 
     public const string NotAttached = "not-attached";
     public const string AttachUnknown = "attach-unknown";

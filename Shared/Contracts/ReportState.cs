@@ -103,7 +103,8 @@ public static class ReportState
 
     private static bool Same(TableReport a, TableReport b) =>
         All(a.Services, b.Services, Same) && All(a.Drift, b.Drift) && All(a.SyncDaemons, b.SyncDaemons)
-        && b == a with { Services = b.Services, Drift = b.Drift, SyncDaemons = b.SyncDaemons };
+        && (a.SyncUnheard is null) == (b.SyncUnheard is null) && All(a.SyncUnheard ?? [], b.SyncUnheard ?? [])
+        && b == a with { Services = b.Services, Drift = b.Drift, SyncDaemons = b.SyncDaemons, SyncUnheard = b.SyncUnheard };
 
     private static bool Same(ServiceReport a, ServiceReport b) =>
         All(a.Refused, b.Refused) && All(a.Destinations, b.Destinations, Same)

@@ -20,6 +20,13 @@ public sealed record TableReport
 
     /// <value>Sync daemons as <c>ipvsadm -L --daemon</c> shows them.</value>
     public IReadOnlyList<string> SyncDaemons { get; init; } = [];
+
+    /// <value>
+    /// Directors whose heartbeats arrive, but for 10 s nothing in the multicast group of the connection sync. Null: this node has no sync,
+    /// has only just started it, or is older than 0.4.0; the others cannot expect to hear it then.
+    /// </value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? SyncUnheard { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<TableKind>))]

@@ -73,6 +73,10 @@ internal static class ProblemRemedies
 
     public static Sentence AlignTables => $"Check that every director can reach that real server.";
 
+    public static Sentence ConnectSync =>
+        $"Set \"syncDaemon.interface\" to a network that carries multicast between all directors, and allow the sync's UDP port "
+        + $"(8848 unless set). Without such a network, remove \"syncDaemon\"; active-active directors then need \"mh\".";
+
     public static Sentence FixAttach(string node) =>
         $"Check the cloud's API, and the credentials and permissions on {node}. The agent keeps trying.";
 

@@ -46,6 +46,7 @@ public static class RemedyGuide
         ProblemCode.DeliveryFailed => [FixDelivery(Node), CleanUp(Group, Node)],
         ProblemCode.FewerDirectors => [MakeAvailable(Node)],
         ProblemCode.TablesDiffer => [AlignTables],
+        ProblemCode.SyncUnheard => [ConnectSync],
         ProblemCode.NotAttached or ProblemCode.AttachUnknown => [FixAttach(Node)],
         ProblemCode.ProbePortClosed => [FreeProbePort],
         ProblemCode.GroupBlocked =>

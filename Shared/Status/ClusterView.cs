@@ -189,10 +189,18 @@ public sealed class ClusterView
             .ToLookup(held => held.Name, held => held.Group, StringComparer.Ordinal);
         return [.. Status.Topology.VirtualServices.Where(service => directing.Contains(service.Name)).Select(Join)];
 
+        // An active-active service is dead only if it is so on every director.
         ServiceView Join(VirtualService service)
         {
-            var node = service.Address is { } address ? HoldersOf(address).FirstOrDefault()
-                : OwnerOf(service.Group ?? directing[service.Name].First());
+            var group = service.Group ?? directing[service.Name].First();
+            var first = On(service.Address is { } address ? HoldersOf(address).FirstOrDefault() : OwnerOf(group), service);
+            return Group(group) is not { } held || !held.Enabled.IsActiveActive() ? first
+                : held.Owners.Select(node => On(node, service)).Prepend(first)
+                    .FirstOrDefault(one => one.Director is not null && one.Outage(Status.Cluster.Revision) is null, first);
+        }
+
+        ServiceView On(string? node, VirtualService service)
+        {
             if (node is null || ReportOf(node) is not { } director)
                 return new(service, Director: null, Row: null, []);
             if (!tables.TryGetValue(node, out var table))

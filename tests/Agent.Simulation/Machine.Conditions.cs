@@ -44,7 +44,11 @@ public sealed partial class Machine
         {
             var declared = sums.GetValueOrDefault(group);
             var first = declared.State == EligibilityState.Eligible || Precedes(host, declared) ? host : declared;
-            sums[group] = first with { Weight = host.Weight < 0 ? Math.Min(host.Weight, declared.Weight) : declared.Weight };
+            sums[group] = first with
+            {
+                Weight = host.Weight < 0 ? Math.Min(host.Weight, declared.Weight) : declared.Weight,
+                HasNoServer = declared.HasNoServer,
+            };
         }
 
         foreach (var (group, scored) in Eligibility.Of(Topology, PromotionReports))

@@ -30,6 +30,23 @@ public sealed class ActiveActiveTests
         Assert.Empty(farm.Cluster.Events(2, "table-drift"));
     }
 
+    [Fact]
+    [Trait("Suite", "soak")]
+    public void A_director_reports_unheard_sync_and_withdraws_when_it_loses_servers_and_peers()
+    {
+        using var farm = new AnycastFarm(BgpDaemon.Bird, ForwardingMethod.Ipip, sync: true);
+        var cluster = farm.Cluster;
+        cluster.Until(() => cluster.Nodes.All(host => cluster.Report(host).Table.SyncUnheard is []), "working sync is not heard");
+        cluster.Network.Detach(1, 1);
+        cluster.WaitForStatus(1, "lb1 hears no connection sync from lb2");
+        cluster.WaitForStatus(2, "lb2 hears no connection sync from lb1, so");
+        cluster.Run(1, "for rack in 2 3 21 22; do ip route add prohibit 10.0.$rack.11; done");
+        farm.WaitFor(2, 3);
+        cluster.Run(1, "ip route del 10.0.21.11");
+        farm.WaitFor(1, 2, 3);
+        Assert.False(cluster.Report(1).Membership.Quorate);
+    }
+
     private static void DrainAndJoin(AnycastFarm farm)
     {
         farm.Connect();

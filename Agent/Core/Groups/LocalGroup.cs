@@ -116,7 +116,7 @@ internal sealed class LocalGroup(string name)
     /// <summary>A node that can run only the proven part may take the group over, but no failback goes to it.</summary>
     public Eligibility Eligibility => Idle && Conditions.State == EligibilityState.Unready && !IsUnready
         ? new(Conditions.HidesPending ? EligibilityState.Pending : EligibilityState.Settling, Conditions.Weight)
-        : Conditions with { HidesPending = false };
+        : Conditions with { HidesPending = false, HasNoServer = false };
 
     /// <summary>It was left running with other resources than are declared, which only an unmanaged group may be.</summary>
     public bool ResumesUnedited => Phase is LeftRunning && (DeferredEdit is not null || Resources.Count < Declared?.Resources.Count);

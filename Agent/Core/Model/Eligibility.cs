@@ -40,6 +40,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     [JsonIgnore]
     public bool HidesPending { get; init; }
 
+    /// <summary>An active-active director reaches no real server of any service. Heartbeats do not carry this.</summary>
+    [JsonIgnore]
+    public bool HasNoServer { get; init; }
+
     public bool RulesOut => State is EligibilityState.Faulted or EligibilityState.Unready;
 
     /// <summary>
@@ -59,7 +63,10 @@ public readonly record struct Eligibility(EligibilityState State, int Weight = 0
     {
         ArgumentNullException.ThrowIfNull(topology);
         var byGroup = conditions.ToLookup(condition => condition.Group, StringComparer.Ordinal);
-        return topology.Groups.Select(group => (group.Name, Sum: Of(group, [.. byGroup[group.Name]])))
+        return topology.Groups.Select(group => (group.Name, Sum: Of(group, [.. byGroup[group.Name]]) with
+        {
+            HasNoServer = DeadServices.AreAll(topology, group, byGroup[group.Name]),
+        }))
             .Where(group => group.Sum != default)
             .ToDictionary(group => group.Name, group => group.Sum, StringComparer.Ordinal);
     }

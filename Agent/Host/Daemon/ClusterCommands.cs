@@ -15,7 +15,11 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
     private static readonly AgentCommand AskForReport = new(Guid.Empty, ReportVerb);
 
     /// <summary>For another member's <see cref="Survey"/>.</summary>
-    public RelayAnswer Report() => new(new CommandResult(true), status.Report() with { Table = new(), Checks = [], Resources = [] });
+    public RelayAnswer Report()
+    {
+        var own = status.Report();
+        return new(new(Ok: true), own with { Table = new() { SyncUnheard = own.Table.SyncUnheard }, Checks = [], Resources = [] });
+    }
 
     /// <summary>The reports of the members that this node hears.</summary>
     public PeerReports Survey(NodeReport own)

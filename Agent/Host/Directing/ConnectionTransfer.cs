@@ -35,6 +35,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
     private readonly SyncChannel _channel;
     private readonly Func<IReadOnlySet<string>, IEnumerable<SyncEntry>> _entries;
     private readonly Action _received;
+    private readonly SyncPeers _peers;
     private readonly ILogger _log;
     private readonly Worker _answers = new("sync answers");
     private readonly Worker _handOvers = new("sync hand-over");
@@ -51,9 +52,10 @@ internal sealed partial class ConnectionTransfer : IDisposable
 
     /// <param name="entries">Reads the connections of some groups.</param>
     /// <param name="received">A requested table has arrived whole.</param>
-    public ConnectionTransfer(SyncChannel channel, Func<IReadOnlySet<string>, IEnumerable<SyncEntry>> entries, Action received, ILogger log)
+    public ConnectionTransfer(
+        SyncChannel channel, Func<IReadOnlySet<string>, IEnumerable<SyncEntry>> entries, Action received, SyncPeers peers, ILogger log)
     {
-        (_channel, _entries, _received, _log) = (channel, entries, received, log);
+        (_channel, _entries, _received, _peers, _log) = (channel, entries, received, peers, log);
         new Thread(Receive) { Name = "sync receiver", IsBackground = true }.Start();
     }
 
@@ -67,6 +69,9 @@ internal sealed partial class ConnectionTransfer : IDisposable
             _awaited.Add(group);
         Try(() => Send(new SyncMarker(SyncMarkerKind.Request, group)));
     }
+
+    /// <summary>A failure is not logged, because it would be every second. The others report the silence.</summary>
+    public void Greet(string node) => _handOvers.Post(() => Try(() => Send(new SyncMarker(SyncMarkerKind.Hello, node)), logs: false));
 
     /// <summary>Whether a transfer that began no earlier than this has arrived whole.</summary>
     public bool HasReceived(string group, Instant since)
@@ -132,6 +137,9 @@ internal sealed partial class ConnectionTransfer : IDisposable
         {
             case null when known:
                 senders[from] = (transfer.Began, transfer.Messages + 1);
+                break;
+            case { Kind: SyncMarkerKind.Hello, Group: var node }:
+                _peers.Heard(node, LeaseClock.Now);
                 break;
             case { Kind: SyncMarkerKind.Begin }:
                 if (senders.Count >= MostSenders)
@@ -211,7 +219,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
 
     private void Send(SyncMarker marker) => _channel.Send(SyncMessage.Of(marker, _channel.SyncId));
 
-    private bool Try(Action action)
+    private bool Try(Action action, bool logs = true)
     {
         try
         {
@@ -220,7 +228,7 @@ internal sealed partial class ConnectionTransfer : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException or KernelException or IOException)
         {
-            if (!_ended)
+            if (logs && !_ended)
                 LogFailed(e.Message);
             return false;
         }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -8,7 +9,7 @@ namespace ClusterPortal.Agent.Host.Directing;
 
 /// <summary>One <see cref="ConnectionTransfer"/> for each sync daemon that the topology declares. Changed by one thread.</summary>
 /// <param name="received">See <see cref="ConnectionTransfer"/>.</param>
-internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogger log) : IDisposable
+internal sealed class ConnectionTransfers(string node, IKernel kernel, Action received, ILogger log) : IDisposable
 {
     // By the interface's index too: the sockets do not outlive an interface that is created again.
     private readonly Dictionary<(IpvsSyncDaemon Daemon, int Interface), ConnectionTransfer> _open = [];
@@ -18,6 +19,8 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
 
     /// <summary>Readable from any thread.</summary>
     public IReadOnlyList<Sentence> Trouble => _trouble;
+
+    public SyncPeers Peers { get; } = new();
 
     /// <summary>Null: the group has no sync daemon, or its interface cannot be used. Safe from any thread.</summary>
     public ConnectionTransfer? Of(string group) => _byGroup.GetValueOrDefault(group);
@@ -40,12 +43,21 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
                 byGroup[group] = transfer;
         }
 
+        if (!byGroup.Values.ToHashSet().SetEquals(_byGroup.Values))
+            Peers.Listen(byGroup.Count == 0 ? null : LeaseClock.Now);
         (_byGroup, _trouble) = (byGroup, trouble);
         foreach (var (key, unused) in _open.Where(pair => !byGroup.ContainsValue(pair.Value)).ToList())
         {
             _open.Remove(key);
             unused.Dispose();
         }
+    }
+
+    /// <summary>Call it once a second. Does not block.</summary>
+    public void Greet()
+    {
+        foreach (var transfer in _open.Values)
+            transfer.Greet(node);
     }
 
     /// <summary>Replaces entries of this standby's own table.</summary>
@@ -67,7 +79,7 @@ internal sealed class ConnectionTransfers(IKernel kernel, Action received, ILogg
         try
         {
             return _open.GetValueOrDefault((daemon, index))
-                ?? (_open[(daemon, index)] = new ConnectionTransfer(new SyncChannel(daemon, index), Entries, received, log));
+                ?? (_open[(daemon, index)] = new ConnectionTransfer(new SyncChannel(daemon, index), Entries, received, Peers, log));
         }
         catch (SocketException e)
         {

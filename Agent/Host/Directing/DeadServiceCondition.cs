@@ -1,5 +1,7 @@
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Directing;
@@ -15,7 +17,7 @@ internal static class DeadServiceCondition
         select new ConditionReport
         {
             Group = declared.Name,
-            Name = "real-servers",
+            Name = DeadServices.Condition,
             Kind = ConditionReport.HostKind,
             State = ConditionState.Failing,
             Weight = -dead.Count,
@@ -23,6 +25,5 @@ internal static class DeadServiceCondition
         };
 
     private static bool IsDead(VirtualService service, HealthMonitor health) =>
-        service.RealServers.Where(server => server is { Weight: > 0, Drain: false }).Select(server => health.IsUp(service, server))
-            .DefaultIfEmpty().All(isUp => isUp == false);
+        ServerHealth.Candidates(service).Select(server => health.IsUp(service, server)).DefaultIfEmpty().All(isUp => isUp == false);
 }

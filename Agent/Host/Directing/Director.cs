@@ -36,6 +36,7 @@ public sealed partial class Director : IAsyncDisposable
     private readonly ILogger _log;
     private readonly Worker _worker = new("director");
     private readonly TableKeeper _keeper;
+    private readonly MaglevTables _maglev;
     private readonly ForwardingKeeper _forwarding;
     private readonly DirectorMemory _memory;
     private readonly SyncDaemons _daemons;
@@ -73,7 +74,8 @@ public sealed partial class Director : IAsyncDisposable
         _hasTable = _ipvs.Available;
         memory.BeIn(BootId.Of(kernel));
         _memory = memory;
-        _keeper = new TableKeeper(_ipvs, table, () => LeaseClock.Now);
+        _maglev = new MaglevTables(_ipvs, kernel.Settings, memory);
+        _keeper = new TableKeeper(_ipvs, table, () => LeaseClock.Now) { Wrote = _maglev.Wrote };
         _forwarding = new ForwardingKeeper(kernel, memory);
         _daemons = new SyncDaemons(_ipvs, memory.Notes.SyncDaemons);
         _transitions = new Transitions(memory.Notes);
@@ -82,7 +84,7 @@ public sealed partial class Director : IAsyncDisposable
         _log = loggers.CreateLogger<Director>();
         _health = new HealthMonitor(events, ServerChanged, TimeProvider.System);
         _shaper = new ServiceShaper(_health, _transitions, _removed);
-        _transfers = new ConnectionTransfers(kernel, () => Later(AdvanceReadiness), _log);
+        _transfers = new ConnectionTransfers(node, kernel, () => Later(AdvanceReadiness), _log);
         _readiness = new FailbackReadiness(_health, _transfers, _shaper, Refresh, _log);
         Later(Turn);
     }
@@ -106,7 +108,7 @@ public sealed partial class Director : IAsyncDisposable
     public IReadOnlyList<CheckReport> Checks => [.. _health.Reports().Where(c => !_removed.Contains(c.Service, c.RealServer))];
 
     public IEnumerable<string> Warnings =>
-        [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
+        [.. IpvsWarnings, .. Volatile.Read(ref _trouble).Concat(_maglev.Trouble).Select(t => NodeWarning.Of(NodeWarning.Forwarding, t)),
             .. _daemons.Trouble.Concat(_transfers.Trouble).Select(t => NodeWarning.Of(NodeWarning.Sync, t))];
 
     /// <summary>Why a simulated table balances nothing, or not every service; null: it does, or it is the kernel's.</summary>
@@ -182,6 +184,7 @@ public sealed partial class Director : IAsyncDisposable
         {
             if (_topology is { } topology && _lost.Hear(peers, Deadtime(topology), now))
                 _health.Suspect(_lost.Servers(topology, Services));
+            _transfers.Peers.Expect(peers.Where(peer => peer.Up && _topology?.MayDirect(peer.Node) == true).Select(p => p.Node), now);
             _readiness.SetQuorate(quorate);
             AdvanceReadiness();
         });
@@ -260,8 +263,12 @@ public sealed partial class Director : IAsyncDisposable
             Refresh();
         if (_topology is not null && LeaseClock.Now >= _nextLook)
             Look();
+        AlignHashing();
+        _transfers.Greet();
         AdvanceReadiness();
     }
+
+    private void AlignHashing() => _maglev.Align(Kind == TableKind.Kernel ? Services : DeclaredServices.None, LeaseClock.Now);
 
     // Called for every server whose verdict changes: one turn is enough for all that changed before it.
     private void ServerChanged(string service)
@@ -313,6 +320,7 @@ public sealed partial class Director : IAsyncDisposable
 
     private void Settle(List<Drained> drained)
     {
+        AlignHashing();
         _tell.Drained(drained);
         if (drained.Count > 0)
             MatchRemovedServers();
@@ -369,6 +377,8 @@ public sealed partial class Director : IAsyncDisposable
             Refresh();
         var findings = _keeper.Look(key => Services.Find(key)?.Drift ?? TableDrift.Repair);
         _shaper.Look(Services, findings.Reading, began, _ipvs);
+        _maglev.Look(Services, findings.Reading.Table);
+        AlignHashing();
         _tell.Found(findings);
         KeepDaemons();
         _transfers.Correct(_staleFlows.Find(Services, findings.Reading.Table, _running, _shaper.IsLeaving, began));
@@ -376,6 +386,7 @@ public sealed partial class Director : IAsyncDisposable
         var report = TableText.Report(Active ? Kind : TableKind.None, Services, findings.Reading, _keeper.RefusedOf, TimeProvider.System.GetUtcNow()) with
         {
             Forwarded = Active && Kind == TableKind.Memory && NotForwarding is null ? true : null,
+            SyncUnheard = _transfers.Peers.Unheard(began),
             Drift = [.. findings.Drift.Select(Sentence.Text)],
             SyncDaemons = _memory.Notes.SyncDaemons.Count == 0 ? [] : IpvsadmTools.Daemons(_ipvs.SyncDaemons()).Split('\n', StringSplitOptions.RemoveEmptyEntries),
         };

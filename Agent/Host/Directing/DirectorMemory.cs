@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;
@@ -33,6 +34,10 @@ public sealed record DirectorNotes
 
     /// <value>Real servers that grow to their weight, likewise.</value>
     public SortedDictionary<string, long> Returning { get; init; } = new(StringComparer.Ordinal);
+
+    /// <value>expire_nodest_conn was on, and <see cref="MaglevTables"/> has turned it off for a moment.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ExpiryPaused { get; set; }
 }
 
 /// <summary>A default route as it was.</summary>

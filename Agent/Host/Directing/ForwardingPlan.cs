@@ -13,10 +13,11 @@ public sealed record ForwardingPlan
 {
     public static readonly ForwardingPlan Nothing = new();
 
+    internal const string ExpireConnections = "net/ipv4/vs/expire_nodest_conn";
     internal const string ExpireTemplates = "net/ipv4/vs/expire_quiescent_template";
 
     /// <summary>Without these, a flow stays with a deleted server and a persistent client with one that has weight 0.</summary>
-    internal static readonly IReadOnlyList<string> ExpirySettings = ["net/ipv4/vs/expire_nodest_conn", ExpireTemplates];
+    internal static readonly IReadOnlyList<string> ExpirySettings = [ExpireConnections, ExpireTemplates];
 
     /// <value>Settings that are switched on once, unless the administrator has chosen otherwise.</value>
     internal IReadOnlyList<string> Defaults { get; init; } = [];

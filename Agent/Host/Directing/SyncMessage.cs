@@ -15,6 +15,9 @@ internal enum SyncMarkerKind : byte
     Request = 1,
     Begin = 2,
     End = 3,
+
+    /// <summary>Has the sender's name in place of a group. Agents before 0.4.0 ignore it.</summary>
+    Hello = 4,
 }
 
 /// <summary>What agents send to each other around a transfer.</summary>

@@ -29,6 +29,9 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     private readonly Dictionary<IpvsServiceKey, IpvsServiceEntry> _former = []; // wanted no more, but not deleted yet
     private Dictionary<IpvsServiceKey, IpvsServiceEntry>? _wanted;
 
+    /// <value>Told of each change that is sent to the kernel.</value>
+    internal Action<IReadOnlyList<IpvsOperation>, Instant>? Wrote { get; init; }
+
     /// <summary>What was wanted last, also by an earlier life of this agent.</summary>
     public IpvsServiceEntry? Wanted(IpvsServiceKey service) => Begun().GetValueOrDefault(service);
 
@@ -109,6 +112,7 @@ public sealed class TableKeeper(IIpvs ipvs, TableMemory memory, Func<Instant> cl
     /// <summary>Without an answer it is not known what became of the changes: they count as refused, and the next reading tells which are due.</summary>
     private IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)
     {
+        Wrote?.Invoke(operations, clock());
         try
         {
             return ipvs.Apply(operations);

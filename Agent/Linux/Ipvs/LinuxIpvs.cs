@@ -40,6 +40,8 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
         return new IpvsReading(new IpvsTable(entries), services, destinations);
     }
 
+    public IReadOnlyList<IpvsDestination> Destinations(IpvsServiceKey service) => ReadDestinations(service, []);
+
     public IReadOnlyList<IpvsRefusal> Apply(IReadOnlyList<IpvsOperation> operations)
     {
         ArgumentNullException.ThrowIfNull(operations);

@@ -56,7 +56,9 @@ internal static class DirectorRules
 
     private static IEnumerable<Finding> Tables(ClusterView view, GroupView group, List<string> active)
     {
-        var reports = active.Select(node => view.ReportOf(node)!).Where(r => r.RevisionNumber == view.Status.Cluster.Revision).ToList();
+        // An agent gets its peers' reports without their tables.
+        var reports = active.Select(node => view.ReportOf(node)!)
+            .Where(r => r.RevisionNumber == view.Status.Cluster.Revision && r.Table.Kind != TableKind.None).ToList();
         var checks = reports.SelectMany(r => r.Checks, (report, check) => (report.At, Check: check))
             .ToLookup(one => one.Check.Service, StringComparer.Ordinal);
         var rows = reports.SelectMany(r => r.Table.Services).ToLookup(row => row.Name, StringComparer.Ordinal);

@@ -15,6 +15,7 @@ internal static class ServiceRules
         .. view.Reports.SelectMany(report => LostServers(view, report)),
         .. view.Services.Select(service => Dead(view, service)).OfType<Finding>(),
         .. view.Reports.SelectMany(Table),
+        .. SyncRules.Of(view),
         .. Refusals(view),
         .. Certificates(view),
     ];

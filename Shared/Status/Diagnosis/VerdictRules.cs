@@ -24,7 +24,7 @@ internal static class VerdictRules
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,
         ProblemCode.TablesDiffer,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
-        ProblemCode.ServersUnreachable, ProblemCode.HostUnready,
+        ProblemCode.ServersUnreachable, ProblemCode.HostUnready, ProblemCode.SyncUnheard,
         ProblemCode.PathDown, ProblemCode.FenceDeviceDown, ProblemCode.NodeObserving, ProblemCode.NodeStandby, ProblemCode.NodeMaintenance,
         ProblemCode.FewerDirectors,
         ProblemCode.NoStandby, ProblemCode.GroupPinned, ProblemCode.RevisionBehind, ProblemCode.NoAgent, ProblemCode.PreviousQuorumRule,

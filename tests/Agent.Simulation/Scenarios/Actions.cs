@@ -106,6 +106,8 @@ internal static class Actions
             Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.Visible)));
         known.Add("{group} is delivered to {nodes...} again", (s, a) =>
             Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.None)));
+        known.Add("no real server of {group} answers {nodes...}", (s, a) =>
+            Condition(s, a[0], a[1], new(EligibilityState.Eligible, -1) { HasNoServer = true }));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>
             Condition(s, a[0], a[2], new(EligibilityState.Eligible, Words.Number(a[1]))));
         known.Add("{resource} fails on {node}", (s, a) =>

@@ -71,10 +71,33 @@ public sealed class VipDeliveryTests
     public void One_director_without_a_route_or_a_server_is_a_warning()
     {
         Assert.Empty(ClusterView.Of(Served()).Problems);
+        Assert.Empty(ClusterView.Of(Served().With("lb2", report => report with { Table = new() })).Problems);
         var unrouted = ClusterView.Of(Served().With("lb2", report => report with { Routing = new(true, [], [], [Vip]) }));
         Assert.Equal("2 of 3 directors announce web. Missing: lb2.", Assert.Single(unrouted.Problems).Message);
         var differing = ClusterView.Of(Served().With("lb2", report => report with { Table = Table("10.0.21.11:80") }));
         Assert.Equal(("warn", ProblemCode.TablesDiffer), (differing.Verdict.Grade, Assert.Single(differing.Problems).Code));
+    }
+
+    [Fact]
+    public void A_service_is_dead_only_if_no_director_has_a_server()
+    {
+        Assert.DoesNotContain(Emptied("lb1", "lb2"), problem => problem.Code == ProblemCode.ServiceDead);
+        Assert.Contains(Emptied("lb1", "lb2", "lb3"), problem => problem.Code == ProblemCode.ServiceDead);
+
+        static IEnumerable<ClusterProblem> Emptied(params string[] nodes) =>
+            ClusterView.Of(nodes.Aggregate(Served(), (all, node) => all.With(node, report => report with { Table = Table() }))).Problems;
+    }
+
+    [Fact]
+    public void Unheard_sync_is_a_problem_unless_the_sender_is_too_old_to_greet()
+    {
+        var text = Examples.Text("active-active").Replace("ipvs,", "ipvs, syncDaemon: { interface: eth0 },", StringComparison.Ordinal);
+        var status = (Served() with { Topology = CanonicalJson.Read(Yaml.ToJson(text)) })
+            .With("lb1", report => report with { Table = report.Table with { SyncUnheard = ["lb2", "lb3"] } });
+        Assert.Empty(ClusterView.Of(status).Problems);
+        var view = ClusterView.Of(status.With("lb2", report => report with { Table = report.Table with { SyncUnheard = [] } }));
+        Assert.StartsWith("lb1 hears no connection sync from lb2, so", Assert.Single(view.Problems).Message, StringComparison.Ordinal);
+        Assert.Equal("warn", view.Verdict.Grade);
     }
 
     [Fact]
