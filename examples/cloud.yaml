@@ -1,4 +1,5 @@
 # Two ways to move a VIP in a cloud. Keep the group that suits yours. Untried in a real cloud.
+# Each VIP names its interface, because it lies in none of the guest's own networks. "ip route show default" prints yours, such as ens4.
 name: cloud
 paths:
   - { name: lan, kind: unicast }
@@ -11,7 +12,7 @@ groups:
   - name: balanced
     probePort: 61000
     resources:
-      - { kind: ip, name: front, address: 10.88.0.50 }
+      - { kind: ip, name: front, address: 10.88.0.50, interface: eth0 }
   # AWS and Hetzner: the owner calls the cloud's API.
   - name: attached
     resources:

@@ -97,6 +97,7 @@ internal static partial class RunCommand
             Resolves = NameWatch.SystemResolves,
             SeesPredecessors = true,
             ProbesVips = settings.ProbesVips,
+            ResetsClients = true,
             VipClient = () => new LinuxVipClient(),
             Time = time,
             PortalIsAway = () => link is not { Connected: true },

@@ -309,6 +309,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Directing = _director.Directing,
         Serving = _delivery.Serve,
         HandOverConnections = _director.HandOver,
+        ResetsClients = parts.ResetsClients,
         Notify = _hooks.Run,
         ReplicaChanged = _replicas.Take,
         Loggers = parts.Loggers,

@@ -19,6 +19,7 @@ internal sealed class VipDelivery : IDisposable
     private readonly RoutingWatch _routing;
     private readonly CloudTraffic _cloud;
     private readonly VirtualMacs _macs;
+    private readonly PinnedFlows? _pinned;
     private readonly DeliveryYield _yield = new();
     private readonly Lock _yieldLock = new();
     private List<(string Group, string Settings)> _settings = [];
@@ -31,12 +32,14 @@ internal sealed class VipDelivery : IDisposable
         _routing = new RoutingWatch(node, kernel, keeper, _anycast, events, conditionsChanged);
         _cloud = new CloudTraffic(node, kernel.Gate, lease, events, board.Changed);
         _macs = new VirtualMacs(node, kernel, keeper, conditionsChanged);
+        _pinned = parts.ResetsClients ? new PinnedFlows(kernel, parts.Loggers.CreateLogger<PinnedFlows>()) : null;
         board.Published += _ => _anycast.Renew();
     }
 
     /// <summary>Call it before the conditions and the loop get the topology.</summary>
     public void Follow(ClusterTopology topology)
     {
+        _pinned?.Follow(topology);
         _anycast.Follow(topology);
         _routing.Follow(topology);
         _cloud.Follow(topology);
@@ -56,6 +59,7 @@ internal sealed class VipDelivery : IDisposable
 
     public void Serve(ServedVips served)
     {
+        _pinned?.Serve(served);
         _anycast.Serve(served);
         _cloud.Serve(served);
     }
@@ -80,6 +84,7 @@ internal sealed class VipDelivery : IDisposable
 
     public void Dispose()
     {
+        _pinned?.Dispose();
         _anycast.Dispose();
         _routing.Dispose();
         _cloud.Dispose();

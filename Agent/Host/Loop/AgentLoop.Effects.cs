@@ -9,9 +9,9 @@ public sealed partial class AgentLoop : IEffectHandler
 {
     void IEffectHandler.Handle(SendHeartbeat effect) => _traffic.Send(effect.Packet, _node.Roster);
 
-    void IEffectHandler.Handle(ChangeGroup effect) => _groups.Change(effect);
+    void IEffectHandler.Handle(ChangeGroup effect) => _stops.Take(effect.Group, effect, _topology);
 
-    void IEffectHandler.Handle(StopGroup effect) => _groups.Stop(effect);
+    void IEffectHandler.Handle(StopGroup effect) => _stops.Take(effect.Group, effect, _topology);
 
     void IEffectHandler.Handle(FenceNode effect)
     {

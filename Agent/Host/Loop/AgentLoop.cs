@@ -33,6 +33,8 @@ public sealed partial class AgentLoop : IDisposable
     private readonly PathSet _paths;
     private readonly HeartbeatTraffic _traffic;
     private readonly GroupRunner _groups;
+    private readonly SocketResets _resets;
+    private readonly PlannedStops _stops;
     private readonly AddressReports _addresses;
     private readonly GateWatch _gateWatch;
     private readonly Thread _thread;
@@ -77,9 +79,11 @@ public sealed partial class AgentLoop : IDisposable
             parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
             new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing)
             {
-                Serving = parts.Serving,
+                Serving = parts.Serving + (served => _stops!.Serve(served)),
                 Running = parts.Programs.Record,
             });
+        _resets = new SocketResets(parts.Kernel, _log) { IsEnabled = parts.ResetsClients };
+        _stops = new PlannedStops(start.Name, _groups, _resets, parts.Gate, parts.Lease, _inbox.Post);
         _addresses = new AddressReports(start.Name, parts);
         _gateWatch = new GateWatch(parts.Kernel.Gate, parts.Gate, parts.Loggers.CreateLogger<GateWatch>());
         _thread = new Thread(Run) { Name = "loop", IsBackground = true };
@@ -175,6 +179,7 @@ public sealed partial class AgentLoop : IDisposable
         if (_thread.IsAlive)
             _thread.Join(TimeSpan.FromSeconds(2));
         _inbox.End();
+        _resets.Dispose();
         _gateWatch.Dispose();
         _paths.Dispose();
         _waiter.Dispose();
@@ -220,7 +225,7 @@ public sealed partial class AgentLoop : IDisposable
 
     private void Turn()
     {
-        var deadline = Instant.Min(_node.NextDeadline, Instant.Min(_traffic.NextDeadline, _reportAt));
+        var deadline = Instant.Min(Instant.Min(_node.NextDeadline, _stops.Deadline), Instant.Min(_traffic.NextDeadline, _reportAt));
         _waiter.Wait(deadline.Ticks);
         var now = LeaseClock.Now;
         if (now > deadline)
@@ -228,6 +233,7 @@ public sealed partial class AgentLoop : IDisposable
         Receive();
         while (_inbox.TryTake(out var action))
             action();
+        _stops.ReleaseIfDue(_topology);
         if (TakeInputs() is { } input)
             Step(input, now = LeaseClock.Now);
         if (now >= _node.NextDeadline)
@@ -269,6 +275,7 @@ public sealed partial class AgentLoop : IDisposable
             foreach (var effect in _effects)
                 CarryOut(effect);
             _parts.Gate.CloseCollected();
+            _stops.Begin(_topology);
             _effects.Clear();
             if (TakeInputs() is not { } next)
                 return;

@@ -66,6 +66,9 @@ public sealed record LoopParts
     /// <value>Passes on the connections of a stopped group. If it returns true, it calls back from another thread, promptly.</value>
     internal Func<string, Action, bool>? HandOverConnections { get; init; }
 
+    /// <value>See <see cref="PlannedStops"/>.</value>
+    internal bool ResetsClients { get; init; }
+
     /// <value>Queues a notify hook and returns at once.</value>
     public Action<NotifyGroup>? Notify { get; init; }
 

@@ -34,7 +34,7 @@ public sealed class FailbackReadinessTests : IAsyncLifetime, IDisposable
         _server.Start(); // accepts, and never answers
         _events = new EventLog(() => EventSpool.Open(_folder["events"]), new HybridClock(time), time, NullLogger.Instance);
         _health = new HealthMonitor(_events, _ => { }, time);
-        _transfers = new ConnectionTransfers(_kernel, () => { }, NullLogger.Instance);
+        _transfers = new ConnectionTransfers("a", _kernel, () => { }, NullLogger.Instance);
         var shaper = new ServiceShaper(_health, new Transitions(new DirectorNotes()), new RemovedServers());
         _readiness = new FailbackReadiness(_health, _transfers, shaper, () => { }, NullLogger.Instance);
     }

@@ -19,7 +19,7 @@ internal static class GateRules
     // On Linux 6.1, a lookup that overlaps a renewal can miss both the old element and the new one. The same rule once more finds it.
     private const int LeaseLookups = 2;
 
-    private delegate void Rule(NftExpressions rule);
+    public delegate void Rule(NftExpressions rule);
 
     public static void Write(NftBatch batch, GateLayout layout)
     {
@@ -162,7 +162,7 @@ internal static class GateRules
         }
     }
 
-    private static void Add(NftBatch batch, string chain, uint verdict, Rule matches) => Add(batch, NftFamily.Inet, chain, rule =>
+    public static void Add(NftBatch batch, string chain, uint verdict, Rule matches) => Add(batch, NftFamily.Inet, chain, rule =>
     {
         matches(rule);
         rule.Verdict(verdict);

@@ -1,0 +1,111 @@
+using System.Buffers.Binary;
+using System.Net;
+using ClusterPortal.Agent.Linux.Announce;
+using ClusterPortal.Agent.Linux.Interop;
+using ClusterPortal.Agent.Linux.Time;
+
+namespace ClusterPortal.Agent.Linux.Resets;
+
+/// <summary>
+/// Resets the TCP connections whose segments arrive on an interface for addresses that the host does not serve. Its packet socket receives
+/// before the VIP filter and sends after it, so the filter stays closed to everything else. It has a thread of its own.
+/// </summary>
+public sealed unsafe class ResetResponder : IDisposable
+{
+    /// <summary>With more, the socket filter passes all of the host's packets, and only the callback selects.</summary>
+    private const int MostFiltered = 250;
+
+    /// <summary>Packets between two pauses of a millisecond, which bounds the work that a flood can cause.</summary>
+    private const int Burst = 32;
+
+    private const int LongestHeaders = 80;
+    private const string Asked = "answer stale TCP connections";
+
+    private readonly PacketSocket _socket = new(Asked);
+    private readonly EventLoopWaiter _waiter;
+    private readonly Thread _thread;
+    private volatile bool _ended;
+
+    /// <param name="resets">Gets a segment's destination just before the reset would be sent.</param>
+    /// <exception cref="KernelException">No CAP_NET_RAW, or no such interface.</exception>
+    public ResetResponder(int interfaceIndex, IReadOnlyCollection<IPAddress> addresses, Func<IPEndPoint, bool> resets)
+    {
+        const ushort everyType = 3; // ETH_P_ALL: no other type is received ahead of traffic control
+        ArgumentNullException.ThrowIfNull(addresses);
+        try
+        {
+            Configure((FileDescriptor)_socket.Handle, Filter(addresses));
+            _socket.Listen(interfaceIndex, everyType, Asked);
+            _waiter = new(capacity: 1);
+        }
+        catch (KernelException)
+        {
+            _socket.Dispose();
+            throw;
+        }
+
+        _waiter.Add(_socket.Handle);
+        _thread = new Thread(() => Run(interfaceIndex, resets)) { Name = "reset responder", IsBackground = true };
+        _thread.Start();
+    }
+
+    public void Dispose()
+    {
+        _ended = true;
+        _waiter.Wake();
+        _thread.Join();
+        _waiter.Dispose();
+        _socket.Dispose();
+    }
+
+    /// <summary>Classic BPF: frames for this host whose destination ends with the last four bytes of one of the addresses.</summary>
+    private static SocketFilterStep[] Filter(IReadOnlyCollection<IPAddress> addresses)
+    {
+        const ushort load = 0x20, jump = 0x05, jumpIfEqual = 0x15, finish = 0x06; // linux/bpf_common.h
+        const uint etherType = 0xfffff000, packetType = etherType + 4; // SKF_AD_PROTOCOL, SKF_AD_PKTTYPE
+        SocketFilterStep drop = new(finish, 0, 0, 0), keep = new(finish, 0, 0, LongestHeaders);
+        var ends = addresses.Select(address => BinaryPrimitives.ReadUInt32BigEndian(address.GetAddressBytes().AsSpan(^4)));
+        return
+        [
+            new(load, 0, 0, packetType), new(jumpIfEqual, 1, 0, 0), drop,
+            new(load, 0, 0, etherType), new(jumpIfEqual, 0, 2, 0x0800), new(load, 0, 0, 16), new(jump, 0, 0, 3),
+            new(jumpIfEqual, 1, 0, 0x86dd), drop, new(load, 0, 0, 36),
+            .. addresses.Count > MostFiltered ? [keep] : ends.SelectMany(end => new[] { new(jumpIfEqual, 0, 1, end), keep }).Append(drop),
+        ];
+    }
+
+    private static void Configure(FileDescriptor socket, SocketFilterStep[] program)
+    {
+        const int socketLevel = 1, attachFilter = 26; // SOL_SOCKET, SO_ATTACH_FILTER
+        const int packetLevel = 263, direct = 20, ignoreOutgoing = 23; // SOL_PACKET, PACKET_QDISC_BYPASS, PACKET_IGNORE_OUTGOING
+        var on = 1;
+        Errno.OrThrow(Libc.SetOption(socket, packetLevel, direct, &on, sizeof(int)), Asked);
+        _ = Libc.SetOption(socket, packetLevel, ignoreOutgoing, &on, sizeof(int)); // saves a copy of each packet since Linux 4.20
+        fixed (SocketFilterStep* steps = program)
+        {
+            var filter = new SocketFilter((ushort)program.Length, (nint)steps);
+            Errno.OrThrow(Libc.SetOption(socket, socketLevel, attachFilter, &filter, (uint)sizeof(SocketFilter)), Asked);
+        }
+    }
+
+    private void Run(int interfaceIndex, Func<IPEndPoint, bool> resets)
+    {
+        var buffer = new byte[LongestHeaders];
+        for (; !_ended; Thread.Sleep(1))
+        {
+            try
+            {
+                _waiter.Wait(long.MaxValue);
+                for (var i = 0; i < Burst && _socket.Receive(buffer, out var from, Asked) is > 0 and var length; i++)
+                {
+                    if (TcpReset.For(buffer.AsSpan(0, length)) is { } reset && resets(reset.Local))
+                        _socket.Send(interfaceIndex, reset.EtherType, reset.Packet, from, Asked);
+                }
+            }
+            catch (KernelException)
+            {
+                // The link is down or its queue is full. The client repeats its segment.
+            }
+        }
+    }
+}
