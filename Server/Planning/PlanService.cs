@@ -151,7 +151,8 @@ public sealed class PlanService(
             Readiness = !isEdit ? null : Standing.Mark(
                 await readiness.AfterAsync(status, before, after, outcome.Answer.Groups, cancellationToken), status.Readiness),
             Notes = [.. Unfinished(newest, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
-                .. Unstaged(staging), .. LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after)],
+                .. Unstaged(staging), .. LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after),
+                .. VirtualMacNotes.Of(before, after)],
         };
     }
 

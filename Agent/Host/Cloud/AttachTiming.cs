@@ -10,9 +10,24 @@ internal static class AttachTiming
 
     private const int LongestRetrySeconds = 30;
 
-    public static TimeSpan Retry(int failures) => TimeSpan.FromSeconds(Math.Min(failures, LongestRetrySeconds));
+    /// <summary>So many checks after an attach, and so many retries, ignore the budget: the providers allow bursts.</summary>
+    private const int PromptChecks = 3, PromptRetries = 10;
 
-    /// <summary>All standbys together make at most a third as many requests as the owner.</summary>
-    public static TimeSpan StandbyInterval(IpResource vip, int standbys) =>
-        TimeSpan.FromMilliseconds(vip.MonitorIntervalMs) * 3 * Math.Max(2, standbys);
+    /// <summary>An attach and its check take up to six requests, which at this pace stay below the provider's whole limit.</summary>
+    private const int IntervalsPerRetry = 4;
+
+    public static TimeSpan Retry(ClusterTopology topology, IpResource vip, int failures)
+    {
+        var usual = TimeSpan.FromSeconds(Math.Min(failures, LongestRetrySeconds));
+        return failures > PromptRetries && CloudBudget.Of(vip)?.FairInterval(topology) * IntervalsPerRetry is { } paced && paced > usual
+            ? paced
+            : usual;
+    }
+
+    /// <param name="checks">Since the last attach. A late call of the previous owner lands during the first ones.</param>
+    public static TimeSpan OwnerInterval(ClusterTopology topology, IpResource vip, long checks) =>
+        checks < PromptChecks ? TimeSpan.FromMilliseconds(vip.MonitorIntervalMs) : CloudBudget.CheckInterval(topology, vip);
+
+    public static TimeSpan StandbyInterval(ClusterTopology topology, IpResource vip, int standbys) =>
+        CloudBudget.CheckInterval(topology, vip) * CloudBudget.OwnerChecksPerStandbyCheck * Math.Max(2, standbys);
 }

@@ -10,7 +10,8 @@ namespace ClusterPortal.Agent.Host.Cloud;
 /// Points one VIP at this node through the user's command, and checks that it stays so: a late call of the previous owner can still win.
 /// Nothing is detached at a stop, and no result fails the group, because every node depends on the same API.
 /// </summary>
-internal sealed class Attachment(string group, IpResource vip, LeaseClock lease, EventLog events, Action changed) : IDisposable
+internal sealed class Attachment(
+    string group, IpResource vip, Func<ClusterTopology> topology, LeaseClock lease, EventLog events, Action changed) : IDisposable
 {
     /// <summary>An API may show a change only after a moment, so the first attach gets this many checks.</summary>
     private const int MostConfirmations = 3;
@@ -19,6 +20,7 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
     private readonly CancellationTokenSource _end = new();
     private volatile CloudReport? _report;
     private int _failures;
+    private long _checks;
 
     /// <summary>The checks that have found the VIP elsewhere since one last succeeded.</summary>
     private int _denials;
@@ -97,7 +99,7 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
 
     private void Succeed(ProgramEnd end)
     {
-        (_failures, _denials) = (0, 0);
+        (_failures, _denials, _checks) = (0, 0, 0);
         events.Emit(EventKind.AddressAttached, EventSeverity.Info, ("address", vip.Address));
         Watch(end);
     }
@@ -106,7 +108,7 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
     {
         Publish(last.Ok ? CloudState.Ready : CloudState.Unknown, last.Failure);
         if (vip.MonitorIntervalMs > 0)
-            _worker.PostAt(LeaseClock.Now + TimeSpan.FromMilliseconds(vip.MonitorIntervalMs), Check);
+            _worker.PostAt(LeaseClock.Now + AttachTiming.OwnerInterval(topology(), vip, _checks++), Check);
     }
 
     private void Fail(Sentence? reason, Action retry)
@@ -114,7 +116,7 @@ internal sealed class Attachment(string group, IpResource vip, LeaseClock lease,
         Publish(CloudState.Failed, reason);
         if (++_failures == 1)
             events.Emit(EventKind.AttachFailed, EventSeverity.Error, ("address", vip.Address), ("reason", _report!.Detail));
-        _worker.PostAt(LeaseClock.Now + AttachTiming.Retry(_failures), retry);
+        _worker.PostAt(LeaseClock.Now + AttachTiming.Retry(topology(), vip, _failures), retry);
     }
 
     /// <summary>Null: the node may no longer own the VIP, as when the agent wakes from a pause.</summary>

@@ -31,6 +31,7 @@ internal sealed class CloudTraffic(string node, IGate filter, LeaseClock lease, 
     private volatile IReadOnlyList<(string Group, IpResource Vip, TimeSpan Interval)> _checkable = [];
     private volatile IReadOnlyList<Group> _groups = [];
     private volatile IReadOnlyList<CloudReport> _portReports = [];
+    private volatile ClusterTopology? _topology;
     private bool _retries;
 
     public IReadOnlyList<CloudReport> Reports =>
@@ -41,6 +42,7 @@ internal sealed class CloudTraffic(string node, IGate filter, LeaseClock lease, 
 
     public void Follow(ClusterTopology topology)
     {
+        _topology = topology;
         _groups = [.. topology.Groups.Where(group => group.Resources.OfType<IpResource>().Any(group.IsInCloud))];
         _checkable =
         [
@@ -49,7 +51,7 @@ internal sealed class CloudTraffic(string node, IGate filter, LeaseClock lease, 
                let standbys = topology.Nodes.Count(other => Planner.IsCandidate(topology, declared, other.Name)) - 1
                from vip in declared.Resources.OfType<IpResource>()
                where vip is { Attach: not null, MonitorIntervalMs: > 0 }
-               select (declared.Name, vip, AttachTiming.StandbyInterval(vip, standbys)),
+               select (declared.Name, vip, AttachTiming.StandbyInterval(topology, vip, standbys)),
         ];
         ReconcileSoon();
     }
@@ -187,7 +189,7 @@ internal sealed class CloudTraffic(string node, IGate filter, LeaseClock lease, 
         {
             var wasAttached = outdated.TryGetValue(key, out var old) ? old.Report?.State is CloudState.Ready or CloudState.Unknown
                 : _served.GetValueOrDefault(key.Group) is { Adopted: true };
-            (_attachments[key] = new Attachment(key.Group, vip, lease, events, changed)).Start(wasAttached);
+            (_attachments[key] = new Attachment(key.Group, vip, () => _topology!, lease, events, changed)).Start(wasAttached);
         }
 
         foreach (var old in outdated.Values)

@@ -11,19 +11,39 @@ internal static class CloudRules
     public static void Check(ClusterTopology topology, Findings findings)
     {
         var (ports, attached) = (new Dictionary<int, string>(), 0);
+        var exceeded = CloudBudget.All.Where(budget => budget.Demand(topology) > budget.RequestsPerHour).ToHashSet();
         foreach (var (i, group) in topology.Groups.Index())
         {
             if (group.ProbePort is { } port)
                 ProbePort(group, port, ports, $"/groups/{i}/probePort", findings);
             foreach (var (j, resource) in group.Resources.Index())
             {
-                if (resource is not IpResource { Attach: { } command })
+                if (resource is not IpResource { Attach: { } command } vip)
                     continue;
                 var at = $"/groups/{i}/resources/{j}/attach";
                 CommandDescriptor.Program(command, at, findings);
+                Interval(topology, vip, exceeded, $"/groups/{i}/resources/{j}/monitorIntervalMs", findings);
                 if (++attached == MostAttached + 1)
                     findings.Error(at, "too-many-attached", $"At most {MostAttached} VIPs can have an attach command.");
             }
+        }
+    }
+
+    /// <param name="exceeded">The budgets that have no warning yet.</param>
+    private static void Interval(ClusterTopology topology, IpResource vip, HashSet<CloudBudget> exceeded, string at, Findings findings)
+    {
+        if (vip.MonitorIntervalMs == 0)
+        {
+            findings.Warning(at, "attach-unchecked",
+                $"Without checks, a late call of the previous owner can take {vip.Address} away unnoticed, and no standby tests its "
+                + $"credentials. Set monitorIntervalMs above 0.");
+        }
+        else if (CloudBudget.Of(vip) is { } budget && exceeded.Remove(budget))
+        {
+            var (demand, fairMs) = (budget.Demand(topology), (long)budget.FairInterval(topology).TotalMilliseconds);
+            findings.Warning(at, "attach-budget",
+                $"The checks would send {budget.Provider} {demand} requests an hour, and their share of its limit is "
+                + $"{budget.RequestsPerHour}. Agents from 0.4.0 on therefore check every {fairMs} ms. Raise monitorIntervalMs to that.");
         }
     }
 

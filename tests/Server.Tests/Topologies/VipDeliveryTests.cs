@@ -51,6 +51,24 @@ public sealed class VipDeliveryTests
         Assert.Contains($"cannot read {fields}.", OlderAgents.Refusal(before, after, status)?.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("rtb-0abc], monitorIntervalMs: 0", "attach-unchecked")]
+    [InlineData("'rtb-1,rtb-2,rtb-3,rtb-4'], monitorIntervalMs: 1000", "attach-budget")]
+    public void Too_few_or_too_many_checks_are_only_a_warning(string ending, string code)
+    {
+        var topology = CanonicalJson.Read(Yaml.ToJson(Examples.Text("cloud").Replace("rtb-0abc]", ending, StringComparison.Ordinal)));
+        var added = TopologyRules.Check(topology).ExceptBy(TopologyRules.Check(Examples.Read("cloud")).Select(p => p.Code), p => p.Code);
+        Assert.Equal([(code, "warning")], added.Select(problem => (problem.Code, problem.Severity)));
+    }
+
+    [Fact]
+    public void The_plan_of_a_new_virtual_MAC_names_the_firewall()
+    {
+        var topology = Examples.Read("virtual-mac");
+        Assert.Contains("vrrp.51, where firewall", Assert.Single(VirtualMacNotes.Of(topology with { Groups = [] }, topology)));
+        Assert.Empty(VirtualMacNotes.Of(topology, topology));
+    }
+
     [Fact]
     public void Fields_for_the_elections_of_keepalived_are_kept_from_older_agents()
     {
