@@ -12,6 +12,18 @@ public sealed partial class AgentProcess
 
     public void DeliveryChanged() => _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
 
+    private void Serve(ServedVips served)
+    {
+        _served[served.Group] = served;
+        _stops.Serve(served);
+        _cluster.Delivery.Serves(_machine, served.Group);
+    }
+
+    private void AwaitResets() =>
+        _cluster.Scheduler.At(_machine.Clock.TrueTimeOf(_stops.Deadline) + Moment.Ticks, () => ThenRelease(() => { }));
+
+    private void ThenRelease(Action action) => OnLoop(action + (() => _stops.ReleaseIfDue(_machine.Topology)));
+
     private IReadOnlyList<ConditionReport> LookAtDelivery(IEnumerable<Group> groups) => _delivery = _yield.Look(
         groups.Where(group => !group.OnEveryMember && group.DeliveredVips().Any()).Select(group => FactOf(group.Name)), _machine.Now);
 

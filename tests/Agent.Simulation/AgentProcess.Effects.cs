@@ -18,13 +18,14 @@ public sealed partial class AgentProcess : IEffectHandler
     void IEffectHandler.Handle(ChangeGroup effect)
     {
         Ordered(effect.Group, effect.Attempt, GroupState.Starting);
-        _groups.Change(effect);
+        _stops.Take(effect.Group, effect, _machine.Topology);
     }
 
     void IEffectHandler.Handle(StopGroup effect)
     {
         Ordered(effect.Group, effect.Attempt, GroupState.Stopping);
-        _groups.Stop(effect);
+        DeliveryChecker.Stops(_machine, effect, _served.GetValueOrDefault(effect.Group));
+        _stops.Take(effect.Group, effect, _machine.Topology);
     }
 
     void IEffectHandler.Handle(FenceNode effect) => FenceDevices.Fence(this, effect.Node);

@@ -28,6 +28,7 @@ public sealed partial class AgentProcess
     private readonly List<int> _sealWith = [];
     private readonly VipFilterControl _gate;
     private readonly GroupRunner _groups;
+    private readonly PlannedStops _stops;
     private readonly Action _pump;
     private HeartbeatReader? _reader;
     private Instant _timerFor = Instant.Never;
@@ -49,9 +50,10 @@ public sealed partial class AgentProcess
         _groups = new GroupRunner(_addresses, _gate, _addresses, _programs,
             new RunnerPorts(OnLoop, Answer, (_, _) => { })
             {
-                Serving = served => _served[served.Group] = served,
+                Serving = Serve,
                 Running = machine.Record,
             });
+        _stops = new PlannedStops(machine.Name, _groups, new SimulatedResets(this, AwaitResets), _gate, _addresses, ThenRelease);
         Decisions = new DecisionChecker(this);
         _pump = Pump;
         Enqueue(new FilterChanged(_filter.IsComplete));
@@ -185,7 +187,7 @@ public sealed partial class AgentProcess
         foreach (var group in running)
             _orders[group] = (0, GroupState.Started);
         _gate.Install(_machine.Topology, _machine.Name);
-        if (_machine.Link != LinkState.Up || _cluster.Troubles.MissingInterface is not null)
+        if (_machine.Link != LinkState.Up || _cluster.Troubles.MissingInterface is not null || _machine.DeliveryFaults.Count > 0)
             LookAtHost();
         if (_machine.Link != LinkState.Up)
             LinkChanged();
@@ -219,7 +221,10 @@ public sealed partial class AgentProcess
             _gate.CollectStops();
             Execute(effect);
             if (_effects.Count == 0)
+            {
                 _gate.CloseCollected();
+                _stops.Begin(_machine.Topology);
+            }
         }
         else if (_inputs.TryDequeue(out var next))
         {
@@ -247,6 +252,8 @@ public sealed partial class AgentProcess
                     _gate.Install(revision.Topology, _machine.Name);
                 if (input is RevisionStored && _cluster.Troubles.MissingInterface is not null)
                     _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
+                if (input is CleanupRequested cleanup)
+                    _yield.Forget(cleanup.Group);
                 if (input is RevisionStored or GroupResult)
                     _gate.Tidy(_addresses.Set);
                 Step(input);

@@ -25,6 +25,7 @@ public sealed class Cluster
         HostRandom = _random.Fork();
         KernelLateness = TimeSpan.FromMilliseconds(_random.Below(5));
         Gates = new GateChecker(this);
+        Delivery = new DeliveryChecker(this);
         Views = new ViewChecker(this);
         Machines = [.. topology.Nodes.Select((node, index) => new Machine(this, index, node.Name))];
         Drbd = ReplicatedDisk.In(topology) is [var disk] ? new SimulatedDrbd(this, disk) : null;
@@ -39,6 +40,8 @@ public sealed class Cluster
     public GateChecker Gates { get; }
 
     internal StagingChecker Staging { get; } = new();
+
+    internal DeliveryChecker Delivery { get; }
 
     public ViewChecker Views { get; }
 

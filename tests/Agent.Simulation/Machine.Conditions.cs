@@ -27,6 +27,8 @@ public sealed partial class Machine
 
     public void ClearConditions()
     {
+        foreach (var group in _deliveryFaults.Keys.ToList())
+            SetDelivery(group, DeliveryFault.None);
         foreach (var clone in _scores.Keys.ToList())
             SetScore(clone, BestScore);
         foreach (var group in _conditions.Keys.ToList())

@@ -12,6 +12,12 @@ internal static class HistoryDraw
     /// <summary>The longest back-off before a failed group is tried again, and a second for the check of the host.</summary>
     private const int LongestRetryMs = 31_000;
 
+    /// <summary>Until an owner has noticed that no traffic reaches it, and the next one has started.</summary>
+    private const int YieldMs = 7_000;
+
+    /// <summary>After two halves have both run, the next periodic announcement corrects the switch.</summary>
+    private const int AnnouncementMs = 20_000;
+
     public static string Draw(Plan plan)
     {
         var random = new Prng(plan.Seed);
@@ -41,10 +47,36 @@ internal static class HistoryDraw
             }
         }
 
+        if (new Prng(~plan.Seed) is var own && own.OneIn(3) && plan is { Guests: false, Drbd: false })
+            DisturbDelivery(tale, own, cluster);
         return tale.Text();
     }
 
-    private static void Calm(Tale tale, Prng random, ClusterDraw cluster, bool broken)
+    /// <summary>It comes last and has its own random numbers, so it changes nothing of what the seed has told so far.</summary>
+    private static void DisturbDelivery(Tale tale, Prng random, ClusterDraw cluster)
+    {
+        const string expectation = "expect all traffic goes where it is served";
+        var storm = new Storm(tale, random, cluster);
+        storm.AddDelivery();
+        storm.Rage(20 + random.Below(40));
+        storm.BringBack();
+        storm.EndMaintenance();
+        tale.End();
+        Calm(tale, random, cluster, broken: false, mayClone: false); // a cloned director would announce, as any without quorum does
+        storm.SpoilDelivery();
+        storm.SpoilServers();
+        tale.Wait(AnnouncementMs + (cluster.Nodes.Length * YieldMs));
+        tale.Say(expectation);
+        if (cluster.NeedsAll)
+            return;
+        tale.Say("everything is repaired");
+        storm.SpoilServers();
+        Break(tale, random, cluster);
+        tale.Wait((cluster.Deadtime * 4) + (cluster.Keepalive * KeepalivesToSettle) + YieldMs);
+        tale.Say(expectation);
+    }
+
+    private static void Calm(Tale tale, Prng random, ClusterDraw cluster, bool broken, bool mayClone = true)
     {
         tale.Say("everything is repaired");
         if (broken)
@@ -56,7 +88,7 @@ internal static class HistoryDraw
         tale.Say("expect everything runs where it can");
         if (cluster.Copies > 0)
             tale.Say("expect writes are acknowledged");
-        if (!broken && random.OneIn(4) && random.Pick(cluster.Nodes) is var cloned)
+        if (mayClone && !broken && random.OneIn(4) && random.Pick(cluster.Nodes) is var cloned)
         {
             tale.Say($"a clone of {cloned} boots, unless it would be a quorum by itself");
             tale.Later(cluster.Deadtime * 5, $"the clone of {cloned} is deleted");

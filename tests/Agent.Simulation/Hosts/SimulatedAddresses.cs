@@ -14,6 +14,7 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
 
     private static readonly TimeSpan Instantly = TimeSpan.FromMicroseconds(30);
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnnouncementInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LongestMissing = TimeSpan.FromSeconds(3);
 
     private readonly Machine _machine = process.Machine;
@@ -106,6 +107,8 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
             Set.Add(service.Address.Address);
             if (!_kernel.HasFilter)
                 _kernel.Open.Add(service.Address.Address);
+            if (HasVirtualMac(service.Address.Address))
+                KeepAnnouncing(service);
         }
 
         if (!_kernel.Addresses.IsSupersetOf(_served.Keys))
@@ -114,7 +117,12 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
 
     public void Announce(IReadOnlyList<InterfaceAddress> addresses)
     {
-        // Simulated clients have no neighbour cache.
+        // Simulated clients have no neighbour cache, so only the switch listens.
+        foreach (var vip in addresses.Select(address => address.Address).Where(HasVirtualMac))
+        {
+            if (_served.ContainsKey(vip) && Now < End && _machine.Link == LinkState.Up)
+                _cluster.Delivery.Announces(_machine, vip);
+        }
     }
 
     public void Withdraw(IEnumerable<InterfaceAddress> addresses)
@@ -148,6 +156,17 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         else if (Now < End && Now - since >= LongestMissing)
             missing.ForEach(served => served.Value.Lost(Sentence.Verbatim("no such device")));
         _cluster.Scheduler.After(InspectionInterval, () => process.Guarded(() => Inspect(since)));
+    }
+
+    private bool HasVirtualMac(IPAddress address) => _machine.Topology.Groups.SelectMany(group => group.Resources)
+        .Any(resource => resource is IpResource { VirtualMac: not null } vip && IPAddress.Parse(vip.Address).Equals(address));
+
+    private void KeepAnnouncing(AddressService service)
+    {
+        if (!ReferenceEquals(_served.GetValueOrDefault(service.Address.Address), service))
+            return;
+        Announce([service.Address]);
+        _cluster.Scheduler.After(AnnouncementInterval, () => process.Guarded(() => KeepAnnouncing(service)));
     }
 
     private Sentence? Refusal(InterfaceAddress address) =>

@@ -106,6 +106,7 @@ internal static class Actions
             Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.Visible)));
         known.Add("{group} is delivered to {nodes...} again", (s, a) =>
             Each(a[1], node => s.Cluster[node].SetDelivery(a[0], DeliveryFault.None)));
+        known.Add("clients keep connections open", (s, _) => s.Cluster.Delivery.HasOpenConnections = true);
         known.Add("no real server of {group} answers {nodes...}", (s, a) =>
             Condition(s, a[0], a[1], new(EligibilityState.Eligible, -1) { HasNoServer = true }));
         known.Add("the conditions of {group} add {number} on {nodes...}", (s, a) =>

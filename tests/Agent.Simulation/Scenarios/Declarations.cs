@@ -175,6 +175,11 @@ internal sealed class Declarations
         ["primary", var name] => new PrimaryResource { Name = name, Of = name.Replace("-primary", "", StringComparison.Ordinal) },
         ["route", var network] => new RouteResource { Name = network, Destination = network, Via = "192.0.2.254" },
         [var address, "via", var device] => new IpResource { Name = address, Address = address, Interface = device },
+        ["attached", var address] => new IpResource { Name = address, Address = address, Attach = ["/usr/bin/attach"] },
+        ["macvlan", var address] => (IpResource)Resource(address + " via eth0") with
+        {
+            VirtualMac = new() { Address = "00:00:5e:00:01:33", Device = "vrrp.51" },
+        },
         ["table", var name] => new DirectorResource { Name = name },
         [var address] when System.Net.IPAddress.TryParse(address, out _) => new IpResource { Name = address, Address = address },
         _ => throw new FormatException($"\"{text}\" is no resource: an address, or service, mount, vm, clone, route or table with a name"),

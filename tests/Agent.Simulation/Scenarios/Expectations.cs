@@ -29,6 +29,7 @@ internal static class Expectations
         known.Add("{node} is chosen for {group}: {reason}", (s, a) => Same($"chosen {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{group} failed {number} times on {node}", (s, a) => Same(a[1], s.Report(a[2]).Groups.First(g => g.Group == a[0]).FailCount.ToString(CultureInfo.InvariantCulture)));
         known.Add("everything runs where it can", (s, _) => Same(null, Expectation.Unmet(s.Cluster)));
+        known.Add("all traffic goes where it is served", (s, _) => Same(null, s.Cluster.Delivery.Misdirected()));
         known.Add("writes are {acknowledged}", (s, a) =>
             Same(a[0], s.Cluster.Drbd!.SinceLastWrite < TimeSpan.FromSeconds(1) ? "acknowledged" : "frozen"));
         known.Add("{node} misses the writes since second {number}", (s, a) =>
