@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Shared.Topology;
 
@@ -38,13 +39,17 @@ public sealed class ActiveActiveTests
         var cluster = farm.Cluster;
         cluster.Until(() => cluster.Nodes.All(host => cluster.Report(host).Table.SyncUnheard is []), "working sync is not heard");
         cluster.Network.Detach(1, 1);
-        cluster.WaitForStatus(1, "lb1 hears no connection sync from lb2");
-        cluster.WaitForStatus(2, "lb2 hears no connection sync from lb1, so");
+        WaitForProblem(1, "lb1 hears no connection sync from lb2");
+        WaitForProblem(2, "lb2 hears no connection sync from lb1, so");
         cluster.Run(1, "for rack in 2 3 21 22; do ip route add prohibit 10.0.$rack.11; done");
         farm.WaitFor(2, 3);
         cluster.Run(1, "ip route del 10.0.21.11");
         farm.WaitFor(1, 2, 3);
         Assert.False(cluster.Report(1).Membership.Quorate);
+
+        void WaitForProblem(int host, string text) => cluster.Until(
+            () => cluster.Ask(host, new ControlRequest("status") { AskPeers = true }).Contains(text, StringComparison.Ordinal),
+            $"the status lacks \"{text}\"");
     }
 
     private static void DrainAndJoin(AnycastFarm farm)
