@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;

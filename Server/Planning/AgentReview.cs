@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
@@ -54,15 +55,12 @@ public sealed class AgentReview(AgentCatalog catalog, AgentCommands commands)
             notes.Add(Sentence.Text($"Parameters were not checked, because no connected node supplied the metadata of {skipped}."));
         if (problems.Count > MostProblems)
             notes.Add(Sentence.Text($"The nodes found {problems.Count - MostProblems} more problems than are listed."));
-        return new()
+        return hosts.Review() with
         {
             Problems = [.. problems.Take(MostProblems)],
             Notes = notes,
             Lacking = [.. hosts.Lacking()
                 .Union(absent.Where(one => one.Use.Resource is not null).Select(one => (one.Node, one.Use.Resource!)))],
-            Isolated = [.. hosts.Isolated()],
-            SilentPings = [.. hosts.SilentPings()],
-            AllHavePinged = hosts.AllHavePinged(),
         };
     }
 

@@ -1,6 +1,6 @@
 using System.Net;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Trials;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Planning;

@@ -1,4 +1,6 @@
 using System.Globalization;
+using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Operations;

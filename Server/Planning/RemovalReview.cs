@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -28,7 +29,7 @@ internal sealed class RemovalReview
             .. from node in status.Nodes
                where after.Nodes.All(kept => kept.Name != node.Name) && !_view.IsReporting(node.Name)
                from declared in before.Groups
-               where NeedsProof(before, after.Groups.FirstOrDefault(g => g.Name == declared.Name) ?? declared)
+               where SideEffects.NeedsProof(before, after.Groups.FirstOrDefault(g => g.Name == declared.Name) ?? declared)
                    && MayRun(node, declared.Name)
                select (node.Name, declared.Name),
         ];
@@ -56,9 +57,6 @@ internal sealed class RemovalReview
         .. predicted.Select(group =>
             _waiting.Exists(w => w.Group == group.Group) ? group with { Before = null, After = null, GapMs = null } : group),
     ];
-
-    public static bool NeedsProof(ClusterTopology topology, Group group) => topology.Quorum.NoQuorum != NoQuorumPolicy.Stop
-        || (group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(GroupTakeover.OutlivesAgent));
 
     private bool MayRun(NodeStatus node, string group)
     {

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;

@@ -44,6 +44,8 @@ public static class OlderAgents
                 yield return "moveWhenNotServed";
             if (topology.Groups.Any(group => group.Conditions?.Any(condition => condition.Leader is not null) == true))
                 yield return "leader";
+            if (topology.Groups.Any(group => group.Conditions?.Any(condition => condition is PortCondition) == true))
+                yield return "kind: tcp, kind: http";
             if (topology.Routing?.Daemon == BgpDaemon.Other)
                 yield return "daemon: other";
         }

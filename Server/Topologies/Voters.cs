@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
-using ClusterPortal.Server.Data;
+using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;

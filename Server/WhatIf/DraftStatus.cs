@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

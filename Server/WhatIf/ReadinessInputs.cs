@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -94,6 +94,10 @@ public sealed record AgentCommand(Guid Id, string Verb, string? Group = null, st
 
     /// <value>For check-draft.</value>
     public DraftCheck? Draft { get; init; }
+
+    /// <value>For store-revision, between the members of a cluster without a portal.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RevisionEnvelope? Revision { get; init; }
 }
 
 /// <param name="Findings">What the command found out, one finding a line of words; for run-check and self-test.</param>

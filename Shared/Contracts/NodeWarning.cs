@@ -79,6 +79,9 @@ public static class NodeWarning
     /// <summary>(file: why)</summary>
     public const string StateDamaged = "state-damaged";
 
+    /// <summary>Without a portal: a revision from the other side of a split has replaced the one that is named.</summary>
+    public const string RevisionReplaced = "revision-replaced";
+
     /// <summary>(resource: why)</summary>
     public const string LeftOver = "left-over";
 

@@ -12,6 +12,8 @@ namespace ClusterPortal.Shared.Topology;
 [JsonDerivedType(typeof(SystemdCondition), "systemd")]
 [JsonDerivedType(typeof(InterfaceCondition), "interface")]
 [JsonDerivedType(typeof(FileCondition), "file")]
+[JsonDerivedType(typeof(TcpCondition), "tcp")]
+[JsonDerivedType(typeof(HttpCondition), "http")]
 public abstract record NodeCondition
 {
     public required string Name { get; init; }

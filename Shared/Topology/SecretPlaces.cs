@@ -93,6 +93,7 @@ public sealed class SecretPlaces
     {
         ScriptCondition script => script with { Command = Arguments(script.Command, at, "command") },
         ProcessCondition process => process with { Arguments = Arguments(process.Arguments, at, "arguments") },
+        HttpCondition page => page with { Request = Text(page.Request, at, "request")! },
         _ => condition,
     };
 

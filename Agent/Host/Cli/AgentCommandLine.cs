@@ -28,12 +28,22 @@ public static class AgentCommandLine
             await Console.Error.WriteLineAsync("clusterportal-agent: " + e.Message);
             return e.ExitCode;
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && parsed.CommandResult.Command.Name != "run")
+        {
+            await Console.Error.WriteLineAsync($"clusterportal-agent: {e.Message.TrimEnd('.')}. Check the disk, and run as root.");
+            return ExitCodes.Failed;
+        }
     }
 
     internal static RootCommand Build(TimeProvider time) => new(
         "The agent of ClusterPortal: heartbeats, failover and load balancing on one node.")
     {
         RunCommand.Build(time),
+        new SetupCommands().Init(),
+        new SetupCommands().Join(),
+        new ChangeCommands().Apply(),
+        new ChangeCommands().Export(),
+        new ChangeCommands().Rollback(),
         EnrollCommand.Build(),
         AdoptCommand.Build(time),
         ControlCommands.Status(),

@@ -58,7 +58,7 @@ internal static class CheckConfigCommand
 
     private static bool IsOpenToOthers(string path) => ((int)File.GetUnixFileMode(path) & 0b000_111_111) != 0;
 
-    private static Dictionary<string, string> Answers(IReadOnlyList<string> texts)
+    internal static Dictionary<string, string> Answers(IReadOnlyList<string> texts)
     {
         try
         {
@@ -71,7 +71,7 @@ internal static class CheckConfigCommand
     }
 
     /// <summary>Stops once the files exceed the import's limit, which then refuses them.</summary>
-    private static List<ImportFile> Files(IReadOnlyList<string> paths)
+    internal static List<ImportFile> Files(IReadOnlyList<string> paths)
     {
         var (files, bytes) = (new List<ImportFile>(), 0L);
         foreach (var path in Reading(string.Join(", ", paths), () => ImportText.FilesOf(paths))

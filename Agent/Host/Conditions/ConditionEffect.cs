@@ -43,6 +43,8 @@ public static class ConditionEffect
         ProcessCondition => "process",
         SystemdCondition => "systemd",
         InterfaceCondition => "interface",
+        TcpCondition => "tcp",
+        HttpCondition => "http",
         _ => "file",
     };
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Checks.Protocols;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
@@ -22,8 +24,24 @@ public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
         InterfaceCondition link => InTime(() => Interface(link.Interface)),
         ProcessCondition process => InTime(() => Processes(process)),
         FileCondition file => InTime(() => Number(file.Path)),
+        PortCondition server => Connect(server, cancellation),
         _ => throw new NotSupportedException(condition.GetType().Name),
     };
+
+    private static Reading Connect(PortCondition server, CancellationToken cancellation)
+    {
+        var service = new VirtualService { Name = server.Name, Address = server.Address, Port = server.Port, Check = server.AsCheck() };
+        var target = new CheckTarget(service, new RealServer { Address = server.Address, Port = server.Port });
+        try
+        {
+            var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
+            return new Reading(outcome.Ok, outcome.Detail);
+        }
+        catch (OperationCanceledException)
+        {
+            return new Reading(Passes: false, CheckOutcome.TooLate(target.Check.TimeoutMs));
+        }
+    }
 
     private static Reading Processes(ProcessCondition process)
     {

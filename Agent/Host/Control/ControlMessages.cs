@@ -26,6 +26,9 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For sole-copy: when the handler started, in ticks of the boot clock. An earlier permission is not valid for it.</value>
     public long? Since { get; init; }
 
+    /// <value>For ask-members: what <see cref="Peers"/> are asked, as JSON.</value>
+    public string? Command { get; init; }
+
     /// <value>For cut-over.</value>
     public string? Step { get; init; }
 

@@ -8,7 +8,7 @@ namespace ClusterPortal.Agent.Host.Control;
 /// <summary>The control socket (mode 0600): one request and one answer per connection, one connection at a time.</summary>
 public sealed class ControlServer : IDisposable
 {
-    private const int LongestRequest = 4096;
+    private const int LongestRequest = 32 * 1024 * 1024; // it can hold a revision
     private const int Timeout = 5_000;
 
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -61,7 +61,7 @@ public sealed class ControlServer : IDisposable
         _listener.Bind(new LastingEndPoint(path));
     }
 
-    private static bool Answers(string path)
+    internal static bool Answers(string path)
     {
         try
         {
@@ -136,13 +136,15 @@ public sealed class ControlServer : IDisposable
 
     private static string ReadLine(NetworkStream stream)
     {
-        var buffer = new byte[LongestRequest];
+        var buffer = new byte[4096];
         var length = 0;
         for (int n; length < buffer.Length && (n = stream.Read(buffer.AsSpan(length))) > 0;)
         {
+            if (buffer.AsSpan(length, n).IndexOf((byte)'\n') is >= 0 and var end)
+                return Encoding.UTF8.GetString(buffer, 0, length + end);
             length += n;
-            if (buffer.AsSpan(0, length).IndexOf((byte)'\n') is >= 0 and var end)
-                return Encoding.UTF8.GetString(buffer, 0, end);
+            if (length == buffer.Length && length < LongestRequest)
+                Array.Resize(ref buffer, length * 2);
         }
 
         return "";

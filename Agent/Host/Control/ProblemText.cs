@@ -45,6 +45,12 @@ internal static class ProblemText
                 yield return ("remedy", ProblemWords.Remedy(problem, throughPortal: false));
         }
 
+        foreach (var same in view.Reports.GroupBy(r => r.RevisionNumber).Where(s => s.Any(r => r.RevisionHash != s.First().RevisionHash)))
+        {
+            yield return ("problem", $"critical: The nodes have different topologies as revision {same.Key}.");
+            yield return ("remedy", "Apply the topology that you want.");
+        }
+
         if (problems.Count > MostProblems)
             yield return ("problem", $"and {problems.Count - MostProblems} more");
     }

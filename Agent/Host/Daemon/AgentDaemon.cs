@@ -112,7 +112,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
         Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
             new DraftChecker(kernel, _keeper.Ownership, parts.Ping, time) { Probes = parts.ProbesVips },
-            () => NodeFiles.Collect(state.Path, state.Secrets), () => Memory.Redactor, _unserved);
+            () => NodeFiles.Collect(state.Path, state.Secrets),
+            () => Memory.Redactor, _unserved, new(Memory, _revisions, status, _relayClient));
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -11,7 +12,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 internal sealed class CommandTable(
     string node, NodeCommands here, ClusterCommands cluster, CutOverCommands cutOver, ControlRequests control, ReplicaCommands replicas,
     Replacement replacement, DraftChecker drafts, Func<IReadOnlyList<SupportFile>> supportFiles, Func<Redactor> secrets,
-    UnservedGroups unserved) : ICommandExecutor
+    UnservedGroups unserved, MemberCommands members) : ICommandExecutor
 {
     private readonly Row[] _rows =
     [
@@ -30,7 +31,11 @@ internal sealed class CommandTable(
         new("run-check", Portal: here.RunCheckAsync),
         new("self-test", Portal: here.SelfTestAsync),
         new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync),
-        new(DraftCheck.Verb, Portal: command => drafts.CheckAsync(command.Draft, cutOver.Observing)),
+        new(DraftCheck.Verb, Portal: command => drafts.CheckAsync(command.Draft, cutOver.Observing),
+            Member: c => members.Check(c, drafts)),
+        new(Members.HeldVerb, Member: _ => members.Held()),
+        new(Members.StoreVerb, Member: members.Store),
+        new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)),
         new(CutOverStep.Verb, Portal: cutOver.StepAsync, Socket: call => control.CutOver(call.Command)),
@@ -53,7 +58,8 @@ internal sealed class CommandTable(
 
     /// <summary>From the control socket.</summary>
     /// <param name="portal">The state of the portal connection, for <c>status</c>.</param>
-    public ControlResponse Answer(ControlRequest request, string portal) => Find(request.Verb)?.Socket?.Invoke(new Call(request, portal))
+    public ControlResponse Answer(ControlRequest request, string portal) =>
+        Find(request.Verb)?.Socket?.Invoke(new Call(request, portal, AnswerMember))
         is { } answer ? answer with { Error = secrets().Clean(answer.Error), Note = secrets().Clean(answer.Note) }
         : new ControlResponse(false, Error: $"The agent does not support {request.Verb}.");
 
@@ -71,7 +77,7 @@ internal sealed class CommandTable(
         string Verb, Func<AgentCommand, Task<CommandResult>>? Portal = null, Func<Call, ControlResponse>? Socket = null,
         Func<AgentCommand, RelayAnswer>? Member = null);
 
-    private sealed record Call(ControlRequest Request, string PortalState)
+    private sealed record Call(ControlRequest Request, string PortalState, Func<AgentCommand, RelayAnswer> AsMember)
     {
         public AgentCommand Command => new(Guid.Empty, Request.Verb, Request.Group, Request.Target)
         {

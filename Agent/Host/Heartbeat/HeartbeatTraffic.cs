@@ -143,8 +143,11 @@ internal sealed class HeartbeatTraffic
     {
         if (RelayMessage.Read(body) is not { } message)
             return false;
-        if (Relayed?.Invoke(message, now) is { } reply)
-            Send(reply);
+        if (Relayed?.Invoke(message, now) is not { } reply)
+            return true;
+        Send(reply);
+        if (_paths.Ready(_path) is UdpPath { SenderIsNoPeer: true } path) // a host that is about to join
+            path.Answer(_send.AsSpan(0, _packets.Seal(_path, copy: 0, _send)));
         return true;
     }
 

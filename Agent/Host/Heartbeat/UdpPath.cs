@@ -37,6 +37,9 @@ public sealed class UdpPath : IOpenPath
 
     public int TargetCount => _targets.Length;
 
+    /// <value>The last datagram came from a socket that <see cref="Send"/> does not reach.</value>
+    public bool SenderIsNoPeer => _isUnicast && !Array.Exists(_targets, _from.Equals);
+
     public bool HasMore => Socket.Available > 0;
 
     public Instant FlushAt => Instant.Never;

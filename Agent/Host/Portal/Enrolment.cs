@@ -52,6 +52,7 @@ public static class Enrolment
         state.WriteFingerprint(portal.Trust.Fingerprint);
         state.WriteCa(portal.Trust.CaToKeep);
         state.WriteIdentity(identity);
+        state.Standalone.Erase();
         return identity;
     }
 
@@ -82,6 +83,7 @@ public static class Enrolment
         state.WriteFingerprint(portal.Trust.Fingerprint);
         state.WriteCa(portal.Trust.CaToKeep);
         state.WriteIdentity(identity);
+        state.Standalone.Erase();
         return identity;
     }
 

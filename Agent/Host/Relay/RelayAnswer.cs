@@ -12,6 +12,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     /// <summary>Commands and answers are encrypted, because a report quotes the output of resource programs.</summary>
     public static ParcelSeal Seal { get; } = new("clusterportal relay", longest: 16 * 1024 * 1024);
 
+    /// <value>For the verb <c>held-revision</c>.</value>
+    public RevisionEnvelope? Revision { get; init; }
+
     /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
     public IReadOnlyList<string>? BacksOff { get; init; }
 }
@@ -19,4 +22,5 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AgentCommand))]
 [JsonSerializable(typeof(RelayAnswer))]
+[JsonSerializable(typeof(Dictionary<string, RelayAnswer>))]
 internal sealed partial class RelayJson : JsonSerializerContext;

@@ -29,9 +29,10 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
     public Dictionary<string, RelayAnswer> Ask(IEnumerable<string> nodes, AgentCommand command)
     {
         var (answers, began) = (new Dictionary<string, RelayAnswer>(StringComparer.Ordinal), clock());
-        if (keys() is not { } ring || RelayAnswer.Seal.Pack(command, RelayJson.Default.AgentCommand, ring) is not { } content)
+        if (keys() is not { } ring || RelayAnswer.Seal.Pack(command, RelayJson.Default.AgentCommand, ring)
+            is not { Length: <= RelayMessage.LongestAnswer } content)
             return answers;
-        var calls = nodes.Select(node => new Call(new RelayMessage(RelayMessage.Random(), 0, node) { Content = content }, began)).ToList();
+        var calls = nodes.Select(node => new Call(new RelayMessage(RelayMessage.Random(), 0, node), content, began)).ToList();
         _asking = true;
         for (var now = began; calls.Count > 0 && now < began + Longest; now = clock())
         {
@@ -59,11 +60,12 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
 
     public void Dispose() => _replies.Dispose();
 
-    private sealed class Call(RelayMessage request, Instant began)
+    private sealed class Call(RelayMessage request, byte[] command, Instant began)
     {
         private readonly List<byte> _answer = [];
 
-        public RelayMessage Request { get; private set; } = request;
+        public RelayMessage Request { get; private set; } =
+            command.Length > RelayMessage.PieceLength ? Piece(request, command, 0) : request with { Content = command };
 
         public Instant SendAt { get; set; } = began;
 
@@ -73,6 +75,13 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
         public byte[]? Take(RelayMessage reply, Instant now)
         {
             HeardAt = now;
+            if (Request.Length > 0)
+            {
+                if (reply.Ticket != Request.Ticket || reply.Offset > Request.Offset)
+                    (Request, SendAt) = (Piece(Request with { Ticket = reply.Ticket }, command, reply.Offset), now);
+                return null;
+            }
+
             if (reply.Ticket != Request.Ticket)
                 _answer.Clear();
             else if (reply.Offset == _answer.Count && !reply.Content.IsEmpty)
@@ -82,5 +91,15 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
             (Request, SendAt) = (Request with { Ticket = reply.Ticket, Offset = _answer.Count }, now);
             return reply.Length > 0 && _answer.Count >= reply.Length ? [.. _answer] : null;
         }
+
+        /// <summary>After the last piece of a long command, an empty request runs it.</summary>
+        private static RelayMessage Piece(RelayMessage request, byte[] command, int offset) => offset >= command.Length
+            ? new(request.Id, request.Ticket, request.Node)
+            : request with
+            {
+                Offset = offset,
+                Length = command.Length,
+                Content = command.AsMemory(offset, Math.Min(RelayMessage.PieceLength, command.Length - offset)),
+            };
     }
 }

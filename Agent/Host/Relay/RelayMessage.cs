@@ -18,10 +18,10 @@ internal sealed record RelayMessage(ulong Id, ulong Ticket, string Node)
 
     private const int HeaderLength = 26; // kind, id, ticket, offset, length, length of the name
 
-    /// <value>In the answer.</value>
+    /// <value>In the answer, or in a long command.</value>
     public int Offset { get; init; }
 
-    /// <value>Of the whole answer; 0: it is not ready.</value>
+    /// <value>Of the whole answer; 0: it is not ready. In a request: of a command that comes in pieces.</value>
     public int Length { get; init; }
 
     /// <value>The command, or a piece of the answer.</value>

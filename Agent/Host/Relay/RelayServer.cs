@@ -32,8 +32,15 @@ internal sealed class RelayServer(string node, Func<KeyRing?> keys, Action<Actio
         var reply = new RelayMessage(call.Id, call.Ticket, Node: "");
         if (request.Ticket != call.Ticket)
             return reply;
+        if (request.Length > 0)
+        {
+            if (!call.Started && request.Offset == call.Command.Count && request.Offset < request.Length)
+                call.Command.AddRange(request.Content.Span);
+            return reply with { Offset = call.Command.Count };
+        }
+
         if (!call.Started)
-            post(() => call.Answer = Answer(request.Content));
+            post(() => call.Answer = Answer(request.Content.IsEmpty ? call.Command.ToArray() : request.Content));
         call.Started = true;
         return call.Answer is { } answer && request.Offset < answer.Length
             ? reply with
@@ -66,6 +73,9 @@ internal sealed class RelayServer(string node, Func<KeyRing?> keys, Action<Actio
     private sealed record Call(ulong Id, ulong Ticket, Instant Ends)
     {
         public volatile byte[]? Answer;
+
+        /// <value>The pieces of a long command so far.</value>
+        public List<byte> Command { get; } = [];
 
         public bool Started { get; set; }
     }

@@ -46,6 +46,12 @@ public sealed class AgentMemory
     /// <summary>Hides the secrets of this revision and of earlier ones.</summary>
     public Redactor Redactor => _state.Secrets.Redactor;
 
+    /// <summary>The members sign revisions themselves. An adoption ends that at once, before this process restarts.</summary>
+    public bool IsStandalone => Identity.Portal is null && _state.Standalone.HasKey;
+
+    /// <summary>See <see cref="StandaloneState.ReadReplaced"/>; 0: none.</summary>
+    public long Replaced { get; private set; }
+
     public bool Standby { get; private set; }
 
     /// <summary>Why the disk does not have the current <see cref="Standby"/>; null: it has.</summary>
@@ -68,6 +74,7 @@ public sealed class AgentMemory
             Keys = _state.ReadKeyRing();
             RetiredKeys = _state.ReadRetiredKeys() ?? [];
             Standby = _state.ReadStandby();
+            Replaced = _state.Standalone.ReadReplaced() ?? 0;
             if (_state.ReadRevision() is { } revision)
                 Take(revision, onDisk: true);
             _state.Secrets.Resume(_declared);
@@ -231,6 +238,8 @@ public sealed class AgentMemory
             return false;
         }
 
+        if (!onDisk && Revision is { } held && IsStandalone)
+            Replaced = _state.Standalone.Keep(held, revision) ?? 0;
         (Revision, _declared) = (revision, judged.Topology);
         Topology = EnabledResources.Of(LocalInterfaces.On(judged.Topology!, Identity.Node));
         return true;

@@ -29,6 +29,8 @@ public sealed class StateDirectory
     /// <value>Empty until they are loaded.</value>
     public KnownSecrets Secrets { get; }
 
+    public StandaloneState Standalone => new(In("standalone"));
+
     public string ControlSocket => In("control.sock");
 
     public string EventsFolder => In("events");
@@ -114,6 +116,14 @@ public sealed class StateDirectory
     {
         AtomicFile.WriteJson(IdentityFile, identity, StateJson.Default.AgentIdentity);
         Reserve(); // the disk may be full by the agent's first start
+    }
+
+    /// <summary>Before a new identity is written. Another cluster's votes and accepted VIPs must not count in the next one.</summary>
+    public void Leave(bool keepsVotes)
+    {
+        foreach (var file in keepsVotes ? [IdentityFile] : (string[])[IdentityFile, CoreFile, RecordsFile, VipsFile, WorkedTestsFile])
+            File.Delete(file);
+        Standalone.Erase();
     }
 
     public void WriteKeyRing(KeyRing keys) => ReservedFile.WriteJson(KeyRingFile, keys, ContractJson.Default.KeyRing);

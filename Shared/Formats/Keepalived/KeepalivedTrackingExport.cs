@@ -7,7 +7,8 @@ namespace ClusterPortal.Shared.Formats.Keepalived;
 /// <param name="device">The instance's own interface, which keepalived tracks anyway and refuses to track again.</param>
 internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Node node, string device)
 {
-    private readonly List<NodeCondition> _conditions = [.. GroupConditions.Of(group).Where(condition => Holds(condition.Nodes, node))];
+    private readonly List<NodeCondition> _conditions =
+        [.. GroupConditions.Of(group).Where(condition => condition is not PortCondition && Holds(condition.Nodes, node))];
 
     /// <summary>The top-level blocks, which keepalived wants before the instance.</summary>
     public void Definitions()
@@ -29,6 +30,8 @@ internal sealed class KeepalivedTrackingExport(FileWriter file, Group group, Nod
 
         file.UnsaidWhen(_conditions.Exists(c => c is InterfaceCondition or FileCondition && (c.Rise > 1 || c.Fall > 1)),
             $"Rise and fall of the interfaces and files that {group.Name} tracks: keepalived follows them at once.");
+        file.UnsaidWhen(GroupConditions.Of(group).Any(condition => condition is PortCondition),
+            $"The tcp and http conditions of {group.Name} are left out. Write a vrrp_script for each.");
         file.UnsaidWhen(_conditions.Exists(c => Math.Abs(c.Weight) > 253), $"Weights beyond 253 in {group.Name} are cut to 253.");
     }
 

@@ -58,6 +58,9 @@ internal static class ConditionRules
             case SystemdCondition { Unit: var unit }:
                 Unit(group, unit, condition.Weight == 0 && !condition.Reverse, at + "/unit", findings);
                 break;
+            case PortCondition server:
+                Server(server, at, findings);
+                break;
             case InterfaceCondition link:
                 Names.Interface(link.Interface, at + "/interface", findings);
                 break;
@@ -97,5 +100,18 @@ internal static class ConditionRules
     {
         foreach (var (i, node) in nodes.Index())
             findings.Known($"{at}/nodes/{i}", node, topology.Nodes.Select(known => known.Name), $"node");
+    }
+
+    private static void Server(PortCondition server, string at, Findings findings)
+    {
+        AddressForm.Check(server.Address, at + "/address", findings);
+        findings.Range(at + "/port", server.Port, 1, ushort.MaxValue);
+        if (server is not HttpCondition page)
+            return;
+        if (page.Request is not ['/', ..] || page.Request.Any(c => c is <= ' ' or > '~'))
+            findings.Error(at + "/request", "not-a-path", $"The request must be a URL path such as /health. Write a space as %20.");
+        if (page.Statuses is { } statuses && HttpStatuses.Parse(statuses) is null)
+            findings.Error(at + "/statuses", "not-statuses",
+                $"{statuses} is not a list of HTTP status codes from 100 to 599, such as 200-299 302.");
     }
 }

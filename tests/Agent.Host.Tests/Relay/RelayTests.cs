@@ -22,6 +22,13 @@ public sealed class RelayTests
     }
 
     [Fact]
+    public void A_long_command_arrives_whole_and_runs_once()
+    {
+        Assert.Equal(_answer, Ask(Server("b"), group: _answer));
+        Assert.Equal(_answer, Assert.Single(_executed).Group);
+    }
+
+    [Fact]
     public void Recorded_requests_do_nothing_later_after_a_restart_or_on_another_node()
     {
         var server = Server("b");
@@ -54,7 +61,7 @@ public sealed class RelayTests
     });
 
     /// <summary>Over two paths, on which every third request gets no reply.</summary>
-    private string? Ask(RelayServer server)
+    private string? Ask(RelayServer server, string group = "web")
     {
         RelayClient client = null!;
         var now = default(Instant);
@@ -67,6 +74,6 @@ public sealed class RelayTests
                     client.Take(RelayMessage.Read(reply.ToBytes())!);
             }
         }, () => now += TimeSpan.FromMilliseconds(25));
-        return client.Ask(["b"], new AgentCommand(Guid.Empty, "cleanup", "web")).GetValueOrDefault("b")?.Result.Error;
+        return client.Ask(["b"], new AgentCommand(Guid.Empty, "cleanup", group)).GetValueOrDefault("b")?.Result.Error;
     }
 }

@@ -1,8 +1,9 @@
+using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;

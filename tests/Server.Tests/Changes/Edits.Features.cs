@@ -114,6 +114,8 @@ internal sealed partial class Edits
         new ProcessCondition { Name = "process", Process = "nginx" },
         new SystemdCondition { Name = "unit", Unit = "nginx.service" },
         new InterfaceCondition { Name = "link", Interface = "eth2" },
+        new TcpCondition { Name = "port" },
+        new HttpCondition { Name = "page" },
         new FileCondition { Name = "file", Path = "/run/track" },
     ]) with
     { Weight = random.Pick([0, 0, -150, 150]) };

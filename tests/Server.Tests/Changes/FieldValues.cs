@@ -76,6 +76,8 @@ internal static class FieldValues
         ["Maximum"] = "8",
         ["Unit"] = "'unit#.service'",
         ["FileCondition.Path"] = "'/run/track#'",
+        ["PortCondition.Address"] = "'127.0.0.#'",
+        ["HttpCondition.Request"] = "'/page#'",
         ["StartTimeoutMs"] = "15000|20000",
         ["MonitorIntervalMs"] = "9000|10000",
         ["MonitorTimeoutMs"] = "5000|20000",

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Planning;

@@ -1,8 +1,8 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Operations;
-using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;

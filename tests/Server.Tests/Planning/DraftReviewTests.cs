@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Tests.Trials;
 using ClusterPortal.Shared.Contracts;

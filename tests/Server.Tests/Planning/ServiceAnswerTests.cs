@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Planning;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;

@@ -70,11 +70,18 @@ public sealed class RealCluster : IAsyncDisposable
 
     public PortalAddress Address => PortalAddress.Parse("unix:" + Path.Combine(_folder.FullName, "s"));
 
-    public async Task EnrolAllAsync()
+    public AgentCluster Agents => _agents;
+
+    public async Task StartEmptyPortalAsync()
     {
         _postgres = await PrivatePostgres.StartAsync(_database.FullName, durable: false);
         ConnectionString = _postgres.ConnectionString;
         await StartPortalAsync();
+    }
+
+    public async Task EnrolAllAsync()
+    {
+        await StartEmptyPortalAsync();
         using (var created = await _api!.PostAsync("clusters", PortalFixture.Json(Topology)))
             Assert.True(created.IsSuccessStatusCode, await created.Content.ReadAsStringAsync());
         foreach (var host in Network.Hosts)

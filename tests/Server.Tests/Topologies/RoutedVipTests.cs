@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Planning;
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Server.WhatIf;

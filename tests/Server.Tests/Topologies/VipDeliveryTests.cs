@@ -1,6 +1,6 @@
+using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;

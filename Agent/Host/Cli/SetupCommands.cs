@@ -1,0 +1,103 @@
+using System.CommandLine;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.CutOver;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary><c>init</c> and <c>join</c>: a cluster without a portal.</summary>
+internal sealed class SetupCommands
+{
+    private const string Unit = "clusterportal-agent.service";
+
+    private readonly Option<string> _directory = AgentCommandLine.StateDirOption();
+    private readonly Option<string?> _node = new("--node") { Description = "This node's name. Default: by its address or host name." };
+    private readonly Option<bool> _replace = new("--replace") { Description = "Leave the cluster that this node belongs to." };
+
+    public Command Init()
+    {
+        var vip = new Option<string[]>("--vip") { Description = "A VIP, such as 192.0.2.100/24. Can be repeated." };
+        var peer = new Option<string[]>("--peer") { Description = "Another node, such as lb2=192.0.2.12. Can be repeated." };
+        var check = new Option<string?>("--check") { Description = "An http, https or tcp URL that must answer on the VIP's node." };
+        var name = new Option<string?>("--name") { Description = "The cluster's name. Default: this node's." };
+        var file = new Option<string?>("--file", "-f") { Description = "A topology in YAML or JSON, instead of the other flags." };
+        var import = new Option<string[]>("--import") { Description = "This host's keepalived.conf, or its folder, instead of --vip." };
+        var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
+        var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.")
+        {
+            vip, peer, check, name, file, import, answer, _node, _replace, _directory,
+        };
+        command.SetAction(parsed =>
+        {
+            var (state, node) = (Unused(parsed), parsed.GetValue(_node) ?? Environment.MachineName);
+            var first = new FirstTopology(parsed.GetValue(name) ?? node, node, parsed.GetValue(peer) ?? [], Console.Out);
+            var topology = TopologyInput.Validate(
+                Has(file) && !Has(vip, peer, check, name, import, answer) ? TopologyInput.Read(parsed.GetValue(file)!)
+                : Has(vip) && !Has(file, import, answer) ? first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check))
+                : Has(import) && !Has(file, vip, check) ? first.OfImport(
+                    CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []))
+                : throw new AgentException("Give --vip and --peer, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
+                stored: null, Console.Out);
+            node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
+            Start(state, JoinSecret.ForNew(topology), node);
+            Console.WriteLine($"Copy {state.Standalone.SecretFile} to each other node, and run there: clusterportal-agent join < FILE");
+            Console.WriteLine("That file gives root on every node, so delete the copy afterwards.");
+            return ExitCodes.Ok;
+
+            bool Has(params Option[] options) => options.Any(option => parsed.GetResult(option) is { Implicit: false });
+        });
+        return command;
+    }
+
+    public Command Join()
+    {
+        var witness = new Option<bool>("--witness") { Description = "Add this host as the third vote of a pair. It runs nothing." };
+        var command = new Command("join", "Join a cluster that init has created. Reads the join secret from standard input.")
+        {
+            witness, _node, _replace, _directory,
+        };
+        command.SetAction(parsed =>
+        {
+            var state = Unused(parsed);
+            if (!Console.IsInputRedirected)
+                throw new AgentException("Give the join secret on standard input: clusterportal-agent join < FILE", ExitCodes.Usage);
+            var secret = JoinSecret.Parse(TopologyInput.ReadText("-"));
+            var (current, node) = Joining.Run(secret, parsed.GetValue(_node), parsed.GetValue(witness), Console.Out);
+            Start(state, current, node);
+            return ExitCodes.Ok;
+        });
+        return command;
+    }
+
+    private static void Start(StateDirectory state, JoinSecret secret, string node)
+    {
+        var topology = secret.Topology;
+        secret.Install(state, node);
+        Console.WriteLine($"This host is {node} of cluster {topology.Name}. Open UDP port {Joining.Ports(topology)} between the nodes.");
+        if (topology.Quorum.Policy == QuorumPolicy.TwoNode)
+        {
+            Console.WriteLine("If the two nodes lose contact, both take the VIP (split-brain); \"clusterportal-agent join --witness\" "
+                + "on any third machine ends that risk.");
+        }
+
+        if (Predecessor.Names(Predecessor.Find()) is [_, ..] found)
+            Console.WriteLine($"The agent only observes {string.Join(", ", found)} until you run the steps of cut-over.");
+        if (state.Path != StateDirectory.DefaultPath || !Directory.Exists("/run/systemd/system"))
+            Console.WriteLine($"Start the agent: clusterportal-agent run --state-dir {state.Path}");
+        else if (Tool.Try("systemctl", "enable", "--now", Unit) is { Ok: false } end)
+            throw new AgentException($"The node is set up, but \"systemctl enable --now {Unit}\" failed: {end.Reason}");
+        else
+            Console.WriteLine("The agent runs. \"clusterportal-agent status\" shows the cluster.");
+    }
+
+    private StateDirectory Unused(ParseResult parsed)
+    {
+        var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
+        return state.ReadIdentity() is not { } old || (parsed.GetValue(_replace) && !ControlServer.Answers(state.ControlSocket)) ? state
+            : throw new AgentException($"This host is already {old.Node} of cluster {old.Cluster}. To change that cluster, use apply. "
+                + "To leave it, stop the agent and add --replace.");
+    }
+}

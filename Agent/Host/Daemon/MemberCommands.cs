@@ -1,0 +1,48 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Daemon;
+
+/// <summary>The daemon's part in a change without a portal. The command line plans and signs it, in a process of its own.</summary>
+internal sealed class MemberCommands(AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
+{
+    private readonly Lock _storing = new();
+
+    public RelayAnswer Held() => Refusal() ?? new(new CommandResult(Ok: true), status.Report()) { Revision = memory.Revision };
+
+    public RelayAnswer Check(AgentCommand command, DraftChecker drafts) =>
+        Refusal() ?? new(drafts.CheckAsync(command.Draft, observing: false).GetAwaiter().GetResult());
+
+    /// <summary>If the command has a target, only in the place of the revision with that hash.</summary>
+    public RelayAnswer Store(AgentCommand command)
+    {
+        lock (_storing)
+        {
+            if (Refusal() is { } refusal)
+                return refusal;
+            if (command.Revision is not { } next || (command.Target is { } expected && memory.Revision?.Hash != expected))
+                return new(new CommandResult(Ok: false, "another change came first. Look at export, then try again."));
+            revisions.ApplyRevision(next);
+            return new(memory.Revision?.Hash == next.Hash ? new CommandResult(Ok: true)
+                : new CommandResult(Ok: false, "it has refused the revision. Its log says why."));
+        }
+    }
+
+    /// <summary>Passes a command from the control socket to the members that the request names, which may include this one.</summary>
+    public ControlResponse Ask(ControlRequest request, Func<AgentCommand, RelayAnswer> here)
+    {
+        var (command, self) = (JsonSerializer.Deserialize(request.Command ?? "", RelayJson.Default.AgentCommand)!, memory.Identity.Node);
+        var own = request.Peers.Contains(self, StringComparer.Ordinal) ? Task.Run(() => here(command)) : null;
+        var answers = relay.Ask(request.Peers.Where(node => node != self), command);
+        if (own is not null)
+            answers[self] = own.GetAwaiter().GetResult();
+        return new ControlResponse(true, JsonSerializer.Serialize(answers, RelayJson.Default.DictionaryStringRelayAnswer));
+    }
+
+    private RelayAnswer? Refusal() => memory.IsStandalone ? null
+        : new(new CommandResult(Ok: false, "a portal manages it. Adopt or enrol the other nodes too, and make changes in that portal."));
+}

@@ -1,0 +1,139 @@
+using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Standalone;
+
+/// <summary>One change of a cluster without a portal: validated, checked by the nodes, predicted, signed and passed to all.</summary>
+internal sealed class MemberChange(JoinSecret held, Members members, TextWriter output)
+{
+    private const int MostLines = 100;
+
+    /// <value>An <see cref="Allowance"/>. Null: interruptions, and caveats too.</value>
+    public string? Allow { get; init; }
+
+    /// <value>The members that need not answer.</value>
+    public IReadOnlyList<string> Without { get; init; } = [];
+
+    public bool IsDryRun { get; init; }
+
+    /// <summary>
+    /// The number of a revision that some member does not get now. Each side of a split has its own first member, and so its own numbers.
+    /// They are at least 2 apart, so the lower side accepts the higher revision although that is no successor of its own.
+    /// </summary>
+    /// <param name="position">Of the first member that gets it, among all nodes.</param>
+    public static long NumberApart(long highest, int position, int nodes)
+    {
+        var number = highest + 3; // an interrupted change may have left the next number on the other side
+        while (number % (2 * nodes) != 2 * position)
+            number++;
+        return number;
+    }
+
+    /// <returns>The revision in force afterwards.</returns>
+    public RevisionEnvelope Apply(ClusterTopology draft)
+    {
+        draft = TopologyInput.Validate(draft, held.Topology, output);
+        var names = held.Topology.Nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToList();
+        var present = members.Survey(names);
+        var absent = names.FindAll(name => !present.Exists(member => member.Name == name));
+        var agree = present.TrueForAll(member => member.Revision.Hash == held.Revision.Hash);
+        if (agree && CanonicalJson.Write(draft) == CanonicalJson.Write(held.Topology)
+            && !present.SelectMany(m => m.Report.Warnings).Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.RevisionReplaced))
+        {
+            output.WriteLine($"Unchanged: revision {held.Revision.Number} has this topology.");
+            return held.Revision;
+        }
+
+        if (Obstacle(draft, present, absent, agree) is { } obstacle)
+            throw new AgentException("Nothing was changed. " + obstacle);
+        var outlook = Plan(draft, present);
+        if (IsDryRun)
+            return held.Revision;
+        if (Allowance.Exceeding(Allow ?? Allowance.Interruption, outlook.Impacts).Count > 0
+            || (outlook.Caveats.Count > 0 && Allow is not (null or Allowance.Stop)))
+        {
+            var needed = outlook.Caveats.Count > 0 ? Allowance.Stop : Allowance.NeededFor(outlook.Impacts);
+            throw new AgentException($"Nothing was changed. To accept this plan, give --allow {needed}.");
+        }
+
+        return Commit(draft, present, names, isUnanimous: agree && absent.Count == 0);
+    }
+
+    /// <summary>A removed node closes its paths, so it can neither decide nor confirm. The members tell it that it is out.</summary>
+    private RevisionEnvelope Commit(ClusterTopology draft, List<Member> present, List<string> names, bool isUnanimous)
+    {
+        var staying = present.Select(member => member.Name).Where(name => draft.Nodes.Any(node => node.Name == name)).ToList();
+        if (staying.Count == 0)
+            throw new AgentException("Nothing was changed. The topology keeps none of the members that answer.");
+        var next = held.SignNext(isUnanimous && staying[0] == names[0] ? held.Revision.Number + 1
+            : NumberApart(held.Revision.Number, names.IndexOf(staying[0]), names.Count), draft);
+        var late = members.Store(next, [.. present.OrderBy(member => member.Name != staying[0])]).FindAll(staying.Contains);
+        var stored = staying.Except(late, StringComparer.Ordinal);
+        output.WriteLine($"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it.");
+        return late.Count == 0 ? next : throw new AgentException(
+            $"{string.Join(", ", late)} did not confirm revision {next.Number}. A node fetches it from any member that it hears. "
+            + "If status there still shows the old one after ten seconds, stop its agent and run join --replace.");
+    }
+
+    private string? Obstacle(ClusterTopology draft, List<Member> present, List<string> absent, bool agree)
+    {
+        if (present.Count == 0)
+            return "No member answers. Run status on one of them.";
+        if (present.Find(member => member.Report.CutOver is { Observing: true }) is { } observer)
+            return $"{observer.Name} only observes. Finish the take-over, or stop the agents and start again with init --replace.";
+        if (present.Find(member => member.Revision.Number > held.Revision.Number) is { } ahead)
+            return $"{ahead.Name} already has revision {ahead.Revision.Number}. Look at export in ten seconds, then try again.";
+        if (!IsDryRun && absent.Except(Without, StringComparer.Ordinal).ToList() is [_, ..] silent)
+        {
+            return $"There is no answer from {string.Join(", ", silent)}. If nobody makes changes there, add "
+                + $"--without {string.Join(" --without ", silent)}. A node gets the revision when it returns.";
+        }
+
+        // Majorities of three generations of voters need not overlap. A node that is left behind would not find the others again.
+        var staying = absent.FindAll(name => draft.Nodes.Any(node => node.Name == name));
+        return (VoterSet.Differs(held.Topology, draft) && (!agree || staying.Count > 0))
+            ? "A change of the voters needs every remaining node, with the current revision. Bring the others back, or remove them."
+            : !new TopologyDelta(held.Topology, draft).KeepsPath() && present.Count + staying.Count > 1
+            ? "The revision travels on the heartbeat paths, so one must stay as it is. Add the new path first, then remove the old one."
+            : null;
+    }
+
+    private Outlook Plan(ClusterTopology draft, List<Member> present)
+    {
+        var needs = new DraftNeeds(held.Topology, draft);
+        var findings = new DraftFindings(draft,
+        [
+            .. from member in present
+               where draft.Nodes.Any(node => node.Name == member.Name)
+               let check = needs.Of(member.Name)
+               where check is not null
+               let answer = members.Check(member.Name, check)
+               select new NodeReply(member.Name, check, answer?.Findings ?? [],
+                   answer is null ? NodeTrouble.TimedOut : answer.Complete ? null : NodeTrouble.Incomplete)
+               { Pinged = answer?.Pinged == true },
+        ]);
+        var review = findings.Review();
+        var status = ProblemText.View(held.Topology, present[0].Report, new([.. present.Skip(1).Select(m => m.Report)], [])).Status;
+        var forecast = new Forecast(status, new(held.Topology, draft), action: null, review);
+        var outlook = forecast.WithoutPrediction() ?? forecast.Predict().Outlook;
+        Print(TopologyDiff.Compute(held.Topology, draft).Select(change => $"{change.Change} {change.Pointer}"));
+        Print(review.Problems.Select(TopologyInput.Line).Concat(review.Notes));
+        Print(findings.WithoutAgent().Select(nodes => $"warning: {nodes.Key}: It is not installed on {string.Join(", ", nodes)}."));
+        Print(outlook.Impacts.Select(impact => $"{impact.Group ?? impact.Subject}: {impact.Message}")
+            .DefaultIfEmpty("Nothing stops, restarts or moves."));
+        Print(outlook.Latent.Select(impact => impact.Message).Concat(outlook.Caveats));
+        return outlook;
+    }
+
+    private void Print(IEnumerable<string> lines)
+    {
+        var all = lines.ToList();
+        all.Take(MostLines).ToList().ForEach(output.WriteLine);
+        if (all.Count > MostLines)
+            output.WriteLine($"and {all.Count - MostLines} more");
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Standalone;
+
+/// <summary>The agents of a cluster without a portal, as the command line reaches them.</summary>
+/// <param name="ask">A node that does not answer is missing in the result.</param>
+internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictionary<string, RelayAnswer>> ask)
+{
+    public const string AskVerb = "ask-members";
+    public const string HeldVerb = "held-revision";
+    public const string StoreVerb = "store-revision";
+
+    public static Members ThroughAgent(string stateDirectory) => new((nodes, command) =>
+    {
+        var json = JsonSerializer.Serialize(command, RelayJson.Default.AgentCommand);
+        var answer = ControlClient.Ask(stateDirectory, new ControlRequest(AskVerb) { Peers = nodes, Command = json });
+        return JsonSerializer.Deserialize(answer.Text!, RelayJson.Default.DictionaryStringRelayAnswer)!;
+    });
+
+    /// <summary>Those that answer, by name.</summary>
+    /// <exception cref="AgentException">One refuses, as after its adoption by a portal.</exception>
+    public List<Member> Survey(IEnumerable<string> nodes) =>
+    [
+        .. ask([.. nodes], new(Guid.Empty, HeldVerb)).OrderBy(answer => answer.Key, StringComparer.Ordinal).Select(answer =>
+            answer.Value is { Revision: { } revision, Report: { } report } ? new Member(answer.Key, revision, report)
+            : throw new AgentException($"Nothing was changed. {answer.Key} says: {answer.Value.Result.Error}")),
+    ];
+
+    /// <summary>Null: no answer in time.</summary>
+    public DraftAnswer? Check(string node, DraftCheck draft) =>
+        ask([node], new(Guid.Empty, DraftCheck.Verb) { Draft = draft }).GetValueOrDefault(node)?.Result.Draft;
+
+    /// <summary>The first member decides between simultaneous changes: it stores only one in the place of its revision.</summary>
+    /// <returns>The others that have not confirmed it. They fetch it when they next hear a member that has it.</returns>
+    public List<string> Store(RevisionEnvelope revision, IReadOnlyList<Member> members)
+    {
+        var (first, command) = (members[0], new AgentCommand(Guid.Empty, StoreVerb) { Revision = revision });
+        var decision = ask([first.Name], command with { Target = first.Revision.Hash }).GetValueOrDefault(first.Name)?.Result
+            ?? throw new AgentException($"{first.Name} has not answered, so revision {revision.Number} may or may not take effect. "
+                + "Look at status before you try again.");
+        if (!decision.Ok)
+            throw new AgentException($"Nothing was changed. {first.Name} says: {decision.Error}");
+        var others = members.Skip(1).Select(member => member.Name).ToList();
+        var answers = ask(others, command);
+        return others.FindAll(node => answers.GetValueOrDefault(node)?.Result.Ok != true);
+    }
+}
+
+internal sealed record Member(string Name, RevisionEnvelope Revision, NodeReport Report);

@@ -1,0 +1,138 @@
+using System.Net.Http.Json;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Contracts;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Server.Tests.Real;
+
+/// <summary>docs/guides/pair.md with real agents and HAProxy. The cluster's observer fails a test in which two hosts answer.</summary>
+[Trait("Suite", "extended")]
+public sealed class PairWithoutPortalTests(ITestOutputHelper output)
+{
+    private const string Init = "init --name real --node a --vip 10.88.0.50/24 --peer b=10.88.1.2";
+
+    private AgentCluster _hosts = null!;
+
+    [RootFact]
+    public async Task A_pair_serves_survives_a_hung_proxy_gains_a_witness_and_is_adopted()
+    {
+        await using var cluster = new RealCluster();
+        _hosts = cluster.Agents;
+        StartProxy(1);
+        StartProxy(2);
+        var secret = StartPair(Init + " --check http://127.0.0.1/health");
+        Assert.Equal("1", Page());
+
+        _hosts.Run(1, $"kill -STOP $(cat {_hosts.PathOf("1.pid")})");
+        _hosts.WaitForOwner(2);
+        Assert.Equal("2", Page());
+        Assert.Contains("Revision 3 is on a, b", Agent(3, $"join --witness --node c < {secret}"));
+        _hosts.Start(3);
+        _hosts.WaitForStatus(3, "3 of 3 votes, 2 needed");
+
+        await cluster.StartEmptyPortalAsync();
+        foreach (var host in _hosts.Network.Hosts)
+        {
+            using var made = await cluster.Api.PostAsJsonAsync("enrollment-tokens", new { cluster = "real", kind = "adopt" });
+            await File.WriteAllTextAsync(_hosts.PathOf("token"), (await made.Content.ReadFromJsonAsync<CreatedEnrollmentToken>())!.Secret);
+            Agent(host, $"adopt --portal {cluster.Address.Text} --token-file {_hosts.PathOf("token")}");
+            Assert.False(StateDirectory.Open(_hosts.StateOf(host)).Standalone.HasKey);
+            Assert.Contains(" manages ", Agent(2, "rollback", exitCode: 1));
+        }
+
+        var adopted = await cluster.UntilAsync(s => s.Nodes.All(n => n is { Connected: true, Report: not null }), "all are adopted");
+        (await cluster.PutAsync(adopted.Topology with { Description = "adopted" })).Dispose();
+        await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == 4), "the portal's revision arrives");
+        Assert.Empty(_hosts.Events(2, EventKind.GroupStopping));
+        Assert.Equal("2", Page());
+        Assert.DoesNotContain((await File.ReadAllTextAsync(secret)).Split(':')[1], _hosts.Logs());
+    }
+
+    [RootFact]
+    public async Task Edits_are_planned_and_never_leave_the_members_apart_in_silence()
+    {
+        using var hosts = _hosts = new AgentCluster(hosts: 2);
+        StartPair(Init);
+        var first = Agent(2, "export");
+
+        Assert.Contains("vip: VIP 10.88.0.50 restarts on a", Apply(2, first.Replace("Length: 24", "Length: 32"), "--dry-run"));
+        Assert.Matches("(?s)On a, b, .*eht0.* stops.*--allow stop",
+            Apply(2, first.Replace("prefixLength: 24", "interface: eht0"), exitCode: 1));
+        Assert.Contains("/colour", Apply(2, first + "colour: red", exitCode: 4));
+        var results = await Task.WhenAll(hosts.Network.Hosts.Select(host =>
+            Task.Run(() => Apply(host, $"{first}description: host {host}", exitCode: null))));
+        Assert.Single(results, result => result.Contains("Revision 3 ", StringComparison.Ordinal));
+        Assert.Equal(Agent(1, "export"), Agent(2, "export"));
+        Agent(2, "rollback 2");
+        Assert.Equal(first, Agent(1, "export"));
+
+        Agent(2, "standby"); // so that the split gives the VIP no second owner
+        hosts.Network.Isolate(2);
+        Assert.Contains("--without b", Apply(1, first + "description: left", exitCode: 1));
+        Apply(1, first + "description: left", "--without b");
+        Apply(2, first + "description: right", "--without a");
+        hosts.Network.Rejoin(2);
+        hosts.Until(() => hosts.Report(1).RevisionHash == hosts.Report(2).RevisionHash, "the members stay apart");
+        Assert.All(hosts.Network.Hosts, host => Assert.Contains(NodeWarning.RevisionReplaced, Agent(host, "status")));
+        Assert.Equal(Agent(1, "export"), Agent(2, "export"));
+        Apply(1, Agent(1, "export"));
+        Assert.DoesNotContain(NodeWarning.RevisionReplaced, Agent(1, "status"));
+    }
+
+    [RootFact]
+    public void Init_imports_keepalived_and_join_refuses_a_secret_that_no_member_answers()
+    {
+        using var hosts = _hosts = new AgentCluster(hosts: 2);
+        foreach (var peers in (string[])["", "unicast_peer {\n10.88.0.2\n}"])
+        {
+            File.WriteAllText(hosts.PathOf("keepalived.conf"), "vrrp_instance web {\nstate MASTER\ninterface eth0\nvirtual_router_id 7\n"
+                + $"priority 150\n{peers}\nvirtual_ipaddress {{\n10.88.0.50/24\n}}\n}}\n");
+            Agent(1, $"init --replace --node a --import {hosts.PathOf("keepalived.conf")} --peer b=10.88.0.2");
+            Assert.Matches(@"(?s)name: a\n.*address: 10.88.0.1\n.*name: b\n.*address: 10.88.0.2\n.*10.88.0.50", Agent(1, "export"));
+        }
+
+        Assert.Contains("already a of", Agent(1, Init, exitCode: 1));
+        Assert.Contains("UDP port 694", Agent(2, $"join < {hosts.StateOf(1)}/standalone/join-secret", exitCode: 1));
+        Assert.Null(StateDirectory.Open(hosts.StateOf(2)).ReadIdentity());
+    }
+
+    /// <returns>A copy of the first join secret.</returns>
+    private string StartPair(string init)
+    {
+        var secret = _hosts.PathOf("secret");
+        _hosts.Wrapper = _ => [];
+        Assert.Matches("(?s)on eth0.*UDP port 694.*split-brain", Agent(1, init));
+        File.Copy($"{_hosts.StateOf(1)}/standalone/join-secret", secret);
+        _hosts.Start(1);
+        _hosts.WaitForStatus(1, "b DOWN");
+        Assert.Contains("This host is b", Agent(2, $"join < {secret}"));
+        _hosts.Start(2);
+        _hosts.WaitForOwner(1);
+        Apply(2, Agent(2, "export") + "timing: { deadtimeMs: 8000 }"); // for a busy machine
+        return secret;
+    }
+
+    private void StartProxy(int host)
+    {
+        File.WriteAllText(_hosts.PathOf($"{host}.cfg"), "frontend web\n mode http\n timeout client 5s\n bind :80\n monitor-uri /health\n"
+            + $" http-request return content-type text/plain string {host}\n");
+        _hosts.Run(host, $"haproxy -n 100 -D -f {_hosts.PathOf($"{host}.cfg")} -p {_hosts.PathOf($"{host}.pid")}");
+    }
+
+    private string Page() => _hosts.Run(_hosts.Network.Client, $"curl -sS --noproxy '*' -m 30 http://{AgentCluster.Vip}/").Trim();
+
+    private string Apply(int host, string topology, string flags = "", int? exitCode = 0)
+    {
+        File.WriteAllText(_hosts.PathOf($"{host}.yaml"), topology);
+        return Agent(host, $"apply -f {_hosts.PathOf($"{host}.yaml")} {flags}", exitCode);
+    }
+
+    private string Agent(int host, string line, int? exitCode = 0)
+    {
+        var said = _hosts.Run(host, $"set +e; DOTNET_TieredCompilation=1 {string.Join(' ', AgentProgram.Command)} {line} "
+            + $"--state-dir {_hosts.StateOf(host)} 2>&1; printf $?").TrimEnd();
+        output.WriteLine($"{host}# {line}\n{said}");
+        Assert.True(exitCode is null || said[^1] - '0' == exitCode, $"{line}: {said}");
+        return said[..^1];
+    }
+}
