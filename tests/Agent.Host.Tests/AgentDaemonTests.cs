@@ -132,12 +132,12 @@ public sealed class AgentDaemonTests : IDisposable
             AgentDescription.Verb, DraftCheck.Verb, "cut-over", "restart"];
         string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
             SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over"];
-        string[] member = ["report", "cleanup", "confirm-fenced"];
+        string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision"];
         await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
         daemon.Start();
         Assert.True(daemon.Replacement.TryKeepPlace()); // restart is refused from now on
 
-        foreach (var verb in portal.Union(socket, StringComparer.Ordinal).Append("unknown"))
+        foreach (var verb in portal.Union(socket.Concat(member), StringComparer.Ordinal).Append("unknown"))
         {
             var command = new AgentCommand(Guid.Empty, verb);
             string?[] errors =

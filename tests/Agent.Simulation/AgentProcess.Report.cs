@@ -32,8 +32,9 @@ public sealed partial class AgentProcess
             Conditions = [.. _machine.Conditions.Concat(lacks).Select(condition => new ConditionReport
             {
                 Group = condition.Key,
-                Name = LackingResource(condition.Key, condition.Value) ?? "check",
-                Kind = condition.Value.State == EligibilityState.Unready ? ConditionReport.HostKind : "script",
+                Name = condition.Value.HasNoServer ? DeadServices.Condition : LackingResource(condition.Key, condition.Value) ?? "check",
+                Kind = condition.Value is { State: EligibilityState.Unready } or { HasNoServer: true }
+                    ? ConditionReport.HostKind : "script",
                 State = condition.Value.RulesOut ? ConditionState.Failing : ConditionState.Passing,
                 RulesOut = condition.Value.RulesOut,
                 Weight = condition.Value.Weight,

@@ -95,6 +95,7 @@ internal sealed class FaultyCore : AssemblyLoadContext
         var files = Directory.EnumerateFiles(_source, "*.cs", SearchOption.AllDirectories)
             .Select(file => Path.GetRelativePath(_source, file))
             .Where(file => !file.StartsWith("obj", StringComparison.Ordinal) && !file.StartsWith("bin", StringComparison.Ordinal))
+            .Where(file => Path.GetDirectoryName(file) is not ("WhatIf" or "Editing")) // the simulator runs neither
             .ToDictionary(file => file, file => File.ReadAllText(Path.Combine(_source, file)), StringComparer.Ordinal);
         foreach (var fault in _faults)
         {
