@@ -96,6 +96,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             ProblemCode.GroupFailed => problem.Nodes.All(n => HasFailed(cluster[n])),
             ProblemCode.ConditionFailed => problem.Nodes.All(n => HasFailingCondition(cluster[n], problem.Data["group"])),
             ProblemCode.DeliveryFailed => problem.Nodes.All(n => cluster[n].DeliveryFaults.ContainsKey(problem.Subject)),
+            ProblemCode.ProbePortClosed => problem.Nodes.All(n => cluster[n].DeliveryFaults.GetValueOrDefault(problem.Subject) != default),
             ProblemCode.NoStandby => problem.Causes.Count > 0,
             NodeWarning.EditDeferred => machine!.Topology.Groups.Any(g => g.Unmanaged == true)
                 || machine.Topology.Nodes.Any(n => n.Name == machine.Name && n.Maintenance),
