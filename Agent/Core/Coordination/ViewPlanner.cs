@@ -91,12 +91,14 @@ internal sealed class ViewPlanner(
     private GroupFacts FactsOf(GroupInView group, int[] indexes, NodeSet barredByCopies)
     {
         var (failures, candidates, running) = (new int[indexes.Length], new CandidateFacts[indexes.Length], NodeSet.None);
+        var started = NodeSet.None;
         for (var i = 0; i < indexes.Length; i++)
         {
             var report = members.All.Contains(indexes[i]) ? members.ReportOf(indexes[i], group.Name) : default;
             failures[i] = report.FailCount;
             candidates[i] = group.History.NoteReport(indexes[i], report, step.Now);
             running = group.Running.Contains(indexes[i]) ? running.With(i) : running;
+            started = group.StartedOn.Contains(indexes[i]) ? started.With(i) : started;
         }
 
         return new GroupFacts(group.Declared, group.Declared.Failback ?? cluster.Topology.Failback)
@@ -108,6 +110,7 @@ internal sealed class ViewPlanner(
             Candidates = candidates,
             Best = group.History.Best,
             Running = running,
+            NotServing = group.Declared.Resources is [PrimaryResource { OnEveryMember: true }, ..] ? running - started : NodeSet.None,
             MoveTarget = moves.TargetOf(group.Name) is >= 0 and var target ? Array.IndexOf(indexes, target) : -1,
             FailCounts = failures,
         };

@@ -76,6 +76,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>For a clone: the nodes that run it.</value>
     public NodeSet Running { get; init; }
 
+    /// <value>For a clone of primaries: those of <see cref="Running"/> that do not serve yet, or no longer.</value>
+    public NodeSet NotServing { get; init; }
+
     /// <value>The nodes on which a start would double a copy that runs elsewhere without an order.</value>
     public NodeSet BarredByCopies { get; init; }
 
@@ -96,6 +99,6 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
         ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running
             && MoveTarget == other.MoveTarget
         && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
-        && BarredByCopies == other.BarredByCopies
+        && BarredByCopies == other.BarredByCopies && NotServing == other.NotServing
         && Candidates.SequenceEqual(other.Candidates);
 }

@@ -96,6 +96,7 @@ public static class Planner
 
         var lastResort = Array.TrueForAll(obstacles, found => found.Count > 0);
         var retryAt = lastResort ? AdmitRetries(input, group, obstacles) : Instant.Never;
+        RuleOutJoining(input, group, obstacles);
         RuleOutLastResorts(group, obstacles, followers);
         if (group.Declared.Resources.Any(resource => resource is PrimaryResource role && !IsCoordinated(input, role)))
             RuleOutWorse(obstacles, node => -group.At(node).Eligibility.Weight, ObstacleKind.PromotionScore, spared: group.Owner);
@@ -159,7 +160,8 @@ public static class Planner
         Instant.Never);
 
     /// <summary>Rules out each eligible node that is worse than the best of them, as ipfail does for a lost gateway.</summary>
-    private static void RuleOutWorse(List<Obstacle>[] obstacles, Func<int, int> trouble, ObstacleKind kind, int spared = -1)
+    private static void RuleOutWorse(
+        List<Obstacle>[] obstacles, Func<int, int> trouble, ObstacleKind kind, int spared = -1, string? other = null)
     {
         var least = int.MaxValue;
         for (var i = 0; i < obstacles.Length; i++)
@@ -171,7 +173,17 @@ public static class Planner
         for (var i = 0; i < obstacles.Length; i++)
         {
             if (obstacles[i].Count == 0 && trouble(i) > least && i != spared)
-                obstacles[i].Add(new Obstacle(kind));
+                obstacles[i].Add(new Obstacle(kind, other));
+        }
+    }
+
+    /// <summary>One of several primaries may need minutes to copy the data. A group does not wait for it while another serves.</summary>
+    private static void RuleOutJoining(PlacementInput input, GroupFacts group, List<Obstacle>[] obstacles)
+    {
+        foreach (var needed in group.Declared.Constraints.Where(constraint => constraint.Kind == ConstraintKind.With))
+        {
+            if (input.Groups.FirstOrDefault(other => other.Declared.Name == needed.Group) is { NotServing.IsEmpty: false } clone)
+                RuleOutWorse(obstacles, node => clone.NotServing.Contains(node) ? 1 : 0, ObstacleKind.With, other: needed.Group);
         }
     }
 

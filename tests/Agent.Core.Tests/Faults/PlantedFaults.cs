@@ -262,6 +262,8 @@ internal static class PlantedFaults
             "            _ => Instant.Never,", "            _ => FAULT ? input.Now : Instant.Never,"),
         new("A preference promotes a copy with worse data", "Placement/Planner.cs",
             "&& !IsCoordinated(input, role)", "&& !FAULT && !IsCoordinated(input, role)"),
+        new("A VIP waits for a primary that is still joining", "Placement/Planner.cs",
+            "node => clone.NotServing.Contains(node)", "node => !FAULT && clone.NotServing.Contains(node)"),
         new("A lost ping counts at once, so that a group moves when the gateway itself is gone", "Coordination/PingScores.cs",
             "SteadyAt = step.Now + Damping;", "SteadyAt = FAULT ? step.Now : step.Now + Damping;"),
         new("A group on a node in maintenance is moved", "Placement/Planner.cs",

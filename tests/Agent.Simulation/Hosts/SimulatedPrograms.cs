@@ -164,7 +164,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     {
         var other = _machine.Kernel.ByHand.Remove(service.Identity) && _machine.Kernel.Services.Contains(service.Identity) ? null
             : _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
-        if (other is not null && service is PrimaryResource)
+        if (other is not null && service is PrimaryResource { OnEveryMember: false })
             throw new InvariantException($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
         if (other is not null && service is { Exclusive: true, OnEveryMember: false } && !MayRunTwice(service, other))
             throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");

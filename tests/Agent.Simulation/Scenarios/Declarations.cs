@@ -178,6 +178,7 @@ internal sealed class Declarations
             Parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["drbd_resource"] = name },
         },
         ["primary", var name] => new PrimaryResource { Name = name, Of = name.Replace("-primary", "", StringComparison.Ordinal) },
+        ["primaries", var name] => Resource("primary " + name) with { OnEveryMember = true },
         ["route", var network] => new RouteResource { Name = network, Destination = network, Via = "192.0.2.254" },
         [var address, "via", var device] => new IpResource { Name = address, Address = address, Interface = device },
         ["attached", var address] => new IpResource { Name = address, Address = address, Attach = ["/usr/bin/attach"] },
