@@ -89,7 +89,8 @@ internal sealed class DeliveryChecker(Cluster cluster)
             var heard = directors.FindAll(other => links[machine.Index].Contains(other.Index));
             return directors.Contains(machine) && !machine.Standby
                 && !heard.Exists(other => announcing.Contains(other.Name) && Checks(other).Weight > Checks(machine).Weight)
-                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count && machine.Agent!.Core.LeaseEnd > machine.Now));
+                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count
+                    && machine.Agent!.Core.Report(machine.Now).Membership is { ViewInstalled: true, MayRun: true }));
         }
     }
 }
