@@ -2,7 +2,7 @@
 # Seeded faults while a client writes numbered rows through the VIP. Each fault adds a line to the file "results": its name, the longest
 # time in ms without an acknowledged write ("none": service did not return), and the number of acknowledged rows that it lost.
 
-fault_kinds=(power-primary standby-primary crash-primary isolate-primary hang-primary power-secondary crash-secondary)
+fault_kinds=(power-primary standby-primary crash-primary isolate-primary hang-primary power-secondary crash-secondary power-all)
 [ "$server" = mariadb ] || fault_kinds+=(move) # only a secondary with a score can be a target
 
 write_rows() {
@@ -66,8 +66,16 @@ repair() { # the fault's node, the fault
   manage cleanup "$(owner)"
 }
 
+power_cycle_all() {
+  local node
+  for node in "${nodes[@]}"; do echo 1<>"$lab/$node/power"; done
+  for node in "${nodes[@]}"; do power_off "$node" && power_on "$node"; done
+  for node in "${nodes[@]}"; do manage start "$node"; done
+}
+
 cause() { # fault, node
   case $1 in
+    power-all) power_cycle_all ;;
     power-*) power_off "$2" ;;
     crash-*) on "$2" pkill -KILL -x "$process" ;;
     isolate-*) isolate "$2" ;;

@@ -24,7 +24,7 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
         if (!copy.IsHealthy && copy.Act(CopyAction.Start, longest, none) is { Ok: false } failed)
             return failed;
         var interval = TimeSpan.FromMilliseconds(Math.Max(1, clone.MonitorIntervalMs));
-        var word = Ask(TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs), interval, none);
+        var word = Monitor(TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs), interval, none);
         return word.Condition == ResourceCondition.Running ? ActionResult.Done
             : ActionResult.Failed($"its start succeeded, but then its status was: {word.Detail}");
     }
@@ -47,6 +47,14 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
         using var busy = Enter();
         if (interval == TimeSpan.Zero)
             return copy.IsHealthy ? copy.Word : Probe(cancellation);
+        // Clients wait for that promotion, and its notifications would queue behind the monitor.
+        return copy.IsHealthy && copy.Turns.LeadsToPromotion && LeaseClock.Now < copy.MonitoredAt + interval + longest
+            ? copy.Word
+            : Monitor(longest, interval, cancellation);
+    }
+
+    private ResourceWord Monitor(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
+    {
         if (copy.IsHeld && copy.State.Role == CopyRole.Primary)
             return ResourceWord.Running($"running as promoted");
         // The pgsql agent demotes by stopping its server. Recovering that copy at once would hold up the next promotion.

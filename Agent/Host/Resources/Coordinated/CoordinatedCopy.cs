@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -49,6 +50,8 @@ internal sealed class CoordinatedCopy : IDisposable
 
     /// <value>When a monitor last showed that a demotion has worked.</value>
     public Instant DemotedAt { get; set; } = Instant.Past;
+
+    public Instant MonitoredAt { get; private set; } = Instant.Past;
 
     public AttributeClient Client => _around.Client;
 
@@ -140,7 +143,7 @@ internal sealed class CoordinatedCopy : IDisposable
     private void Take(ProgramEnd monitor)
     {
         var (wasStopped, isUnexpected) = (State.Role == CopyRole.Stopped, State.Role == CopyRole.Secondary && !IsHeld);
-        Word = Read(monitor);
+        (Word, MonitoredAt) = (Read(monitor), LeaseClock.Now);
         var (role, failed) = monitor.ExitCode switch
         {
             0 or 190 => (CopyRole.Secondary, false),

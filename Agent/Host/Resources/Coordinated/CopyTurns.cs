@@ -21,6 +21,10 @@ internal sealed class CopyTurns(string clone, CopyAgent agent, AttributeClient c
 
     public CopyState State => _state;
 
+    /// <value>Notifications are under way, in a transition that ends with a promotion.</value>
+    public bool LeadsToPromotion =>
+        agent.NotifyTimeout > TimeSpan.Zero && Step is { Stage: not StepStage.Idle } step && step.With(CopyMarks.Promotes).Any();
+
     private CloneStep Step => CloneStep.In(client.Table, clone);
 
     public void Change(Func<CopyState, CopyState> change)
