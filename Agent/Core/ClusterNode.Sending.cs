@@ -25,12 +25,14 @@ public sealed partial class ClusterNode
             _nextKeepalive = Instant.Max(_nextKeepalive + _cluster.Keepalive, _step.Now + _cluster.HalfKeepalive);
         }
         else if (_step.Now < _polls.NextDeadline && _sentAttributes == _attributes.Entry
-            && (!_step.Changed || ++_updates > MostUpdatesPerKeepalive))
+            && (!(_step.Changed || _promptGrants.OwesAnswer) || ++_updates > MostUpdatesPerKeepalive))
         {
             return;
         }
 
-        (_step.Changed, _sentAttributes) = (false, _attributes.Entry);
+        if (_step.Changed)
+            _polls.Changed();
+        (_step.Changed, _promptGrants.OwesAnswer, _sentAttributes) = (false, false, _attributes.Entry);
         var heartbeat = Compose();
         if (!_withdrawal.Silent)
             _step.Effects.Add(new SendHeartbeat(heartbeat));

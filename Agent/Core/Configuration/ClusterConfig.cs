@@ -6,11 +6,14 @@ namespace ClusterPortal.Agent.Core.Configuration;
 /// <summary>The current revision, indexed for the core. Nodes are indexes of the <see cref="Roster"/>.</summary>
 internal sealed class ClusterConfig
 {
+    private const int MostNodesOfSmallCluster = 7;
+
     private readonly Node?[] _declared = new Node?[Roster.Capacity];
     private ILookup<string, Group> _related = null!;
     private HashSet<string> _identities = [];
     private NodeSet _named;
     private NodeSet _voters;
+    private bool _hasSerialPath;
 
     public ClusterConfig(NodeStart start, Roster roster)
     {
@@ -45,6 +48,9 @@ internal sealed class ClusterConfig
 
     /// <summary>The heartbeat paths that an <see cref="Echo"/> can describe.</summary>
     public int PathCount => Math.Min(Topology.Paths.Count, Echo.MostPaths);
+
+    /// <summary>Every heartbeat goes to all nodes on all paths, so large clusters and serial lines get fewer extra ones.</summary>
+    public bool HeartbeatsAreCheap => Nodes.Count <= MostNodesOfSmallCluster && !_hasSerialPath;
 
     /// <summary>The nodes of the topology, and removed ones whose votes still count.</summary>
     public NodeSet Nodes => _named | _voters;
@@ -120,6 +126,7 @@ internal sealed class ClusterConfig
 
         Keepalive = TimeSpan.FromMilliseconds(topology.Timing.KeepaliveMs);
         Deadtime = TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs);
+        _hasSerialPath = topology.Paths.Any(path => path.Kind == PathKind.Serial);
         Known |= _named;
     }
 

@@ -11,7 +11,16 @@ internal sealed class Peer
     /// </summary>
     private const int RetiredKept = 8;
 
+    /// <summary>Packets after which a loss is forgotten.</summary>
+    private const int LossMemory = 64;
+
+    /// <summary>The latest 16 packets, because those of a burst may overtake each other.</summary>
+    private const ulong MayBeUnderWay = 0xFFFF;
+
     private readonly List<ulong> _retired = [];
+
+    /// <summary>Bit i: the packet i before the latest has arrived.</summary>
+    private ulong _arrived = ulong.MaxValue;
 
     /// <summary>The latest packet of the accepted incarnation; null before the first.</summary>
     public Heartbeat? Last { get; private set; }
@@ -47,6 +56,9 @@ internal sealed class Peer
 
     /// <summary>By whichever path was first, smoothed over eight packets (RFC 6298 section 2.3).</summary>
     public TimeSpan RoundTrip { get; private set; }
+
+    /// <summary>One of its recent packets has arrived on no path.</summary>
+    public bool LosesPackets => (_arrived | MayBeUnderWay) != ulong.MaxValue;
 
     public PathLog Paths { get; } = new();
 
@@ -89,6 +101,7 @@ internal sealed class Peer
     {
         if (Last is { } last && packet.Incarnation == last.Incarnation)
         {
+            NoteArrival(packet.Sequence, last.Sequence);
             if (packet.Sequence <= last.Sequence)
                 return ReceiveCopy(packet, path, now, self, selfIncarnation, sent);
             Accept(packet, path, now, self, selfIncarnation, sent);
@@ -113,6 +126,14 @@ internal sealed class Peer
         Candidate = null;
         Accept(packet, path, now, self, selfIncarnation, sent);
         return Receipt.NewIncarnation;
+    }
+
+    private void NoteArrival(ulong sequence, ulong latest)
+    {
+        if (sequence > latest)
+            _arrived = sequence - latest < LossMemory ? (_arrived << (int)(sequence - latest)) | 1 : 1;
+        else if (latest - sequence < LossMemory)
+            _arrived |= 1UL << (int)(latest - sequence); // overtaken, not lost
     }
 
     /// <summary>A copy of a packet updates only the statistics of its path.</summary>

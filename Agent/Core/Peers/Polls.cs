@@ -10,21 +10,34 @@ namespace ClusterPortal.Agent.Core.Peers;
 /// </summary>
 internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable peers)
 {
-    /// <summary>Packets in a keepalive at most, however many poll.</summary>
-    private const int PerKeepalive = 4;
+    /// <summary>
+    /// Packets in a keepalive at most, however many poll. At 20 % loss, all twelve polls or their answers are lost once in 200,000 times.
+    /// </summary>
+    private const int MostPerKeepalive = 16;
 
-    /// <summary>Polls, and round trips, for which there is still time when the first poll is sent.</summary>
+    /// <summary>The same where heartbeats are costly, or a round trip is long.</summary>
+    private const int FewestPerKeepalive = 4;
+
+    /// <summary>The slowest polls, and round trips, for which there is still time when the first poll is sent.</summary>
     private const int Attempts = 3;
 
     private bool _polled;
 
+    /// <summary>The latest packet that carried a change.</summary>
+    private ulong _change;
+
     /// <summary>When to send because of a poll, as of the last <see cref="Plan"/>.</summary>
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
-    private TimeSpan Interval => new(cluster.Keepalive.Ticks / PerKeepalive);
+    private TimeSpan LongestInterval => new(cluster.Keepalive.Ticks / FewestPerKeepalive);
+
+    private TimeSpan ShortestInterval => cluster.HeartbeatsAreCheap ? new(cluster.Keepalive.Ticks / MostPerKeepalive) : LongestInterval;
 
     /// <summary>A peer wants an echo.</summary>
     public void Polled() => (_polled, NextDeadline) = (true, step.Now);
+
+    /// <summary>The next packet carries a change.</summary>
+    public void Changed() => _change = peers.Sent.Next;
 
     /// <summary>The peers that the outgoing packet polls. It also answers all polls received so far.</summary>
     public NodeSet Send()
@@ -39,13 +52,22 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
 
     public void Plan()
     {
-        var due = _polled ? step.Now : Instant.Never;
+        var sentAt = peers.Sent.At(peers.Sent.Next - 1);
+        NextDeadline = _polled ? Instant.Max(step.Now, sentAt + ShortestInterval) : Instant.Never;
         foreach (var other in peers.Up)
-            due = Instant.Min(due, Due(peers[other]));
-        NextDeadline = Instant.Max(due, peers.Sent.At(peers.Sent.Next - 1) + Interval);
+            NextDeadline = Instant.Min(NextDeadline, Instant.Max(Due(peers[other]), sentAt + Interval(peers[other])));
     }
 
+    /// <summary>A poll leaves time for its answer, so that a slow or overloaded peer gets fewer.</summary>
+    private TimeSpan Interval(Peer peer) => new(Math.Clamp(peer.RoundTrip.Ticks, ShortestInterval.Ticks, LongestInterval.Ticks));
+
     private Instant Due(Peer peer) => peer.UpUntil(cluster.Deadtime) is var end && end > step.Now
-        ? end - new TimeSpan(Attempts * (Interval + peer.RoundTrip).Ticks)
+        ? Instant.Min(ChangeDue(peer), end - new TimeSpan(Attempts * (LongestInterval + peer.RoundTrip).Ticks))
         : Instant.Never;
+
+    /// <summary>A takeover is a chain of changes, and each one that is lost would hold it up until the next keepalive.</summary>
+    private Instant ChangeDue(Peer peer) =>
+        peer.LosesPackets && peer.EchoedSequence < _change && peers.Sent.At(_change) is var at && step.Now < at + cluster.Keepalive
+            ? at + Interval(peer)
+            : Instant.Never;
 }

@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Core.Quorum;
 
@@ -13,9 +12,6 @@ namespace ClusterPortal.Agent.Core.Quorum;
 /// </summary>
 internal sealed class PromptGrants(StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, LeaseGrants grants)
 {
-    /// <summary>An answer goes to every node, so larger clusters save the packets.</summary>
-    private const int MostNodes = 7;
-
     /// <summary>Enough for two owners, whose heartbeats may both fall on the edges of one window.</summary>
     private const int MostPerKeepalive = 4;
 
@@ -23,12 +19,14 @@ internal sealed class PromptGrants(StepContext step, ClusterConfig cluster, Peer
     private Instant _windowEnds = Instant.Past;
     private int _answers;
 
+    /// <summary>Any heartbeat is the answer.</summary>
+    public bool OwesAnswer { get; set; }
+
     /// <param name="own">This node's reports.</param>
     public void FindOwners(ImmutableArray<GroupEntry> own)
     {
         _owners = NodeSet.None;
-        if (!quorum.Exclusive || cluster.Nodes.Count > MostNodes || Owns(own)
-            || cluster.Topology.Paths.Any(p => p.Kind == PathKind.Serial))
+        if (!quorum.Exclusive || !cluster.HeartbeatsAreCheap || Owns(own))
             return;
         foreach (var other in peers.Up & grants.Grantees)
             _owners = Owns(peers[other].Last!.Groups) ? _owners.With(other) : _owners;
@@ -40,7 +38,7 @@ internal sealed class PromptGrants(StepContext step, ClusterConfig cluster, Peer
             return;
         if (step.Now >= _windowEnds)
             (_windowEnds, _answers) = (step.Now + cluster.Keepalive, 0);
-        step.Changed |= ++_answers <= MostPerKeepalive;
+        OwesAnswer |= ++_answers <= MostPerKeepalive;
     }
 
     private bool Owns(ImmutableArray<GroupEntry> reports)

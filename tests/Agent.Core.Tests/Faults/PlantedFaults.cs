@@ -23,6 +23,10 @@ internal static class PlantedFaults
             "Evaluate(mayDeclareDead: input is Tick);", "Evaluate(mayDeclareDead: FAULT || input is Tick);"),
         new("Nobody polls a peer whose echo is getting old", "Peers/Polls.cs",
             "is var end && end > step.Now", "is var end && !FAULT && end > step.Now"),
+        new("Polls are as slow on a LAN as on a serial line", "Peers/Polls.cs",
+            "=> cluster.HeartbeatsAreCheap ?", "=> !FAULT && cluster.HeartbeatsAreCheap ?"),
+        new("A lost change waits for the next keepalive", "Peers/Polls.cs",
+            "peer.LosesPackets &&", "!FAULT && peer.LosesPackets &&"),
         new("Nobody answers with the older key that a peer still uses", "Wire/KeyChoice.cs",
             "if (i != sendWith &&", "if (!FAULT && i != sendWith &&"),
     ];
