@@ -1,5 +1,3 @@
-using System.Text.Json;
-using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
@@ -68,7 +66,7 @@ public sealed class CutOverTests : IDisposable
 
         _lab.StartAgents(topology);
         OnBoth(_ => $"systemctl restart {Unit}");
-        var nodes = new CutOverNodes(AskAsync, TimeProvider.System, CancellationToken.None)
+        var nodes = new CutOverNodes((node, step) => _lab.CutOverAsync(node[^1] - '0', step), TimeProvider.System, CancellationToken.None)
         {
             Progress = (phase, state) => _output.WriteLine($"{DateTime.UtcNow:T} {phase}: {state}"),
             Found = findings => _output.WriteLine(string.Join('\n', findings)),
@@ -103,15 +101,6 @@ public sealed class CutOverTests : IDisposable
     private bool StandbyHasVip() => _lab.Run(2, "ip address").Contains(Vip, StringComparison.Ordinal);
 
     private void OnBoth(Func<int, string> lines) => Parallel.ForEach(_lab.Guests, guest => _lab.Run(guest, lines(guest)));
-
-    private Task<CommandResult?> AskAsync(string node, AgentCommand command) => Task.Run(() =>
-        _lab.Try(node[^1] - '0', $"{Unit} cut-over {command.Step} {string.Join(' ', command.Peers)} 2>&1 || true") switch
-        {
-            null => null,
-            ['{', ..] json =>
-                new CommandResult(Ok: true) { CutOver = JsonSerializer.Deserialize(json, ContractJson.Default.CutOverAnswer) },
-            var error => new CommandResult(Ok: false, error),
-        });
 
     // The path has heartbeat's own interface and port.
     private ClusterTopology Topology(Resource[] resources) => new()

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -46,6 +47,16 @@ internal static class GuestCluster
             lab.Run(guest, $"systemctl enable --now {Unit}; sync");
         });
     }
+
+    /// <summary>One step of a take-over or hand-back. Null: the guest does not answer.</summary>
+    public static Task<CommandResult?> CutOverAsync(this MachineLab lab, int guest, AgentCommand command) => Task.Run(() =>
+        lab.Try(guest, $"{Unit} cut-over {command.Step} {string.Join(' ', command.Peers)} 2>&1 || true") switch
+        {
+            null => null,
+            ['{', ..] json =>
+                new CommandResult(Ok: true) { CutOver = JsonSerializer.Deserialize(json, ContractJson.Default.CutOverAnswer) },
+            var error => new CommandResult(Ok: false, error),
+        });
 
     public static Resource Patient(Resource resource) =>
         resource with { StartTimeoutMs = 120_000, StopTimeoutMs = 120_000, MonitorTimeoutMs = 120_000 };

@@ -62,7 +62,10 @@ internal sealed class Predecessors(string lab)
         {Enable("heartbeat")}
         """;
 
-    public string Pacemaker => $$"""
+    public string Pacemaker => PacemakerOn(lab, "10.77.1.");
+
+    /// <summary>The guest's number completes the name and the address.</summary>
+    public static string PacemakerOn(string name, string address) => $$"""
         cat >/etc/corosync/corosync.conf <<'END'
         totem {
           version: 2
@@ -76,7 +79,7 @@ internal sealed class Predecessors(string lab)
           two_node: 1
         }
         nodelist {
-        {{string.Concat(Enumerable.Range(1, 2).Select(i => $"node {{\nname: {lab}{i}\nnodeid: {i}\nring0_addr: 10.77.1.{i}\n}}\n"))}}
+        {{string.Concat(Enumerable.Range(1, 2).Select(i => $"node {{\nname: {name}{i}\nnodeid: {i}\nring0_addr: {address}{i}\n}}\n"))}}
         }
         END
         {{Enable("corosync pacemaker")}}

@@ -1,9 +1,12 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -62,10 +65,28 @@ internal static class DrbdCommand
                 : Doubt(state, drbd.State.Local == DiskState.UpToDate ? request : request with { Verb = SoleCopy.UnverifiedVerb });
             if (doubt is null)
                 return PeerIsOutdated;
+            if (AskPacemaker(state, cancellation) is { } answer)
+                return answer;
             if (time.GetElapsedTime(began) > (drbd is { State.Primary: true } ? LongestForPrimary : LongestForPromotion))
                 throw new AgentException(doubt);
             await Task.Delay(TimeSpan.FromMilliseconds(pause), time, cancellation);
         }
+    }
+
+    /// <summary>
+    /// Before a take-over and after a hand-back, DRBD's own script records the stale copy, so one handler works throughout.
+    /// </summary>
+    /// <returns>Its exit code. Null: Pacemaker is not in charge, or a take-over began meanwhile and would not see that record.</returns>
+    private static int? AskPacemaker(string state, CancellationToken cancellation)
+    {
+        if (!IsInCharge())
+            return null;
+        var script = DrbdReader.IsVersion8(DrbdReader.Version ?? "") ? "crm-fence-peer.sh" : "crm-fence-peer.9.sh";
+        var end = ProgramRun.Run(new ProgramCall("/usr/lib/drbd/" + script), LongestForPrimary, cancellation);
+        return IsInCharge() ? end.ExitCode ?? throw new AgentException($"{script}: {end.Reason}") : null;
+
+        bool IsInCharge() => PredecessorProcess.All().Exists(process => process.Program == PredecessorProcess.Pacemaker)
+            && new CutOverFile(StateDirectory.Open(state)).Load().Record is { Observing: true, Retired: [] };
     }
 
     private static string? Doubt(string state, ControlRequest request)

@@ -21,7 +21,7 @@ internal sealed class HostFindings
     private readonly HashSet<string> _silent;
 
     /// <exception cref="KernelException">The host cannot be read.</exception>
-    public HostFindings(ClusterTopology topology, KindSurroundings around, CancellationToken cancellation)
+    public HostFindings(ClusterTopology topology, KindSurroundings around, bool hasPacemaker, CancellationToken cancellation)
     {
         var (node, kernel) = (around.Node, around.Kernel);
         (Topology, _kernel) = (topology, kernel);
@@ -31,7 +31,11 @@ internal sealed class HostFindings
             .Select(l => l.Name).ToHashSet(StringComparer.Ordinal);
         foreach (var group in topology.Groups)
         {
-            if (Find(group, Planner.IsCandidate(topology, group, node), around, cancellation) is { } found)
+            var isUnderPacemaker = hasPacemaker && group.Resources.Any(resource => resource is OcfResource { Coordinated: true }
+                || (resource is PrimaryResource role && role.IsCoordinatedIn(topology.Groups)));
+            if (isUnderPacemaker)
+                Unprobed.Add(group);
+            if (Find(group, !isUnderPacemaker && Planner.IsCandidate(topology, group, node), around, cancellation) is { } found)
                 Groups.Add(found);
         }
 
@@ -43,6 +47,9 @@ internal sealed class HostFindings
     public ClusterTopology Topology { get; }
 
     public List<FoundGroup> Groups { get; } = [];
+
+    /// <value>Those whose OCF agent keeps its state in Pacemaker's attributes. A monitor without them could change the database.</value>
+    public List<Group> Unprobed { get; } = [];
 
     public List<Sentence> Differences { get; } = [];
 

@@ -32,6 +32,8 @@ internal sealed record Observation(string Node, HostFindings Host, IReadOnlyList
         PartialGroups = [.. Host.Groups.Where(g => !g.IsComplete).Select(g => g.Group.Name)],
         Differences = [.. Host.Differences.Take(MostLines).Select(Sentence.Text)],
         Obstacles = [.. Host.Groups.Select(g => Obstacle(g, standby, hasTable)).OfType<Sentence>()
+            .Concat(Host.Unprobed.Where(group => !group.Disabled).Select(group => (Sentence)
+                $"The replicated database in {group.Name} cannot be taken over while it runs. See docs/guides/pacemaker.md."))
             .Concat(Retirement.Obstacles(Predecessors)).Distinct().Take(MostLines).Select(Sentence.Text)],
     };
 

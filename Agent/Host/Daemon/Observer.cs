@@ -3,6 +3,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -99,7 +100,11 @@ internal sealed class Observer(
     {
         var topology = memory.Topology!;
         var around = new KindSurroundings(parts.Kernel, parts.Identity.Node, topology.Nodes.Count) { Copies = programs.Copies };
-        _latest = new Observation(around.Node, new HostFindings(topology, around, _end.Token), Predecessors());
+        var predecessors = Predecessors();
+        var host = new HostFindings(topology, around, predecessors.Exists(p => p.Program == PredecessorProcess.Pacemaker), _end.Token);
+        if (DrbdSetup.Of(topology, around.Node) is { Grade: "bad" } drbd)
+            host.Differences.Insert(0, Sentence.Reported(drbd.Detail));
+        _latest = new Observation(around.Node, host, predecessors);
         _report = _latest.Report(Standby, director.Unusable is null);
         _trustedUntil = LeaseClock.Now + LongestTrust;
         return _latest;

@@ -16,8 +16,8 @@ internal static partial class DrbdFile
     {
         if (file.Lines.FirstOrDefault(l => Handler().IsMatch(Text(l))) is { } line)
         {
-            file.Refuse(ImportOutcome.Warning, $"DRBD's handler {Handler().Match(Text(line)).Value} needs the old cluster manager. At the "
-                + $"cut-over, set fence-peer to clusterportal-agent drbd-fence-peer, and remove the handler that unfences.", line.Number);
+            file.Refuse(ImportOutcome.Warning, $"DRBD's handler {Handler().Match(Text(line)).Value} needs the old cluster manager. Just "
+                + $"before the take-over, set fence-peer to clusterportal-agent drbd-fence-peer.", line.Number);
         }
         else
             file.Refuse(ImportOutcome.Ignored, $"DRBD's configuration stays on the nodes. It has no handler of Pacemaker or heartbeat.");

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Machines.Tests.Services;
 
 /// <summary>examples/drbd-postgresql.yaml on guests, with DRBD on eth1 and a client that writes throughout.</summary>
-internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
+internal sealed class DatabaseCluster(ITestOutputHelper output, (string, string)? image = null) : IDisposable
 {
     public const string Vip = "192.0.2.100";
     private const string Connection =
@@ -63,7 +63,7 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
     private NpgsqlConnection? _connection;
     private int _row;
 
-    public ExampleCluster Cluster { get; } = new(ExampleCluster.Example("drbd-postgresql"), output);
+    public ExampleCluster Cluster { get; } = new(ExampleCluster.Example("drbd-postgresql"), output, image: image);
 
     public Client Writer { get; private set; } = null!;
 
@@ -76,14 +76,15 @@ internal sealed class DatabaseCluster(ITestOutputHelper output) : IDisposable
 
     public static string PeerOf(string node) => node == "db1" ? "db2" : "db1";
 
-    public void Start()
+    /// <param name="predecessor">Starts another cluster manager instead of the agents.</param>
+    public void Start(Action? predecessor = null)
     {
         Cluster.Prepare(node => node == "witness" ? "" : Drbd);
         Cluster.Run("db1", Database);
         foreach (var node in (string[])["db1", "db2"])
             _snapshots[node] = File.ReadAllBytes(Cluster.Lab.OwnDisk(Cluster.GuestOf(node)));
         Mounts = Client.OfBeacons(Cluster.Lab, (guest, _) => Cluster.NodeOf(guest));
-        Cluster.Start();
+        (predecessor ?? Cluster.Start)();
         Writer = new Client(Cluster.Lab, Write, pauseMs: 200);
     }
 

@@ -30,7 +30,7 @@ internal sealed class ExampleCluster : IDisposable
 
     public MachineLab Lab { get; }
 
-    public ClusterTopology Topology { get; }
+    public ClusterTopology Topology { get; private set; }
 
     public static ClusterTopology Example(string name) =>
         CanonicalJson.Read(Yaml.ToJson(File.ReadAllText(Path.Combine(MachineLab.Repository, "examples", name + ".yaml"))));
@@ -64,6 +64,10 @@ internal sealed class ExampleCluster : IDisposable
         Lab.StartAgents(Topology, _portal, _revision = _portal.Revision(topology: Topology));
         WaitUntilWhole();
     }
+
+    /// <summary>The agents start beside a predecessor, with the topology that was imported from it.</summary>
+    public void Observe(ClusterTopology imported) =>
+        Lab.StartAgents(Topology = ForLab(imported), _portal, _revision = _portal.Revision(topology: Topology));
 
     /// <summary>One node reads the revision from its disk at a planned restart, and the others fetch it from there.</summary>
     public void Revise(string node, ClusterTopology topology)

@@ -40,6 +40,18 @@ public sealed class OlderAgentsTests
     }
 
     [Fact]
+    public void A_replicated_database_waits_for_the_last_agent_without_attributes()
+    {
+        var after = Examples.Read("postgresql-paf");
+        var before = after with { Groups = [] };
+        var current = after.Nodes.Aggregate(Pictures.Healthy(before, "db1"),
+            (all, node) => all.With(node.Name, report => report with { AgentVersion = "0.4.0", MaxGroups = 255, Observations = [] }));
+        var mixed = current.With("db2", report => report with { AgentVersion = "0.3.0", Observations = null });
+        Assert.Null(OlderAgents.Refusal(before, after, current));
+        Assert.Matches("cannot read .*coordinated. Upgrade db2 first", OlderAgents.Refusal(before, after, mixed)?.Message);
+    }
+
+    [Fact]
     public void Every_resource_kind_of_the_first_release_is_readable()
     {
         Resource[] resources =
