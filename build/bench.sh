@@ -6,7 +6,7 @@ benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.d
 bench() {
   case ${1:-} in
     all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      import | dashboard | portal)
+      packets | throughput | import | dashboard | portal)
       "bench_${1/-/_}" "${@:2}" ;;
     *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
   esac
@@ -39,7 +39,7 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- failover addresses loss agent observer checks routed real-server ipvs web
+  [ $# -gt 0 ] || set -- failover addresses loss agent observer checks routed real-server ipvs packets throughput web
   prepare_bench
   [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
   build_programs
@@ -207,6 +207,25 @@ bench_ipvs() { # qemu or uml
   prepare_bench
   gcc -O2 -o "$root/tests/Benchmarks/bin/bare" "$root/tests/Benchmarks/Ipvs/bare.c"
   bench_in_lab "${1:-qemu}" 900 dotnet "$benchmarks" ipvs "$root/tests/Benchmarks/bin/bare"
+}
+
+load_program=$root/tests/Benchmarks/bin/load
+
+prepare_load() {
+  prepare_bench
+  gcc -O2 -o "$load_program" "$root/tests/Benchmarks/Traffic/load.c"
+}
+
+# What the VIP filter costs each packet, beside a host whose addresses were set by hand.
+bench_packets() {
+  prepare_load
+  dotnet "$benchmarks" packets "$load_program"
+}
+
+# Traffic through IPVS beside keepalived. Only QEMU's kernel has both ip_vs and the VIP filter.
+bench_throughput() {
+  prepare_load
+  bench_in_lab qemu 900 dotnet "$benchmarks" throughput "$load_program"
 }
 
 # Ten thousand established connections, and a failover.

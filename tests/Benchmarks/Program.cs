@@ -10,6 +10,7 @@ using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Benchmarks.Routed;
 using ClusterPortal.Benchmarks.Soak;
+using ClusterPortal.Benchmarks.Traffic;
 
 // "failover" measures; the others are its probes, each running on one host of the demonstration.
 switch (args)
@@ -41,6 +42,12 @@ switch (args)
         return 0;
     case ["ipvs", var bareLoop]:
         IpvsBenchmark.Run(bareLoop);
+        return 0;
+    case ["packets", var load]:
+        PacketsBenchmark.Run(load);
+        return 0;
+    case ["throughput", var load]:
+        ThroughputBenchmark.Run(load);
         return 0;
     case ["soak", var minutes, var ledger, var clockLibrary, .. var scenes]:
         return new MachineSoak(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)), new Ledger(ledger), clockLibrary, Path.GetDirectoryName(ledger)!).Run(scenes);
@@ -81,6 +88,6 @@ switch (args)
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
             + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS RUNS | starts COUNT | ipvs BARE-LOOP "
-            + "| observer | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
+            + "| packets LOAD | throughput LOAD | observer | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }
