@@ -263,8 +263,12 @@ internal sealed class LinuxGate : IGate, IDisposable
         lock (_hostLock)
         {
             (_plan, _removed) = (null, false);
-            lock (_leaseLock)
-                _bpf?.Dispose();
+            lock (_stateLock)
+            {
+                lock (_leaseLock)
+                    _bpf?.Dispose(); // unmaps the memory that is written under either lock
+            }
+
             _notices?.Dispose();
             _socket?.Dispose();
             _route.Dispose();

@@ -81,19 +81,23 @@ internal sealed class GateBench : IDisposable
         var arrived = false;
         for (var i = 0; i < (expected ? 400 : 2) && !arrived; i++)
         {
-            try
-            {
-                sender.SendTo([1], target);
-            }
-            catch (SocketException e) when (e.SocketErrorCode is SocketError.AccessDenied or SocketError.NoBufferSpaceAvailable)
-            {
-                // the filter's drop, as the sender sees it
-            }
-
+            Send(sender, [1], target);
             arrived = receiver.Poll(TimeSpan.FromMilliseconds(50), SelectMode.SelectRead);
         }
 
         Assert.True(arrived == expected, $"a datagram from {source} to {destination} {(arrived ? "arrived" : "did not arrive")}");
+    }
+
+    public static void Send(Socket sender, byte[] packet, EndPoint target)
+    {
+        try
+        {
+            sender.SendTo(packet, target);
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.AccessDenied or SocketError.NoBufferSpaceAvailable)
+        {
+            // the filter's drop, as the sender sees it
+        }
     }
 
     public static Socket Bind(NamespaceThread host, IPAddress address) => host.Run(() =>

@@ -49,6 +49,62 @@ public abstract class GateLayerContract : IDisposable
         Assert.DoesNotContain("50 ", _bench.InClient("ip neigh"), StringComparison.Ordinal);
     }
 
+    /// <summary>The other VIPs end in the same bits, so they share the eBPF counters.</summary>
+    [NeedsBench]
+    public void A_closed_vip_stays_closed_beside_open_ones()
+    {
+        IPAddress[] others = [IPAddress.Parse("10.97.0.50"), IPAddress.Parse("fd97::50")];
+        IPAddress[] all = [.. others, .. Vips];
+        _bench.SetVips();
+        _bench.Remember();
+        _gate.Install(Plan(others));
+        (Action Step, bool Open)[] steps =
+        [
+            (() => _gate.Open(others, Long), true), // not filtered yet
+            (() => _gate.Install(Plan(all)), false),
+            (() => _gate.Open(Vips, Long), true),
+            (() => _gate.Close(Vips), false),
+            (_gate.Release, false), // renews, and waits for it
+            (() => _gate.Install(Plan(Vips)), false),
+        ];
+        foreach (var (step, open) in steps)
+        {
+            Change(step);
+            AssertBothWays(open);
+        }
+    }
+
+    [NeedsBench]
+    public void Of_many_addresses_exactly_the_vips_are_filtered()
+    {
+        var random = new Random(1);
+        _bench.Remember();
+        _bench.InNode("sysctl -qw net.ipv4.ip_nonlocal_bind=1 net.ipv6.ip_nonlocal_bind=1; ip route add local 10.64.0.0/12 dev lo");
+        foreach (var client in Vips.Select(ClientOf))
+        {
+            using var receiver = Bind(Client, client);
+            for (var round = 0; round < 16; round++)
+            {
+                var (first, span) = (random.Next(1 << 19), 16 << round);
+                var addresses = Enumerable.Range(0, 24).Select(_ => first + random.Next(span)).Distinct()
+                    .Select(n => IPAddress.Parse(client.Equals(ClientOf(Vip))
+                        ? $"10.{(64 << 16) + n}" : $"fd97::{n >> 16:x}:{(ushort)n:x}"))
+                    .ToList();
+                var vips = addresses.Take(1 + (round % 8)).ToList();
+                Change(() => _gate.Install(Plan(vips)));
+                foreach (var address in addresses)
+                {
+                    using var sender = Bind(Node, address);
+                    Send(sender, address.GetAddressBytes(), receiver.LocalEndPoint!);
+                }
+
+                var packet = new byte[16];
+                var expected = addresses.Except(vips).ToHashSet();
+                Assert.Equal(expected, expected.Select(_ => new IPAddress(packet.AsSpan(0, receiver.Receive(packet)))).ToHashSet());
+            }
+        }
+    }
+
     [NeedsBench]
     public void No_other_card_answers_after_the_lease()
     {

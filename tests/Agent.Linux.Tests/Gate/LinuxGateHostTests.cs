@@ -173,6 +173,37 @@ public sealed class LinuxGateHostTests : IDisposable
     }
 
     [NeedsBench]
+    public void The_patterns_of_any_vips_are_saved_and_loaded_unchanged()
+    {
+        var gate = _bench.NewGate(bpf: false);
+        _bench.Remember();
+        foreach (var (first, count) in ((int, int)[])[(1, 3), (50, 1_000), (0, 256), (48, 8), (4_000, 5)])
+        {
+            var others = Enumerable.Range(first, count).SelectMany(i => (string[])[$"10.99.{i}", $"fd99::{i:x}"]).Select(IPAddress.Parse);
+            gate.Install(Plan(others.Union(Vips)));
+            var saved = _bench.InNode($"nft list ruleset >{_file}; grep _check {_file}");
+            Assert.Equal(saved, _bench.InNode($"nft flush ruleset; nft -f {_file}; nft list ruleset | grep _check"));
+            Assert.All(Vips, vip => AssertArrives(false, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        }
+    }
+
+    [NeedsBench]
+    public void An_owner_of_all_vips_skips_the_check_until_its_shortened_lease_ends()
+    {
+        var gate = Installed(bpf: false);
+        _bench.Remember();
+        Assert.All(Vips, vip => Assert.True(gate.Open([vip], Long)));
+        _bench.InNode("nft insert rule inet clusterportal input_check drop");
+        Assert.All(Vips, vip => AssertArrives(true, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        gate.Repair();
+        var end = In(Short);
+        gate.Renew(end);
+        gate.Release(); // waits for the renewal
+        _bench.PassUntil(end);
+        Assert.All(Vips, vip => AssertArrives(false, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+    }
+
+    [NeedsBench]
     public void Iptables_saves_and_restores_its_rules_beside_the_filter()
     {
         var gate = Installed();

@@ -44,6 +44,14 @@ internal sealed class BpfAssembler
 
     public void Add(BpfRegister to, int value) => Emit(0x07, to, R0, 0, value);
 
+    public void Add(BpfRegister to, BpfRegister value) => Emit(0x07 | FromRegister, to, value, 0, 0);
+
+    public void Multiply(BpfRegister to, int factor) => Emit(0x27, to, R0, 0, factor);
+
+    public void And(BpfRegister to, int bits) => Emit(0x57, to, R0, 0, bits);
+
+    public void FromNetworkOrder(BpfRegister register, int bits) => Emit(0xdc, register, R0, 0, bits);
+
     public void Subtract(BpfRegister from, BpfRegister value) => Emit(0x17 | FromRegister, from, value, 0, 0);
 
     public void Or(BpfRegister to, int bits) => Emit(0x47, to, R0, 0, bits);

@@ -14,6 +14,8 @@ internal sealed unsafe class BpfGate : IDisposable
     /// <summary>VIPs and directors together.</summary>
     private const uint MostEntries = 16_384;
 
+    private const int SharedBytes = GatePrograms.CountersOffset + (GatePrograms.Counters * sizeof(int));
+
     // linux/bpf.h enum bpf_cmd
     private const int MapCreate = 0;
     private const int MapUpdate = 2;
@@ -33,8 +35,8 @@ internal sealed unsafe class BpfGate : IDisposable
         try
         {
             _vips = CreateMap(hash, GatePrograms.KeyLength, sizeof(ulong), MostEntries, noPreallocation);
-            var deadline = CreateMap(array, sizeof(uint), 2 * sizeof(long), 1, mappable);
-            var memory = BpfCall.Map(0, Environment.SystemPageSize, (int)readWrite, (int)shared, _descriptors[^1], 0);
+            var deadline = CreateMap(array, sizeof(uint), SharedBytes, 1, mappable);
+            var memory = BpfCall.Map(0, SharedBytes, (int)readWrite, (int)shared, _descriptors[^1], 0);
             _deadline = memory != -1 ? memory : throw new KernelException("map the memory of an eBPF map", Errno.Last);
             Ingress = Load(GatePrograms.Ingress(_vips, deadline));
             Egress = Load(GatePrograms.Egress(_vips, deadline));
@@ -87,7 +89,7 @@ internal sealed unsafe class BpfGate : IDisposable
     public void Dispose()
     {
         if (_deadline != 0)
-            _ = BpfCall.Unmap(_deadline, Environment.SystemPageSize);
+            _ = BpfCall.Unmap(_deadline, SharedBytes);
         _deadline = 0;
         _descriptors.ForEach(descriptor => descriptor.Dispose());
     }
@@ -107,6 +109,9 @@ internal sealed unsafe class BpfGate : IDisposable
         static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
     }
 
+    private static int Weight(ulong? entry) =>
+        entry is null ? 0 : (entry & GatePrograms.Open) != 0 ? GatePrograms.OpenWeight : GatePrograms.ClosedWeight;
+
     // The linger time never shrinks: addresses keep the lifetimes that they were given when there were more of them.
     private void CoverLifetimes(int ipv6)
     {
@@ -119,8 +124,10 @@ internal sealed unsafe class BpfGate : IDisposable
     /// <param name="value">Null deletes the entry.</param>
     private void Write(IPAddress address, ulong? value)
     {
-        if (_entries.TryGetValue(address, out var present) && present == value)
+        ulong? former = _entries.TryGetValue(address, out var present) ? present : null;
+        if (former == value)
             return;
+        ObjectDisposedException.ThrowIf(_deadline == 0, this);
         var key = stackalloc byte[GatePrograms.KeyLength];
         address.MapToIPv6().TryWriteBytes(new Span<byte>(key, GatePrograms.KeyLength), out _);
         var bytes = value ?? 0;
@@ -129,6 +136,10 @@ internal sealed unsafe class BpfGate : IDisposable
             : BpfCall.Run(MapUpdate, [(ulong)_vips, (ulong)key, (ulong)&bytes]);
         if (answer < 0 && Errno.Last is var errno)
             throw new KernelException($"write {address} into the eBPF map of the VIP filter", errno);
+        // Until this store, a packet gets the verdict of the former entry or of the new one.
+        var lastBits = ((key[GatePrograms.KeyLength - 2] << 8) | key[GatePrograms.KeyLength - 1]) % GatePrograms.Counters;
+        ref var counter = ref ((int*)(_deadline + GatePrograms.CountersOffset))[lastBits];
+        Volatile.Write(ref counter, counter + Weight(value) - Weight(former));
         if (value is null)
             _entries.Remove(address);
         else

@@ -9,7 +9,7 @@ namespace ClusterPortal.Agent.Linux.Gate;
 /// is over. They cannot ask whether an address is still set on the host: they assume so for the linger time after a
 /// lease ran out, and drop routed packets during that time only.
 /// </summary>
-/// <remarks>R6: the packet. R7: the VIP's flags. R8: the packet is ARP or ND. R9: the index of the VIP's own interface.</remarks>
+/// <remarks>R6: the packet. R7: the VIP's flags. R9: the index of the VIP's own interface.</remarks>
 internal sealed class GatePrograms
 {
     /// <summary>An IPv6 address; an IPv4 address as ::ffff:a.b.c.d; a director's MAC after <see cref="DirectorMark"/> and zeros.</summary>
@@ -25,6 +25,15 @@ internal sealed class GatePrograms
 
     /// <summary>In the deadline's map value the linger time follows the end of the lease, both in nanoseconds.</summary>
     public const short LingerOffset = sizeof(long);
+
+    /// <summary>
+    /// Then come 32-bit counters, which spare most packets the lookup. The last bits of a key select one. It is the sum of
+    /// <see cref="OpenWeight"/> for each open entry with those bits and <see cref="ClosedWeight"/> for each other one.
+    /// </summary>
+    public const short CountersOffset = 2 * sizeof(long);
+    public const int Counters = 4_096;
+    public const int OpenWeight = 1;
+    public const int ClosedWeight = 1 << 16;
 
     private const int Lingering = 4;
 
@@ -110,13 +119,14 @@ internal sealed class GatePrograms
     {
         ReadSender();
         PassUnlessClosed();
+        JumpUnlessArpOrNd("data");
         _code.Load(Four, R0, R6, ArrivedOn);
-        _code.JumpIf(R8, Equal, 0, "data");
         _code.JumpIf(R0, Equal, 0, Drop);
         _code.Jump(Pass); // the owner's ARP or ND, bridged
 
         _code.Label("data");
         _code.JumpIf(R7, AnyBit, Served, Pass);
+        _code.Load(Four, R0, R6, ArrivedOn);
         _code.JumpIf(R0, Equal, 0, Drop);
         _code.Load(Four, R0, R6, PacketType);
         _code.JumpIf(R0, NotEqual, ForThisHost, Pass); // bridged
@@ -126,8 +136,6 @@ internal sealed class GatePrograms
 
     private void ReadSender()
     {
-        const int icmpv6 = 58, solicitation = 135, advertisement = 136; // RFC 4861
-        _code.Move(R8, 0);
         _code.Load(Four, R0, R6, Protocol);
         _code.JumpIf(R0, Equal, IPv6, "ipv6");
         _code.JumpIf(R0, Equal, Arp, "arp");
@@ -137,22 +145,54 @@ internal sealed class GatePrograms
 
         _code.Label("arp");
         ReadIPv4(offset: 14);
-        _code.Jump("claim");
+        _code.Jump("read");
 
         _code.Label("ipv6");
         Read(NetworkHeader, offset: 8, Key, KeyLength);
+        _code.Label("read");
+    }
+
+    private void JumpUnlessArpOrNd(string label)
+    {
+        const int icmpv6 = 58, solicitation = 135, advertisement = 136; // RFC 4861
+        _code.Load(Four, R0, R6, Protocol);
+        _code.JumpIf(R0, Equal, Arp, "claim");
+        _code.JumpIf(R0, NotEqual, IPv6, label);
         ReadByte(offset: 6);
-        _code.JumpIf(R0, NotEqual, icmpv6, "read");
+        _code.JumpIf(R0, NotEqual, icmpv6, label);
         ReadByte(offset: 40);
         _code.JumpIf(R0, Equal, solicitation, "claim");
-        _code.JumpIf(R0, NotEqual, advertisement, "read");
+        _code.JumpIf(R0, NotEqual, advertisement, label);
         _code.Label("claim");
-        _code.Move(R8, 1);
-        _code.Label("read");
+    }
+
+    private void PassByCounter()
+    {
+        _code.Load(Two, R0, Frame, -2);
+        _code.FromNetworkOrder(R0, bits: 16);
+        _code.And(R0, Counters - 1);
+        _code.Multiply(R0, sizeof(int));
+        _code.MoveMapValue(R1, _deadline);
+        _code.Add(R1, R0);
+        _code.Load(Four, R0, R1, CountersOffset);
+        _code.JumpIf(R0, Equal, 0, Pass);
+        _code.JumpIf(R0, AtLeast, ClosedWeight, "undecided");
+        PassIfLeased();
+        _code.Label("undecided");
+    }
+
+    /// <summary>Leaves the time in R0 and the end of the lease in R1.</summary>
+    private void PassIfLeased()
+    {
+        _code.Call(BootTime);
+        _code.MoveMapValue(R1, _deadline);
+        _code.Load(Eight, R1, R1, 0);
+        _code.JumpIf(R0, Less, R1, Pass);
     }
 
     private void PassUnlessClosed()
     {
+        PassByCounter();
         LookUp();
         _code.JumpIf(R0, Equal, 0, Pass);
         _code.Load(Four, R7, R0, 0);
@@ -161,10 +201,7 @@ internal sealed class GatePrograms
         _code.Jump("closed");
 
         _code.Label("open");
-        _code.Call(BootTime);
-        _code.MoveMapValue(R1, _deadline);
-        _code.Load(Eight, R1, R1, 0);
-        _code.JumpIf(R0, Less, R1, Pass);
+        PassIfLeased();
         _code.Subtract(R0, R1);
         _code.MoveMapValue(R1, _deadline);
         _code.Load(Eight, R1, R1, LingerOffset);

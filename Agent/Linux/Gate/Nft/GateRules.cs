@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using ClusterPortal.Agent.Linux.Netlink;
 
 namespace ClusterPortal.Agent.Linux.Gate;
@@ -29,11 +30,14 @@ internal static class GateRules
             WriteFrom(batch, ip);
         }
 
+        var patterns = GateTable.Versions.ToDictionary(ip => ip, ip => AddressPattern.Covering(
+            layout.Vips.Keys.Where(vip => (vip.AddressFamily == AddressFamily.InterNetworkV6) == (ip == GateTable.V6))));
+
         // Prerouting and postrouting see NAT for the VIP, but also others' packets: there the VIP must be a local address.
-        WriteHook(batch, "prerouting", Prerouting, incoming: true, localOnly: true);
-        WriteHook(batch, "input", Input, incoming: true, localOnly: false);
-        WriteHook(batch, "output", Output, incoming: false, localOnly: false);
-        WriteHook(batch, "postrouting", Postrouting, incoming: false, localOnly: true);
+        WriteHook(batch, patterns, "prerouting", Prerouting, incoming: true, localOnly: true);
+        WriteHook(batch, patterns, "input", Input, incoming: true, localOnly: false);
+        WriteHook(batch, patterns, "output", Output, incoming: false, localOnly: false);
+        WriteHook(batch, patterns, "postrouting", Postrouting, incoming: false, localOnly: true);
         WriteArp(batch);
         if (layout.Ports.Count > 0)
             WritePorts(batch, layout.Ports);
@@ -56,10 +60,34 @@ internal static class GateRules
         }
     }
 
-    private static void WriteHook(NftBatch batch, string chain, (uint, int) hook, bool incoming, bool localOnly)
+    // Every packet of the host runs these rules. They only sort out what the check would certainly accept.
+    private static void WriteHook(
+        NftBatch batch, Dictionary<IpVersion, List<AddressPattern>> patterns, string chain, (uint, int) hook, bool incoming, bool localOnly)
+    {
+        var check = chain + "_check";
+        WriteCheck(batch, check, incoming, localOnly);
+        batch.Chain(NftFamily.Inet, chain, hook);
+        foreach (var ip in GateTable.Versions)
+        {
+            var lastWord = (incoming ? ip.Destination : ip.Source) + (uint)ip.Held.KeyLength - sizeof(uint);
+            foreach (var pattern in patterns[ip])
+            {
+                Add(batch, NftFamily.Inet, chain, rule =>
+                {
+                    rule.Match(lastWord, pattern);
+                    rule.MatchOutsideSet(PacketMeta.Family, GateTable.AllOpen);
+                    rule.Verdict(NftConstants.Goto, check);
+                });
+            }
+        }
+    }
+
+    private static void WriteCheck(NftBatch batch, string chain, bool incoming, bool localOnly)
     {
         const uint loopback = 1; // LOOPBACK_IFINDEX
-        batch.Chain(NftFamily.Inet, chain, hook);
+        batch.Chain(NftFamily.Inet, chain);
+        foreach (var ip in GateTable.Versions)
+            AcceptLeased(batch, chain, ip, incoming ? ip.Destination : ip.Source);
         Add(batch, chain, NftConstants.Accept,
             rule => rule.Match(incoming ? PacketMeta.In : PacketMeta.Out, BitConverter.GetBytes(loopback)));
         foreach (var ip in GateTable.Versions)
@@ -79,13 +107,13 @@ internal static class GateRules
         const ushort ethernet = 1; // ARPHRD_ETHER
         const uint etherSource = 6;
         batch.Chain(NftFamily.Inet, ip.To);
-        AcceptLeased(batch, ip.To, ip, ip.Destination);
         Add(batch, ip.To, NftConstants.Accept, rule =>
         {
             rule.MatchSet(ip, ip.Destination, ip.Served);
             rule.Match(PacketMeta.InType, BitConverter.GetBytes(ethernet));
             rule.MatchSet(PacketHeader.Link, etherSource, GateTable.Directors);
         });
+        AcceptLeased(batch, ip.To, ip, ip.Destination);
         foreach (var name in layout.ServedInterfaces())
             Add(batch, ip.To, NftConstants.Drop, rule => rule.Match(PacketMeta.InName, Padded(name)));
         foreach (var name in layout.Inlets())
@@ -150,17 +178,13 @@ internal static class GateRules
         });
     }
 
-    private static void AcceptLeased(NftBatch batch, string chain, IpVersion ip, uint offset)
-    {
-        for (var i = 0; i < LeaseLookups; i++)
+    // A packet meets this rule twice before a drop (see LeaseLookups): in the hook's check, and in the chain for its direction.
+    private static void AcceptLeased(NftBatch batch, string chain, IpVersion ip, uint offset) =>
+        Add(batch, chain, NftConstants.Accept, rule =>
         {
-            Add(batch, chain, NftConstants.Accept, rule =>
-            {
-                rule.MatchSet(ip, offset, ip.Open);
-                rule.MatchSet(PacketMeta.Family, GateTable.Lease);
-            });
-        }
-    }
+            rule.MatchSet(ip, offset, ip.Open);
+            rule.MatchSet(PacketMeta.Family, GateTable.Lease);
+        });
 
     public static void Add(NftBatch batch, string chain, uint verdict, Rule matches) => Add(batch, NftFamily.Inet, chain, rule =>
     {

@@ -35,11 +35,14 @@ internal static class GateTable
     public static readonly NftSet Lease = new(NftFamily.Inet, "lease", 10, KeyType: 2, KeyLength: 1, Timeout: true);
     public static readonly NftSet ArpLease = new(NftFamily.Arp, "lease", 11, KeyType: 10, KeyLength: 2, Timeout: true);
 
+    /// <summary>A copy of <see cref="Lease"/> while every VIP is open, else empty. No packet is dropped then.</summary>
+    public static readonly NftSet AllOpen = Lease with { Name = "all_open", Id = 14 };
+
     public static readonly IpVersion[] Versions = [V4, V6];
     public static readonly NftSet[] OpenSets = [V4.Open, V6.Open, ArpOpen];
     public static readonly NftSet[] HeldSets = [V4.Held, V6.Held, ArpHeld];
     public static readonly NftSet[] Sets =
-        [.. HeldSets, .. OpenSets, V4.Served, V6.Served, V4.Routed, V6.Routed, Directors, Lease, ArpLease];
+        [.. HeldSets, .. OpenSets, V4.Served, V6.Served, V4.Routed, V6.Routed, Directors, Lease, ArpLease, AllOpen];
 
     private static NftSet Four(string name, uint id) => new(NftFamily.Inet, name, id, KeyType: 7, KeyLength: 4);
 

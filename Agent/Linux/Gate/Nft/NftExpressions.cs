@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using ClusterPortal.Agent.Linux.Netlink;
 
 namespace ClusterPortal.Agent.Linux.Gate;
@@ -60,6 +61,21 @@ internal readonly ref struct NftExpressions(NetlinkWriter writer)
         LookUp(set);
     }
 
+    public void MatchOutsideSet(PacketMeta meta, NftSet set)
+    {
+        Load(meta);
+        LookUp(set, inverted: true);
+    }
+
+    /// <summary>The 32 bits at this offset of the network header fit the pattern, whatever the IP version.</summary>
+    public void Match(uint offset, AddressPattern pattern)
+    {
+        if (pattern.Mask != 0)
+            MatchBits(offset, pattern.Mask, pattern.Value, inverted: false);
+        if (pattern.AnyOf != 0)
+            MatchBits(offset, pattern.AnyOf, 0, inverted: true);
+    }
+
     /// <summary><c>fib daddr type local</c>, or <c>saddr</c>.</summary>
     public void MatchLocal(bool destination)
     {
@@ -90,7 +106,30 @@ internal readonly ref struct NftExpressions(NetlinkWriter writer)
         }
     }
 
-    private void LookUp(NftSet set)
+    private void MatchBits(uint offset, uint mask, uint value, bool inverted)
+    {
+        Load(PacketHeader.Network, offset, sizeof(uint));
+        if (mask != uint.MaxValue)
+        {
+            using (Expression("bitwise"))
+            using (_writer.Nest(NftConstants.ExpressionData))
+            {
+                _writer.PutNetwork(1, NftConstants.Register); // NFTA_BITWISE_SREG
+                _writer.PutNetwork(2, NftConstants.Register); // NFTA_BITWISE_DREG
+                _writer.PutNetwork(3, (uint)sizeof(uint)); // NFTA_BITWISE_LEN
+                using (_writer.Nest(4)) // NFTA_BITWISE_MASK
+                    _writer.PutNetwork(NftConstants.DataValue, mask);
+                using (_writer.Nest(5)) // NFTA_BITWISE_XOR
+                    _writer.PutNetwork(NftConstants.DataValue, 0u);
+            }
+        }
+
+        var bytes = new byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, value);
+        Equal(bytes, inverted);
+    }
+
+    private void LookUp(NftSet set, bool inverted = false)
     {
         using (Expression("lookup"))
         using (_writer.Nest(NftConstants.ExpressionData))
@@ -98,6 +137,8 @@ internal readonly ref struct NftExpressions(NetlinkWriter writer)
             _writer.Put(1, set.Name); // NFTA_LOOKUP_SET
             _writer.PutNetwork(2, NftConstants.Register); // NFTA_LOOKUP_SREG
             _writer.PutNetwork(4, set.Id); // NFTA_LOOKUP_SET_ID
+            if (inverted)
+                _writer.PutNetwork(5, 1u); // NFTA_LOOKUP_FLAGS, NFT_LOOKUP_F_INV
         }
     }
 
@@ -123,13 +164,13 @@ internal readonly ref struct NftExpressions(NetlinkWriter writer)
         }
     }
 
-    private void Equal(ReadOnlySpan<byte> value)
+    private void Equal(ReadOnlySpan<byte> value, bool inverted = false)
     {
         using (Expression("cmp"))
         using (_writer.Nest(NftConstants.ExpressionData))
         {
             _writer.PutNetwork(1, NftConstants.Register); // NFTA_CMP_SREG
-            _writer.PutNetwork(2, 0u); // NFTA_CMP_OP, NFT_CMP_EQ
+            _writer.PutNetwork(2, inverted ? 1u : 0u); // NFTA_CMP_OP, NFT_CMP_NEQ or NFT_CMP_EQ
             using (_writer.Nest(3)) // NFTA_CMP_DATA
                 _writer.Put(NftConstants.DataValue, value);
         }

@@ -14,7 +14,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     /// <summary>How late the kernel may start a timeout: far below the margin of every promise (10 ms).</summary>
     private const long Tolerance = 2 * TimeSpan.TicksPerMillisecond;
 
-    private const int BytesForRules = 32 * 1024;
+    private const int BytesForRules = 48 * 1024;
     private const int BytesForAVip = 160;
     private const int BytesForAnInterface = 512;
 
@@ -23,6 +23,9 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
 
     /// <summary>What the open sets list while there is no lease. Only the next transaction may rely on it.</summary>
     private HashSet<IPAddress>? _staged;
+
+    /// <summary>Kept between changes of the open VIPs, so that a renewal need not compare them.</summary>
+    private bool _allOpen;
 
     private enum Change
     {
@@ -76,6 +79,8 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     public void Close(List<IPAddress> closed, long end)
     {
         StartTransaction();
+        _allOpen = false;
+        _batch.Flush(GateTable.AllOpen);
         foreach (var set in GateTable.OpenSets)
             _batch.Elements(NftConstants.DeleteElement, set, closed);
         if (_batch.Commit().Errno != 0)
@@ -86,7 +91,7 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     /// For the last open VIPs. Ending the lease closes any number at once, as its timeout would. They stay listed until
     /// <see cref="ClearOpenSets"/>, or until the transaction that starts the next lease.
     /// </summary>
-    public void EndLease() => Flush([GateTable.Lease, GateTable.ArpLease]);
+    public void EndLease() => Flush([GateTable.Lease, GateTable.ArpLease, GateTable.AllOpen]);
 
     /// <summary>While no VIP is open.</summary>
     public void ClearOpenSets() => Flush(GateTable.OpenSets);
@@ -129,6 +134,8 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     // that ends after a few rounds at any load, with a timeout within the lease or with none.
     private void SetTimeout(Change change, long end, List<IPAddress>? added = null)
     {
+        if (change != Change.Renew || added is not null)
+            _allOpen = _layout.Vips.Keys.All(open.Contains);
         long allowance = 0;
         var outlasts = false;
         while (true)
@@ -178,8 +185,16 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
 
         for (var i = 0; added is not null && i < GateTable.OpenSets.Length; i++)
             _batch.Elements(NftConstants.NewElement, GateTable.OpenSets[i], added);
+        if (change != Change.Rewrite)
+            _batch.Flush(GateTable.AllOpen);
         if (milliseconds != 0)
+        {
+            // The copy first, so that its timeout does not end later.
+            foreach (var ip in _allOpen ? GateTable.Versions : [])
+                _batch.Element(NftConstants.NewElement, GateTable.AllOpen, [ip.Protocol], milliseconds);
             WriteLease(NftConstants.NewElement, milliseconds);
+        }
+
         return _batch.Commit();
     }
 
