@@ -190,17 +190,20 @@ public sealed class LinuxGateHostTests : IDisposable
     [NeedsBench]
     public void An_owner_of_all_vips_skips_the_check_until_its_shortened_lease_ends()
     {
-        var gate = Installed(bpf: false);
-        _bench.Remember();
-        Assert.All(Vips, vip => Assert.True(gate.Open([vip], Long)));
-        _bench.InNode("nft insert rule inet clusterportal input_check drop");
-        Assert.All(Vips, vip => AssertArrives(true, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
-        gate.Repair();
-        var end = In(Short);
-        gate.Renew(end);
-        gate.Release(); // waits for the renewal
-        _bench.PassUntil(end);
-        Assert.All(Vips, vip => AssertArrives(false, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        foreach (var left in (TimeSpan[])[Short, TimeSpan.Zero])
+        {
+            var gate = Installed(bpf: false);
+            _bench.Remember();
+            Assert.All(Vips, vip => Assert.True(gate.Open([vip], Long)));
+            _bench.InNode("nft insert rule inet clusterportal input_check drop");
+            Assert.All(Vips, vip => AssertArrives(true, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+            gate.Repair();
+            var end = In(left);
+            gate.Renew(end);
+            gate.Release(); // waits for the renewal
+            _bench.PassUntil(end);
+            Assert.All(Vips, vip => AssertArrives(false, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        }
     }
 
     [NeedsBench]

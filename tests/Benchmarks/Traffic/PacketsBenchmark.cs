@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Benchmarks.Traffic.Site;
 
 namespace ClusterPortal.Benchmarks.Traffic;
@@ -8,16 +9,21 @@ internal static class PacketsBenchmark
     public static void Run(string program)
     {
         var load = new Load(program, "datagram", Rounds: 2_001, Count: 50);
+        var spare = new IpResource { Name = "spare", Address = "10.78.0.49", Interface = "front" };
+        var closed = new Group { Name = "closed", Disabled = true, Resources = [spare] };
         Console.WriteLine(Figures.Table("packets", "VIPs on the owner | To a VIP | From a VIP | To its own address | Forwarded",
-            [Row(load, 1, ipv6: false), Row(load, 1_000, ipv6: false), Row(load, 1, ipv6: true), Row(load, 1_000, ipv6: true)]));
+        [
+            Row(load, 1, ipv6: false), Row(load, 1_000, ipv6: false), Row(load, 1, ipv6: true), Row(load, 1_000, ipv6: true),
+            Row(load, 1, ipv6: false, closed),
+        ]));
     }
 
-    private static string Row(Load load, int count, bool ipv6)
+    private static string Row(Load load, int count, bool ipv6, params Group[] others)
     {
         var (front, back) = ipv6 ? ("fd78::", "fd79::") : ("10.78.0.", "10.79.0.");
         // The VIPs follow the hosts' addresses closely, which is the harder case for the filter.
         var vips = Enumerable.Range(50, count).Select(i => ipv6 ? $"fd78::{i:x}" : $"10.78.{i >> 8}.{i & 255}").ToList();
-        using var ours = new Site();
+        using var ours = new Site { OtherGroups = others };
         using var bare = new Site();
         ours.StartAgents(vips);
         bare.Ip(Host, vips.Select(address => $"address add {address} dev front{(ipv6 ? " nodad" : "")}"));
@@ -29,6 +35,6 @@ internal static class PacketsBenchmark
         ];
         var cells = flows.Select(flow => load.Compare(ours, bare, flow))
             .Select(time => FormattableString.Invariant($"{time.Ratio:0.00} ({time.Ours:0} / {time.Theirs:0})"));
-        return $"{count} {(ipv6 ? "IPv6" : "IPv4")} | {string.Join(" | ", cells)}";
+        return $"{count}{(others.Length > 0 ? $" of {count + others.Length}" : "")} {(ipv6 ? "IPv6" : "IPv4")} | {string.Join(" | ", cells)}";
     }
 }

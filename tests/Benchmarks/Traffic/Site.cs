@@ -33,6 +33,9 @@ internal sealed class Site : AgentCluster
         Run(Host, "cd /proc/sys/net; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding");
     }
 
+    /// <summary>Groups beside the one that the host owns.</summary>
+    public IReadOnlyList<Group> OtherGroups { get; init; } = [];
+
     public void Ip(int host, params IEnumerable<string> lines) => Tool.Ip(Network.Host(host), lines);
 
     /// <summary>Returns when the host owns the VIPs behind both layers of the filter, under a lease that a second node grants.</summary>
@@ -46,7 +49,7 @@ internal sealed class Site : AgentCluster
             Name = "traffic",
             Nodes = [NodeOf(Host), NodeOf(Member)],
             Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
-            Groups = [new Group { Name = "web", Resources = resources }],
+            Groups = [new Group { Name = "web", Resources = resources }, .. OtherGroups],
             VirtualServices = services,
         };
         StartAll(topology, node => node.Name == NameOf(Host) ? Host : Member);

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Benchmarks.Traffic.Site;
+using static ClusterPortal.Shared.Topology.ForwardingMethod;
 
 namespace ClusterPortal.Benchmarks.Traffic;
 
@@ -29,10 +30,7 @@ internal static class ThroughputBenchmark
             Port = Load.Port,
             Protocol = protocol,
             Check = Check,
-            RealServers =
-            [
-                new() { Address = RealServer, Port = Load.Port, Forwarding = vip == NatVip ? ForwardingMethod.Masq : ForwardingMethod.Gate },
-            ],
+            RealServers = [new() { Address = RealServer, Port = Load.Port, Forwarding = vip == NatVip ? Masq : Gate }],
         }),
     ];
 
@@ -48,8 +46,9 @@ internal static class ThroughputBenchmark
         Wait.Until(() => Table(ours) == Table(theirs),
             () => $"the tables differ:\n{Table(ours)}\n{Table(theirs)}\n{ours.Logs()}", pauseMs: 1_000);
 
-        var (connections, echoes) = (new Load(program, "connection", Rounds: 601, Count: 5), new Load(program, "echo", 1_001, 20));
-        var (direct, nat) = (new Flow(Client, DirectClient, Backend, DirectVip), new Flow(Client, "10.78.0.4", Backend, NatVip, RealServer));
+        var (connections, echoes) = (new Load(program, "connection", Rounds: 401, Count: 5), new Load(program, "echo", 601, 20));
+        var direct = new Flow(Client, DirectClient, Backend, DirectVip);
+        var nat = new Flow(Client, "10.78.0.4", Backend, NatVip, RealServer);
         Console.WriteLine(Figures.Table("throughput", "Through IPVS, a second | ClusterPortal | keepalived | Ratio",
         [
             Row("DR, UDP requests with replies", echoes, direct), Row("NAT, UDP requests with replies", echoes, nat),
@@ -67,10 +66,10 @@ internal static class ThroughputBenchmark
 
     private static string Table(Site site) => site.Run(Host, "ipvsadm -Sn | sort");
 
-    /// <summary>What else can cost a packet time: sysctls, tracked connections, sync daemons and packet sockets.</summary>
+    /// <summary>What else can cost a packet time: sysctls, tracked connections, sync daemons and packet sockets that receive.</summary>
     private static string[] Settings(Site site) => site.Run(Host, "cd /proc/sys/net; ipvsadm -L --daemon;"
         + "grep -rs . ipv4/vs ipv4/conf/all ipv4/conf/front netfilter/nf_conntrack_count || true;"
-        + "awk '{ print \"a packet socket for EtherType\", $4 }' /proc/net/packet").Split('\n');
+        + "awk '$4 != \"0000\" { print \"a packet socket for EtherType\", $4 }' /proc/net/packet").Split('\n');
 
     /// <returns>The port for health checks. Its queue holds all that a run makes.</returns>
     private static TcpListener PrepareServer(Site site)
