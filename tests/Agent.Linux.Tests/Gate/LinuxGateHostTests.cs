@@ -267,6 +267,42 @@ public sealed class LinuxGateHostTests : IDisposable
         }
     }
 
+    [NeedsBench]
+    public void The_next_process_opens_only_the_vips_that_it_adopted()
+    {
+        var last = Installed(bpf: false);
+        _bench.Remember();
+        last.Open([Vip], Long);
+        last.Release();
+        var next = _bench.NewGate(bpf: false);
+        next.Adopt([Vip], Long);
+        foreach (var step in (Action[])[() => next.Open([Vip], Long), () => next.Install(Plan(Vips))])
+        {
+            step();
+            Assert.All(Vips, vip => AssertArrives(vip.Equals(Vip), _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        }
+    }
+
+    [NeedsBench]
+    public void Closing_all_of_many_vips_stops_their_packets_and_staging_lets_none_pass()
+    {
+        IPAddress[] all = [.. Vips, .. Enumerable.Range(1, 100).Select(i => IPAddress.Parse($"10.97.0.{i}"))];
+        var gate = Installed(bpf: false);
+        _bench.Remember();
+        gate.Install(Plan(all));
+        (Action Step, bool Open)[] steps =
+        [
+            (() => gate.Open(all, Long), true), (() => gate.Close(all), false),
+            (() => gate.Stage(all), false), (() => gate.Open(all, Long), true), (() => gate.Close(all), false),
+            (() => gate.Stage(all[2..]), false), (() => gate.Open(all[2..], Long), false),
+        ];
+        foreach (var (step, open) in steps)
+        {
+            step();
+            Assert.All(Vips, vip => AssertArrives(open, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
+        }
+    }
+
     /// <summary>The clock is read, the process stands still, and the kernel gets a timeout that would end after the lease.</summary>
     [NeedsBench]
     public void A_timeout_that_came_late_does_not_outlast_the_lease()

@@ -35,7 +35,7 @@ internal static class GateTable
     public static readonly NftSet Lease = new(NftFamily.Inet, "lease", 10, KeyType: 2, KeyLength: 1, Timeout: true);
     public static readonly NftSet ArpLease = new(NftFamily.Arp, "lease", 11, KeyType: 10, KeyLength: 2, Timeout: true);
 
-    /// <summary>A copy of <see cref="Lease"/> while every VIP is open, else empty. No packet is dropped then.</summary>
+    /// <summary>A copy of <see cref="Lease"/> while every VIP is open, else empty. Packets skip the check while it lasts.</summary>
     public static readonly NftSet AllOpen = Lease with { Name = "all_open", Id = 14 };
 
     public static readonly IpVersion[] Versions = [V4, V6];

@@ -134,8 +134,9 @@ internal sealed class NftGate(NetlinkSocket socket, Func<long> clock, IReadOnlyS
     // that ends after a few rounds at any load, with a timeout within the lease or with none.
     private void SetTimeout(Change change, long end, List<IPAddress>? added = null)
     {
+        // Without a layout, the tables may be those of the process before this one, with VIPs that are unknown here.
         if (change != Change.Renew || added is not null)
-            _allOpen = _layout.Vips.Keys.All(open.Contains);
+            _allOpen = _layout.Vips.Count > 0 && _layout.Vips.Keys.All(open.Contains);
         long allowance = 0;
         var outlasts = false;
         while (true)
