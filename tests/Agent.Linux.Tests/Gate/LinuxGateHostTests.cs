@@ -198,10 +198,9 @@ public sealed class LinuxGateHostTests : IDisposable
             _bench.InNode("nft insert rule inet clusterportal input_check drop");
             Assert.All(Vips, vip => AssertArrives(true, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
             gate.Repair();
-            var end = In(left);
-            gate.Renew(end);
-            gate.Release(); // waits for the renewal
-            _bench.PassUntil(end);
+            gate.Renew(In(left));
+            Wait.Until(() => !_bench.InNode("nft list set inet clusterportal lease").Contains("expires", StringComparison.Ordinal),
+                () => "the lease has not ended");
             Assert.All(Vips, vip => AssertArrives(false, _bench.Hosts.Client, ClientOf(vip), _bench.Hosts.Node, vip));
         }
     }

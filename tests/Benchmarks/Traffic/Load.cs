@@ -8,7 +8,7 @@ internal sealed record Load(string Program, string Operation, int Rounds, int Co
 {
     public const int Port = 9000;
 
-    /// <summary>The median nanoseconds for an operation, and the median of the rounds' ratios, which a drifting CPU leaves alone.</summary>
+    /// <summary>Median nanoseconds for an operation, and the median of the rounds' ratios, which cancels CPU drift.</summary>
     public (double Ours, double Theirs, double Ratio) Compare(Site ours, Site theirs, Flow flow)
     {
         var rounds = Tool.Run(Program, Operation, $"{Rounds}", $"{Count}", flow.Source, flow.Target, flow.Bound ?? flow.Target,

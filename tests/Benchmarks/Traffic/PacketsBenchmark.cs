@@ -35,6 +35,7 @@ internal static class PacketsBenchmark
         ];
         var cells = flows.Select(flow => load.Compare(ours, bare, flow))
             .Select(time => FormattableString.Invariant($"{time.Ratio:0.00} ({time.Ours:0} / {time.Theirs:0})"));
-        return $"{count}{(others.Length > 0 ? $" of {count + others.Length}" : "")} {(ipv6 ? "IPv6" : "IPv4")} | {string.Join(" | ", cells)}";
+        var owned = others.Length > 0 ? $"{count} of {count + others.Length}" : $"{count}";
+        return $"{owned} {(ipv6 ? "IPv6" : "IPv4")} | {string.Join(" | ", cells)}";
     }
 }

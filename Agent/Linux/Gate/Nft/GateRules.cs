@@ -61,8 +61,8 @@ internal static class GateRules
     }
 
     // Every packet of the host runs these rules. They only sort out what the check would certainly accept.
-    private static void WriteHook(
-        NftBatch batch, Dictionary<IpVersion, List<AddressPattern>> patterns, string chain, (uint, int) hook, bool incoming, bool localOnly)
+    private static void WriteHook(NftBatch batch, Dictionary<IpVersion, List<AddressPattern>> patterns,
+        string chain, (uint, int) hook, bool incoming, bool localOnly)
     {
         var check = chain + "_check";
         WriteCheck(batch, check, incoming, localOnly);
