@@ -96,9 +96,10 @@ boot_qemu() {
   local job=$1 out=$2 cache=${XDG_CACHE_HOME:-$HOME/.cache}/clusterportal-lab version
   [ -e "$cache/initrd" ] || make_qemu_kernel "$cache" || fail "The lab's kernel could not be made: see the message above."
   version=$(ls "$cache/root/lib/modules")
+  # Without tsc=reliable the kernel reads the time from an emulated HPET, which is far slower than the clock of a real host.
   timeout -k 5 "$limit" qemu-system-x86_64 -accel tcg,thread=multi -cpu max -smp 2 -m "$memory" -nodefaults -display none -no-reboot -nic none \
     -kernel "$cache/root/boot/vmlinuz-$version" -initrd "$cache/initrd" \
-    -append "console=ttyS0 quiet panic=-1 lab.modules=$cache/root/lib/modules/$version lab.job=$job lab.guest=$root/build/lab/guest lab.console=/dev/ttyS1" \
+    -append "console=ttyS0 quiet panic=-1 tsc=reliable lab.modules=$cache/root/lib/modules/$version lab.job=$job lab.guest=$root/build/lab/guest lab.console=/dev/ttyS1" \
     -serial "file:$job/console" -serial stdio -device virtio-rng-pci \
     -virtfs "local,path=/,mount_tag=root,security_model=none,readonly=on,multidevs=remap" \
     -virtfs "local,path=$out,mount_tag=out,security_model=none,multidevs=remap"
