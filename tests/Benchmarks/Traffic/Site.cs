@@ -14,6 +14,9 @@ internal sealed class Site : AgentCluster
 
     private const int Member = 3;
 
+    /// <summary>An agent that is not precompiled takes minutes to start under QEMU.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
     public Site()
         : base(hosts: 3)
     {
@@ -59,5 +62,5 @@ internal sealed class Site : AgentCluster
 
     public void WaitFor(IReadOnlyList<string> vips) => Wait.Until(
         () => !vips.Except(Run(Host, "ip -o address show dev front -tentative").Split(' ', '/'), StringComparer.Ordinal).Any(),
-        () => $"not all VIPs are set\n{Logs()}", pauseMs: 500);
+        () => $"not all VIPs are set\n{Logs()}", Patience, pauseMs: 2_000);
 }

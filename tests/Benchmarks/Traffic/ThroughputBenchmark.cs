@@ -46,7 +46,7 @@ internal static class ThroughputBenchmark
         Wait.Until(() => Table(ours) == Table(theirs),
             () => $"the tables differ:\n{Table(ours)}\n{Table(theirs)}\n{ours.Logs()}", pauseMs: 1_000);
 
-        var (connections, echoes) = (new Load(program, "connection", Rounds: 401, Count: 5), new Load(program, "echo", 601, 20));
+        var (connections, echoes) = (new Load(program, "connection", Rounds: 201, Count: 5), new Load(program, "echo", 301, 20));
         var direct = new Flow(Client, DirectClient, Backend, DirectVip);
         var nat = new Flow(Client, "10.78.0.4", Backend, NatVip, RealServer);
         Console.WriteLine(Figures.Table("throughput", "Through IPVS, a second | ClusterPortal | keepalived | Ratio",
