@@ -34,6 +34,9 @@ switch (args)
     case ["checks"]:
         ChecksBenchmark.Run();
         return 0;
+    case ["memory", var minutes]:
+        MemoryBenchmark.Run(int.Parse(minutes, CultureInfo.InvariantCulture));
+        return 0;
     case ["import"]:
         ImportBenchmark.Run();
         return 0;

@@ -19,7 +19,8 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     public IReadOnlyList<string>? BacksOff { get; init; }
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(AgentCommand))]
 [JsonSerializable(typeof(MemberReports))]
 [JsonSerializable(typeof(RelayAnswer))]

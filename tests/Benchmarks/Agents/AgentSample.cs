@@ -55,6 +55,10 @@ internal sealed record AgentSample
     /// <summary>Time on a processor: the first field of schedstat (Documentation/scheduler/sched-stats.rst).</summary>
     private static double Nanoseconds(string task) => double.Parse(File.ReadAllText(task + "/schedstat").Split(' ')[0], CultureInfo.InvariantCulture);
 
-    public static double Resident(int process) =>
-        double.Parse(File.ReadLines($"/proc/{process}/status").First(l => l.StartsWith("VmRSS:", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) / 1024;
+    public static double Resident(int process) => Megabytes(process, "VmRSS");
+
+    /// <param name="field">See proc_pid_status(5).</param>
+    public static double Megabytes(int process, string field) => double.Parse(
+        File.ReadLines($"/proc/{process}/status").Select(line => line.Split(':')).First(line => line[0] == field)[1][..^2],
+        CultureInfo.InvariantCulture) / 1024;
 }

@@ -25,6 +25,7 @@ internal sealed class Conversation : IAsyncDisposable
     private readonly Socket _socket;
     private Stream _stream = Stream.Null;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(8192);
+    private X509Certificate?[] _certificates = [];
     private int _start;
     private int _end;
     private int _received;
@@ -72,6 +73,8 @@ internal sealed class Conversation : IAsyncDisposable
         // What came before the handshake was not protected, and must not be taken for an answer that was (RFC 3207, 6).
         _start = _end;
         Sentence? trouble = null;
+        var verifies = _attempt.Check.VerifyCertificate;
+        SystemTrust.Refresh();
         var tls = new SslStream(_stream);
         _stream = tls;
         try
@@ -79,13 +82,20 @@ internal sealed class Conversation : IAsyncDisposable
             await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
                 TargetHost = _attempt.Check.VirtualHost ?? _attempt.Target.Server.Address.ToString(),
-                // Nothing is downloaded while a chain is built: that would not keep to the check's time.
-                CertificateChainPolicy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+                CertificateChainPolicy = new X509ChainPolicy
+                {
+                    DisableCertificateDownloads = true, // that would not keep to the check's time
+                    RevocationMode = X509RevocationMode.NoCheck,
+                    // Each handshake sorts all trusted CAs anew, so a check that accepts any certificate gets none.
+                    TrustMode = verifies ? X509ChainTrustMode.System : X509ChainTrustMode.CustomRootTrust,
+                },
                 RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 {
                     _attempt.CertificateEnds = (certificate as X509Certificate2)?.NotAfter.ToUniversalTime();
-                    trouble = errors == SslPolicyErrors.None ? null : Describe(errors, chain);
-                    return trouble is null || !_attempt.Check.VerifyCertificate;
+                    _certificates =
+                        [certificate, .. chain?.ChainElements.Select(e => e.Certificate) ?? [], .. chain?.ChainPolicy.ExtraStore ?? []];
+                    trouble = errors == SslPolicyErrors.None || !verifies ? null : Describe(errors, chain);
+                    return trouble is null;
                 },
             }, _attempt.Deadline);
         }
@@ -172,6 +182,9 @@ internal sealed class Conversation : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stream.DisposeAsync();
+        // The collector does not see their native memory, so their finalizers would come late.
+        foreach (var certificate in _certificates)
+            certificate?.Dispose();
         ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = [];
     }
