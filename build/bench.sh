@@ -6,7 +6,7 @@ benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.d
 bench() {
   case ${1:-} in
     all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      packets | throughput | import | dashboard | portal)
+      packets | throughput | import | dashboard | portal | memory | up)
       "bench_${1/-/_}" "${@:2}" ;;
     *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
   esac
@@ -175,6 +175,13 @@ bench_checks() { # [lab]
   else
     dotnet "$benchmarks" checks
   fi
+}
+
+bench_memory() { # MINUTES
+  [[ ${1:-60} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a valid number of minutes: 1 to 9999."
+  prepare_bench
+  install_without_services "nginx|answers the checks|have nginx"
+  dotnet "$benchmarks" memory "${1:-60}"
 }
 
 # Failed requests after a real server's node loses power, with real agents and then with keepalived.

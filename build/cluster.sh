@@ -51,8 +51,8 @@ enroll() {
   mkdir -p "$folder"
   secret=$(rest POST /enrollment-tokens "{\"cluster\":\"$demo_cluster\",\"node\":\"$1\",\"kind\":\"$2\",\"minutes\":10}" | json_string secret)
   [ -n "$secret" ] || fail "The portal gave no enrolment token for $1."
-  "$agent_program" enroll --portal "unix:$runtime/portal.sock" --token "$secret" --node "$1" --kind "$2" --state-dir "$folder" >/dev/null ||
-    fail "The agent of $1 could not enrol: see its message above."
+  briefly "$agent_program" enroll --portal "unix:$runtime/portal.sock" --token "$secret" --node "$1" --kind "$2" \
+    --state-dir "$folder" >/dev/null || fail "The agent of $1 could not enrol: see its message above."
   touch "$folder/enrolled"
 }
 

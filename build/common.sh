@@ -23,6 +23,12 @@ wait_for() {
 # The value of a string property of flat JSON on standard input.
 json_string() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' | head -n 1; }
 
+# For .NET programs that end within minutes: by default they spend more time optimising their code than they gain from it.
+briefly() {
+  DOTNET_TieredCompilation=1 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 \
+    DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 "$@"
+}
+
 # For millions of simulated steps: fewer and larger collections, the framework compiled for this processor, and a longer profile before code is optimised.
 # No setting of a project does the same.
 simulating() { DOTNET_TieredPGO=1 DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 DOTNET_TC_CallCountThreshold=0x400 "$@"; }

@@ -43,14 +43,20 @@ install_packages() {
     fail "apt-get could not install ${missing[*]}: see its message above."
 }
 
-install_for_up() {
-  install_packages \
-    "curl|asks the portal whether it is ready|have curl" \
-    "iproute2|makes the demonstration's network|have ip" \
-    "nftables|balances where the kernel has no ip_vs|have nft" \
-    "busybox|the demonstration's web servers|have busybox" \
-    "postgresql|the portal's own database|has_postgresql" \
-    "libicu-dev|languages in .NET|has_icu"
+packages_for_up=(
+  "curl|asks the portal whether it is ready|have curl"
+  "iproute2|makes the demonstration's network|have ip"
+  "nftables|balances where the kernel has no ip_vs|have nft"
+  "busybox|the demonstration's web servers|have busybox"
+  "postgresql|the portal's own database|has_postgresql"
+  "libicu-dev|languages in .NET|has_icu"
+)
+
+install_for_up() { install_packages "${packages_for_up[@]}"; }
+
+is_installed() { # entries as for install_packages
+  local entry
+  for entry; do ${entry##*|} >/dev/null 2>&1 || return 1; done
 }
 
 # Like install_packages, for packages that would start a service on this machine, now or at boot. A service is named like its package.

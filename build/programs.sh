@@ -43,14 +43,22 @@ build_programs() {
   fi
   step "Building the portal and the agent (about a minute the first time)"
   rm -f "$stamp"
-  dotnet build "$root/build/programs.slnf" "${quick_build[@]}" -v minimal -tl:off </dev/null | show_progress "$began" ||
-    fail "The portal or the agent does not build: see the messages above."
-  publish Server/Server.csproj server --no-build
+  briefly compile_programs </dev/null | show_progress "$began" || fail "The portal or the agent does not build: see the messages above."
+  briefly publish Server/Server.csproj server --no-build
   # A copy, so that the next build does not replace the files of running agents.
   rm -rf "$programs/demo-agent"
   cp -r "$root/Agent/Host/bin/Release/net10.0" "$programs/demo-agent"
   say "$fingerprint" >"$stamp"
   say "built in $(($(now) - began)) s"
+}
+
+compile_programs() {
+  # Only a published agent needs the runtime packs and the ReadyToRun compiler: 64 of 165 MB.
+  [[ ${quick_build[*]} == *--no-restore* ]] ||
+    dotnet restore "$root/build/programs.slnf" -v minimal -tl:off -p:EnableRuntimePackDownload=false -p:PublishReadyToRun=false || return
+  say compiling
+  DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
+    dotnet build "$root/build/programs.slnf" "${quick_build[@]}" --no-restore -v minimal -tl:off
 }
 
 # Shortens MSBuild's output to a line for each project, and prints a line at least every ten seconds.

@@ -13,14 +13,14 @@ up() {
   [ $# -eq 0 ] || fail "\"up\" takes no arguments but --machines: folder and port are set with PORTAL_DATA and PORTAL_PORT."
   check_sdk
   check_space "$root" 2500
-  install_for_up
   check_namespaces
+  is_installed "${packages_for_up[@]}" || install_while_building
   choose_data_folder
   check_space "$data" 500
   lock_data_folder
   clean_leftovers
   check_port "$port"
-  build_programs
+  build_programs {lock}>&- # the compiler server outlives this script
   mkdir -p "$data/log"
   make_runtime_folder
   printf '%s\n' $$ >"$runtime/up"
@@ -37,6 +37,17 @@ up() {
   trap stop_portal USR1
   trap start_portal_again USR2
   attend
+}
+
+# Of the packages, the build needs only ICU.
+install_while_building() {
+  { is_root && have apt-get && has_icu; } || { install_for_up; return; }
+  check_port "$port"
+  install_for_up &
+  local installer=$!
+  trap wait EXIT # an interrupted apt-get would leave packages half installed
+  build_programs
+  wait "$installer"
 }
 
 start_portal() {
