@@ -31,12 +31,16 @@ public sealed class SystemTrustTests(Nginx nginx) : IClassFixture<Nginx>
     [ServerFact("nginx")]
     public async Task A_removed_authority_is_no_longer_trusted_and_an_added_one_is()
     {
-        await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);
         var bundle = Path.Combine(Path.GetTempPath(), $"cpct-{Environment.ProcessId}.pem"); // see Authority.Trust
+        LetMinutesPass(1);
+        await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);
         var authority = await File.ReadAllTextAsync(bundle);
         try
         {
-            await File.WriteAllTextAsync(bundle, "");
+            // Neither size nor time shows the change: some system images give all files the same time.
+            var written = File.GetLastWriteTimeUtc(bundle);
+            await File.WriteAllTextAsync(bundle, new string('\n', authority.Length));
+            File.SetLastWriteTimeUtc(bundle, written);
             LetMinutesPass(1);
             await nginx.FailsAsync(Verified, "not trusted", Nginx.Tls);
         }

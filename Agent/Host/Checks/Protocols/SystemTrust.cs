@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
+using System.Security.Cryptography;
 
 namespace ClusterPortal.Agent.Host.Checks.Protocols;
 
@@ -22,14 +23,16 @@ internal static class SystemTrust
     private static readonly Stopwatch? Age = Type.GetType(Cache)?.GetField("s_recheckStopwatch", Private)?.GetValue(null) as Stopwatch;
     private static readonly FieldInfo? Bundle = Type.GetType(Cache)?.GetField("s_rootStoreFile", Private);
     private static readonly FieldInfo? Folders = Type.GetType(Cache)?.GetField("s_rootStoreDirectories", Private);
+    private static readonly FieldInfo? Cached = Type.GetType(Cache)?.GetField("s_nativeCollections", Private);
     private static readonly MethodInfo? Load = Type.GetType(Cache)?.GetMethod("LoadMachineStores", Private, Type.EmptyTypes);
 
     private static string? _files;
+    private static object? _loaded;
 
     /// <summary>Call it before each handshake.</summary>
     public static void Refresh()
     {
-        if (Age is null || Bundle is null || Folders is null || Load is null)
+        if (Age is null || Bundle is null || Folders is null || Cached is null || Load is null)
             return;
         lock (Age)
         {
@@ -38,11 +41,13 @@ internal static class SystemTrust
             try
             {
                 var files = DescribeFiles();
-                if (files is not null && files == _files)
+                // If .NET has loaded by itself since, it may have seen other files.
+                if (files is not null && files == _files && ReferenceEquals(_loaded, Cached.GetValue(null)))
                     Age.Restart();
                 else
                     Load.Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null);
                 _files = files ?? DescribeFiles();
+                _loaded = Cached.GetValue(null);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -57,13 +62,16 @@ internal static class SystemTrust
             .OfType<string>().Select(Describe))
         : null;
 
-    // By the handle, because most are symbolic links.
+    // By content, because a file can change and keep its size and time.
     private static string Describe(string path)
     {
         try
         {
-            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
-            return $"{Path.GetFileName(path)} {RandomAccess.GetLength(file)} {File.GetLastWriteTimeUtc(file).Ticks}";
+            // A pipe or a device has no size, and reading it might never end.
+            if ((File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true, Length: 0 })
+                return "";
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+            return Convert.ToBase64String(SHA256.HashData(file));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
