@@ -11,9 +11,9 @@ bench_up() {
   chmod 0755 "$folder"
   git clone -q "$root" "$folder/clone" || { rm -rf "$folder"; fail "This needs a Git checkout: it clones the last commit."; }
   mkfifo "$folder/output"
-  # With caches and a compiler server of its own.
+  # With caches and a compiler server of its own. That server does not start if its name has a slash.
   env -u CLUSTERPORTAL_AGENT -u PORTAL_SKIP_BUILD "PORTAL_DATA=$folder/data" "PORTAL_PORT=$(free_port)" "NUGET_PACKAGES=$folder/packages" \
-    "NUGET_HTTP_CACHE_PATH=$folder/http" "SharedCompilationId=$folder/compiler" MSBUILDDISABLENODEREUSE=1 \
+    "NUGET_HTTP_CACHE_PATH=$folder/http" "SharedCompilationId=${folder##*/}-compiler" MSBUILDDISABLENODEREUSE=1 \
     setsid unshare --pid --ipc --mount-proc --kill-child "$folder/clone/portal" up </dev/null >"$folder/output" 2>&1 &
   up_pid=$!
   # shellcheck disable=SC2064
@@ -74,5 +74,5 @@ phase_table() {
 end_bench_up() { # process, folder
   xargs -r -a "/proc/$1/task/$1/children" kill -TERM 2>/dev/null || true
   wait_for 20 ended "$1" || kill -KILL "$1" 2>/dev/null || true
-  rm -rf "$2"
+  rm -rf "$2" "$2-compiler"
 }
