@@ -19,7 +19,16 @@ internal sealed class LoopInbox(EventLoopWaiter waiter)
             if (_ended)
                 return;
             _queue.Enqueue(action);
+        }
+
+        try
+        {
+            // Outside the lock: the loop preempts this thread at once, and would then wait until it gets a CPU again.
             waiter.Wake();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The loop has ended meanwhile.
         }
     }
 
