@@ -6,7 +6,7 @@ benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.d
 bench() {
   case ${1:-} in
     all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
-      packets | throughput | import | dashboard | portal | memory | up)
+      reliability | active-active | packets | throughput | import | dashboard | portal | memory | up)
       "bench_${1/-/_}" "${@:2}" ;;
     *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
   esac
@@ -39,7 +39,8 @@ bench_lab_test() { # seconds, class, runs
 # Every published comparison, or the named ones. Each replaces its tables in docs/figures.md as soon as it ends.
 bench_all() { # [NAME...]
   local name failed=()
-  [ $# -gt 0 ] || set -- failover addresses loss agent observer checks routed real-server ipvs packets throughput web
+  [ $# -gt 0 ] ||
+    set -- failover addresses loss reliability agent observer checks routed active-active real-server ipvs packets throughput web
   prepare_bench
   [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
   build_programs
@@ -152,12 +153,18 @@ bench_addresses() { # RUNS COUNT
   dotnet "$benchmarks" addresses "${1:-13}" "${2:-1000}" 4 6
 }
 
-# Routed VIPs beside keepalived with the same routing daemons, then active-active directors in the lab.
-bench_routed() { # RUNS
+# Routed VIPs beside keepalived with the same routing daemons.
+bench_routed() { # [RUNS [ROW]]
   check_runs "${1:-3}"
   prepare_bench
   prepare_machine
-  dotnet "$benchmarks" routed "${1:-3}" "${1:-25}"
+  dotnet "$benchmarks" routed "${1:-3}" "${2:-}"
+}
+
+# Connections that are reset when an active-active director comes or goes.
+bench_active_active() {
+  prepare_bench
+  prepare_machine
   bench_lab_test 900 ActiveActiveBenchmark
 }
 
@@ -165,6 +172,13 @@ bench_routed() { # RUNS
 bench_loss() {
   prepare_bench
   dotnet "$benchmarks" loss
+}
+
+# Downtime at the shortest deadtime that survives heartbeat loss, beside keepalived.
+bench_reliability() { # [MINUTES]
+  [[ ${1:-10} =~ ^[1-9][0-9]{0,2}$ ]] || fail "\"$1\" is not a valid number of minutes: 1 to 999."
+  prepare_bench
+  dotnet "$benchmarks" reliability "${1:-10}"
 }
 
 # Thousands of health checks. keepalived needs ip_vs, so it is beside them only in the lab.

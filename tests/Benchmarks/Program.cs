@@ -8,6 +8,7 @@ using ClusterPortal.Benchmarks.Fleet;
 using ClusterPortal.Benchmarks.Formats;
 using ClusterPortal.Benchmarks.Ipvs;
 using ClusterPortal.Benchmarks.Probes;
+using ClusterPortal.Benchmarks.Reliability;
 using ClusterPortal.Benchmarks.Routed;
 using ClusterPortal.Benchmarks.Soak;
 using ClusterPortal.Benchmarks.Traffic;
@@ -63,8 +64,11 @@ switch (args)
     case ["loss"]:
         LossBenchmark.Run();
         return 0;
-    case ["routed", var runs, var closeRuns]:
-        RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture), int.Parse(closeRuns, CultureInfo.InvariantCulture));
+    case ["reliability", var minutes]:
+        ReliabilityBenchmark.Run(TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)));
+        return 0;
+    case ["routed", var runs, var row]:
+        RoutedBenchmark.Run(int.Parse(runs, CultureInfo.InvariantCulture), row);
         return 0;
     case ["starts", var starts]:
         return StartSoak.Run(int.Parse(starts, CultureInfo.InvariantCulture));
@@ -90,7 +94,7 @@ switch (args)
     default:
         await Console.Error.WriteLineAsync(
             "usage: failover RUNS KEEPALIVE... | addresses RUNS COUNT FAMILY... | soak MINUTES LEDGER CLOCK-LIBRARY SCENE... "
-            + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS RUNS | starts COUNT | ipvs BARE-LOOP "
-            + "| packets LOAD | throughput LOAD | observer | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
+            + "| portal SERVER-DLL OPTION... | agent NODES... | loss | figures PAGE | routed RUNS ROW | starts COUNT | ipvs BARE-LOOP "
+            + "| reliability MINUTES | packets LOAD | throughput LOAD | observer | echo PORT | watch-udp ADDRESS PORT | watch-arp ADDRESS");
         return 2;
 }

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Lab.Benchmarks;
 
-/// <summary>The part of <c>./portal bench routed</c> that needs IPVS.</summary>
+/// <summary><c>./portal bench active-active</c>, which needs IPVS.</summary>
 public sealed class ActiveActiveBenchmark(ITestOutputHelper output)
 {
     private const string Bfd = "interval 300 ms; multiplier 3;";

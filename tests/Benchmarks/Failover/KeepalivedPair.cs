@@ -13,8 +13,13 @@ internal sealed class KeepalivedPair : IDisposable
     private readonly VipCluster _cluster;
     private readonly Dictionary<int, Process> _daemons = [];
 
-    public KeepalivedPair(VipCluster cluster, IReadOnlyList<IPAddress> addresses, string advert = "1")
+    /// <param name="downAdverts">
+    /// The deadtime in adverts. keepalived then also gets the agent's real-time priority, and a skew time of only a tenth of an advert.
+    /// </param>
+    public KeepalivedPair(VipCluster cluster, IReadOnlyList<IPAddress> addresses, string advert = "1", int? downAdverts = null)
     {
+        var (primary, backup, tuning) = downAdverts is null ? (150, 100, "")
+            : (250, 230, $"vrrp_down_timer_adverts {downAdverts}\nvrrp_rt_priority 10\nvrrp_no_swap");
         _cluster = cluster;
         var lines = addresses.Select(address => $"    {address} dev eth0").ToList();
         foreach (var host in (int[])[1, 2])
@@ -23,6 +28,7 @@ internal sealed class KeepalivedPair : IDisposable
             File.WriteAllText(cluster.PathOf($"keepalived{host}.conf"), $$"""
                 global_defs {
                   vrrp_version 3
+                  {{tuning}}
                 }
                 track_file preference {
                   file {{cluster.PathOf($"weight{host}")}}
@@ -31,7 +37,7 @@ internal sealed class KeepalivedPair : IDisposable
                   state BACKUP
                   interface eth0
                   virtual_router_id 51
-                  priority {{(host == 1 ? 150 : 100)}}
+                  priority {{(host == 1 ? primary : backup)}}
                   advert_int {{advert}}
                   track_file {
                     preference weight 1

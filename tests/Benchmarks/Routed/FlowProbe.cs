@@ -38,21 +38,27 @@ internal static class FlowProbe
     {
         OwnMachine.Pretend();
         var target = new IPEndPoint(IPAddress.Parse(RoutedCluster.Vip4).MapToIPv6(), Port).Serialize();
-        var (received, lastRound, datagram, clock, rounds) = (new int[Flows], new int[Flows], new byte[1], Stopwatch.StartNew(), 0);
-        for (; clock.Elapsed < watch; rounds++)
+        // A round of lost datagrams is shorter than one that is delivered, so each counts with its own length.
+        var (lengths, received, datagram, clock) = (new List<double>(), new HashSet<int>(), new byte[sizeof(int)], Stopwatch.StartNew());
+        while (clock.Elapsed is var began && began < watch)
         {
-            for (byte flow = 0; flow < Flows; flow++)
-                senders[flow].SendTo([flow], SocketFlags.None, target);
+            for (var flow = 0; flow < Flows; flow++)
+                senders[flow].SendTo(BitConverter.GetBytes((lengths.Count * Flows) + flow), SocketFlags.None, target);
             Thread.Sleep(IntervalMs);
             foreach (var server in servers)
             {
-                while (server.Available > 0 && server.Receive(datagram) == 1)
-                    (received[datagram[0]], lastRound[datagram[0]]) = (received[datagram[0]] + 1, rounds);
+                while (server.Available > 0 && server.Receive(datagram) == datagram.Length)
+                    received.Add(BitConverter.ToInt32(datagram));
             }
+
+            lengths.Add((clock.Elapsed - began).TotalMilliseconds);
         }
 
-        return lastRound.Min() < rounds - 10 ? double.PositiveInfinity
-            : Math.Max(0, rounds - received.Min()) * clock.Elapsed.TotalMilliseconds / rounds;
+        return Enumerable.Range(0, Flows).Max(flow =>
+        {
+            var lost = lengths.Select((length, round) => received.Contains((round * Flows) + flow) ? 0 : length).ToList();
+            return lost.TakeLast(10).All(length => length > 0) ? double.PositiveInfinity : lost.Sum();
+        });
     }
 
     private static Socket Listen(string space)

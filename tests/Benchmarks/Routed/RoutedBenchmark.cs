@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Benchmarks.Failover;
+using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Benchmarks.Routed;
@@ -12,12 +13,13 @@ public static class RoutedBenchmark
     /// <summary>Each trial has a new network, and mostly waits.</summary>
     private const int TrialsAtOnce = 6;
 
+    private const string AnnouncingRow = "Announcing 1,000 VIPs";
     private const string Bfd = "interval 300 ms; multiplier 3;";
 
     private static readonly Fault[] Faults =
     [
-        new("Power loss", (cluster, _) => cluster.Network.Isolate(1), IsClose: true),
-        new("Power loss without BFD", (cluster, _) => cluster.Network.Isolate(1), Seconds: 20, Bfd: null),
+        new("Power loss", Cause: null),
+        new("Power loss without BFD", Cause: null, Seconds: 14, Bfd: null),
         new("Hang", (cluster, ours) => Signal(cluster, ours, "STOP"), Seconds: 7),
         new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
         new("Partition", (cluster, _) => cluster.Run(1,
@@ -30,18 +32,20 @@ public static class RoutedBenchmark
         new("Routing daemon killed", (cluster, _) => cluster.SignalDaemon(1, "KILL")),
     ];
 
-    /// <param name="closeRuns">For the faults whose medians are within 20 % of each other.</param>
-    public static void Run(int runs, int closeRuns)
+    /// <param name="only">A part of the names of the rows to measure.</param>
+    public static void Run(int runs, string only)
     {
         var cells = (from fault in Faults
+                     where fault.Name.Contains(only, StringComparison.OrdinalIgnoreCase)
                      from daemon in (BgpDaemon[])[BgpDaemon.Bird, BgpDaemon.Frr]
                      from ours in (bool[])[true, false]
                      select (Fault: fault, Daemon: daemon, Ours: ours, Series: new Series())).ToList();
-        var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, cell.Fault.IsClose ? closeRuns : runs)),
+        var trials = Partitioner.Create(cells.SelectMany(cell => Enumerable.Repeat(cell, runs).Index()),
             EnumerablePartitionerOptions.NoBuffering);
-        Parallel.ForEach(trials, new ParallelOptions { MaxDegreeOfParallelism = TrialsAtOnce }, cell =>
+        Parallel.ForEach(trials, new ParallelOptions { MaxDegreeOfParallelism = TrialsAtOnce }, trial =>
         {
-            var (loss, isDoubled) = Trial(cell.Fault, cell.Daemon, cell.Ours);
+            var (cell, phase) = (trial.Item, PowerCut.Spread(new Timing().KeepaliveMs, trial.Index, runs));
+            var (loss, isDoubled) = Trial(cell.Fault, cell.Daemon, cell.Ours, phase);
             Console.Error.WriteLine($"{cell.Fault.Name}, {cell.Daemon}, {(cell.Ours ? "ClusterPortal" : "keepalived")}: {loss:0} ms");
             lock (cells)
                 cell.Series.Add(loss, isDoubled ? 1 : 0);
@@ -51,7 +55,9 @@ public static class RoutedBenchmark
         [
             .. cells.GroupBy(cell => cell.Fault.Name, cell => Text(cell.Fault, cell.Series))
                 .Select(row => $"{row.Key} | {string.Join(" | ", row)}"),
-            $"Announcing 1,000 VIPs | {Announcing(BgpDaemon.Bird):0} | | {Announcing(BgpDaemon.Frr):0} |",
+            .. AnnouncingRow.Contains(only, StringComparison.OrdinalIgnoreCase)
+                ? [$"{AnnouncingRow} | {Announcing(BgpDaemon.Bird, runs)} | | {Announcing(BgpDaemon.Frr, runs)} |"]
+                : Array.Empty<string>(),
         ]));
     }
 
@@ -59,7 +65,7 @@ public static class RoutedBenchmark
         (double.IsInfinity(series.Min) ? $"over {fault.Seconds} s" : $"{series}")
         + (series.Twice > 0 ? ", **two answer**" : "");
 
-    private static (double Loss, bool IsDoubled) Trial(Fault fault, BgpDaemon daemon, bool ours)
+    private static (double Loss, bool IsDoubled) Trial(Fault fault, BgpDaemon daemon, bool ours, TimeSpan phase)
     {
         using var cluster = new RoutedCluster(daemon) { Bfd = fault.Bfd };
         if (ours)
@@ -70,7 +76,9 @@ public static class RoutedBenchmark
         var polls = 0;
         Wait.Until(() => (polls = HasLongPath(cluster) ? polls + 1 : 0) > 2, cluster.Logs, pauseMs: 500);
         using var observer = cluster.Network.Observe(cluster.Observed);
-        var loss = FlowProbe.Loss(cluster, () => fault.Cause(cluster, ours), TimeSpan.FromSeconds(fault.Seconds));
+        using var cut = new PowerCut(cluster.Network);
+        var cause = fault.Cause ?? ((_, _) => cut.Strike(phase));
+        var loss = FlowProbe.Loss(cluster, () => cause(cluster, ours), TimeSpan.FromSeconds(fault.Seconds));
         return (loss, observer.Doubles.Count > 0);
     }
 
@@ -78,7 +86,7 @@ public static class RoutedBenchmark
         cluster.NextHops() is [1] && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal);
 
     /// <summary>From the command that lets the group start until the router has every route, in ms.</summary>
-    private static double Announcing(BgpDaemon daemon)
+    private static Series Announcing(BgpDaemon daemon, int runs)
     {
         using var cluster = new RoutedCluster(daemon);
         var vips = Enumerable.Range(0, 1_000)
@@ -86,15 +94,24 @@ public static class RoutedBenchmark
         var group = new Group { Name = "vips", Resources = [.. vips], Preferences = [new("node1", 1)], PreferredOnly = true };
         cluster.Start(topology => topology with { Groups = [group] });
         WaitForRoutes(1_000);
-        cluster.Order(1, "standby");
-        WaitForRoutes(0);
-        var clock = Stopwatch.StartNew();
-        cluster.Order(1, "online");
-        WaitForRoutes(1_000);
-        return clock.Elapsed.TotalMilliseconds;
+        var series = new Series();
+        for (var run = 0; run < runs; run++)
+        {
+            cluster.Order(1, "standby");
+            WaitForRoutes(0);
+            Thread.Sleep(TimeSpan.FromSeconds(1)); // the daemon may still be busy with the withdrawal
+            var clock = Stopwatch.StartNew();
+            cluster.Order(1, "online");
+            WaitForRoutes(1_000);
+            series.Add(clock.Elapsed.TotalMilliseconds, twice: 0);
+        }
+
+        return series;
 
         void WaitForRoutes(int count) =>
-            cluster.Until(() => cluster.Run(cluster.Router, "ip route show root 10.78.0.0/16 | wc -l").Trim() == $"{count}", "no routes");
+            Wait.Until(() => Routes() == $"{count}", () => $"{daemon}: the router has {Routes()} routes, not {count}\n{cluster.Logs()}");
+
+        string Routes() => cluster.Run(cluster.Router, "ip route show root 10.78.0.0/16 | wc -l").Trim();
     }
 
     private static void Signal(RoutedCluster cluster, bool ours, string signal)
@@ -121,7 +138,6 @@ public static class RoutedBenchmark
             cluster.Run(1, $"kill -HUP $(cat {cluster.Home(1)}/main.pid)");
     }
 
-    /// <param name="Cause">Its second argument is false for keepalived.</param>
-    private sealed record Fault(
-        string Name, Action<RoutedCluster, bool> Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd, bool IsClose = false);
+    /// <param name="Cause">Its second argument is false for keepalived. Null: a power loss.</param>
+    private sealed record Fault(string Name, Action<RoutedCluster, bool>? Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd);
 }

@@ -5,7 +5,7 @@ namespace ClusterPortal.Benchmarks.Routed;
 /// <summary>keepalived in place of the agents: unicast VRRP, with the VIP on the device that the same routing daemon announces.</summary>
 internal static class RoutedKeepalived
 {
-    /// <summary>Three adverts of 0.62 s and the skew of priority 200 make 2 s, the agents' deadtime.</summary>
+    /// <summary>The agents' timing: an advert every 0.5 s, and a deadtime of four. Priority 253 adds a skew time of 6 ms.</summary>
     public static void Start(RoutedCluster cluster)
     {
         cluster.StartRouting();
@@ -21,8 +21,9 @@ internal static class RoutedKeepalived
                 vrrp_instance routed {
                   interface eth0
                   virtual_router_id 51
-                  priority {{300 - (50 * host)}}
-                  advert_int 0.62
+                  priority {{(host < 3 ? 255 - host : 150)}}
+                  advert_int 0.5
+                  down_timer_adverts 4
                   unicast_src_ip 10.0.{{host}}.11
                   unicast_peer {
                 {{string.Join('\n', cluster.Nodes.Where(other => other != host).Select(other => $"10.0.{other}.11"))}}

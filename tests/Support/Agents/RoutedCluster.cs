@@ -197,6 +197,7 @@ public sealed class RoutedCluster : AgentCluster
         }
 
         // FRR 10 has fixed paths for some sockets and state. These mounts exist only in the namespace of this shell and its children.
+        // zebra gets the netlink buffer that /etc/frr/daemons gives it.
         AtDaemon(host, """
             printf '#!/bin/sh\nexec %s --vty_socket %s --config_dir %s "$@"\n' $(command -v vtysh) $PWD $PWD >vtysh; chmod +x vtysh
             touch vtysh.conf; chown -R frr:frr .
@@ -204,7 +205,7 @@ public sealed class RoutedCluster : AgentCluster
             for d in /run /var/lib /var/tmp; do mount -n -t tmpfs tmpfs $d; install -d -o frr -g frr $d/frr; done
             start() { "$@" -d -P 0 -i $PWD/$1.pid -z $PWD/zserv --vty_socket $PWD >>log 2>&1 || { cat log; exit 1; }; }
             if command -v mgmtd; then start mgmtd; fi
-            start zebra; start bfdd; start bgpd
+            start zebra -s 90000000; start bfdd; start bgpd
             if grep -q "^ip route" conf; then start staticd; fi
             ./vtysh -f conf
             """);
