@@ -85,8 +85,22 @@ public static class RoutedBenchmark
     private static bool HasLongPath(RoutedCluster cluster) =>
         cluster.NextHops() is [1] && cluster.AskRouter("show route all").Contains("65001 65001", StringComparison.Ordinal);
 
+    /// <summary>Routes that never arrive are a result too, and must not cost the other rows.</summary>
+    private static string Announcing(BgpDaemon daemon, int runs)
+    {
+        try
+        {
+            return $"{TimesToAnnounce(daemon, runs)}";
+        }
+        catch (TimeoutException e)
+        {
+            Console.Error.WriteLine(e.Message);
+            return "**did not finish**";
+        }
+    }
+
     /// <summary>From the command that lets the group start until the router has every route, in ms.</summary>
-    private static Series Announcing(BgpDaemon daemon, int runs)
+    private static Series TimesToAnnounce(BgpDaemon daemon, int runs)
     {
         using var cluster = new RoutedCluster(daemon);
         var vips = Enumerable.Range(0, 1_000)
