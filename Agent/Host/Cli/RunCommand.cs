@@ -49,6 +49,7 @@ internal static partial class RunCommand
         };
         command.SetAction(async (parsed, _) =>
         {
+            NativeHeap.LimitArenas();
             using var stop = new StopSignals();
             AgentSettings Read() => SettingsOption.Read(parsed.GetValue(config), parsed.GetRequiredValue(directory)).With(
                 parsed.GetValue(watchdog), parsed.GetResult(seconds) is { Implicit: false } ? parsed.GetValue(seconds) : null);
