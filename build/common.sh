@@ -23,7 +23,7 @@ wait_for() {
 # The value of a string property of flat JSON on standard input.
 json_string() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' | head -n 1; }
 
-# For .NET programs that end within minutes: by default they spend more time optimising their code than they gain from it.
+# For .NET programs that end within minutes or mostly idle: by default they spend more time optimising their code than they gain from it.
 briefly() {
   DOTNET_TieredCompilation=1 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 \
     DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 "$@"

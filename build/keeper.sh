@@ -48,7 +48,7 @@ start_host() {
     start_web_server "$1"
     start_agent "$1"
   elif [ "$1" = client ]; then
-    supervise client probe "$agent_program" probe --state-dir "$data/nodes/client" \
+    briefly supervise client probe "$agent_program" probe --state-dir "$data/nodes/client" \
       --target http://192.168.2.254/lvs_testpage.html --interval-ms 20
   fi
   set_state "$1" on
@@ -58,7 +58,7 @@ start_host() {
 # The failover benchmark holds the agent back with a file, until the service behind the VIP listens.
 start_agent() {
   # shellcheck disable=SC2016
-  supervise "$1" agent sh -c 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"' "$data/hold-agents" \
+  briefly supervise "$1" agent sh -c 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"' "$data/hold-agents" \
     env CLUSTERPORTAL_SIMULATE_IPVS=forward "$agent_program" run --state-dir "$data/nodes/$1"
 }
 
