@@ -65,6 +65,17 @@ internal static class ImportedNodes
         return nodes;
     }
 
+    /// <summary>An added voter only votes. Its role already keeps VIPs and directors off it, and a witness runs nothing.</summary>
+    public static ClusterTopology KeepGroupsOff(IEnumerable<ImportVoter> voters, ClusterTopology topology)
+    {
+        var bans = voters.Where(v => v.Name != topology.Quorum.Witness).Select(v => new NodePreference(v.Name, -1)).ToList();
+        return topology with { Groups = [.. topology.Groups.Select(Ban)] };
+
+        Group Ban(Group group) => group.PreferredOnly || group.Resources.Any(resource => resource is IpResource or DirectorResource)
+            ? group
+            : group with { Preferences = [.. group.Preferences.UnionBy(bans, preference => preference.Node, StringComparer.Ordinal)] };
+    }
+
     /// <summary>Asks for the names that the files do not give, and uses the answers wherever the topology names a node.</summary>
     public static ClusterTopology Rename(ClusterTopology topology, ImportedMembership members, ImportContext context)
     {

@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Shared.Tests.Formats;
@@ -166,6 +167,14 @@ public class PacemakerPlacementTests
             PacemakerImport.Crm(Three + "primitive e ethmonitor interface=eth1\nclone es e\nlocation l a rule -inf: ethmonitor-eth1 ne 1");
         Assert.Equal("eth1", Assert.IsType<InterfaceCondition>(Assert.Single(import.Group("a").Conditions!)).Interface);
         Assert.Equal("", import.Scores("a"));
+    }
+
+    [Fact]
+    public void An_added_voter_runs_neither_clones_nor_groups_without_a_VIP()
+    {
+        var report = Importer.Read(new() { Name = "c", Files = Fixtures.Files("pacemaker-kvm-ocfs2"), Voters = [new("v", "192.168.4.9")] });
+        Assert.False(TopologyRules.Forbid(report.Problems));
+        Assert.Equal(["storage", "vm1"], report.Topology!.Groups.Where(group => group.PreferenceOf("v")?.Score < 0).Select(g => g.Name));
     }
 
     [Fact]
