@@ -82,6 +82,8 @@ internal sealed class HostFindings
                 && word is { Condition: ResourceCondition.Running or ResourceCondition.Unknown, CannotRun: false };
             if (word.Condition != ResourceCondition.Running)
                 missing.Add(resource.Name);
+            if (word.Condition == ResourceCondition.Unknown)
+                Differences.Add($"The state of {resource.Name} is unknown: {word.Detail}");
         }
 
         // A clone is simply started, and nothing of an unmanaged group may be stopped.

@@ -261,7 +261,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private ReplicaWatch ComposeReplicaWatch(DaemonParts parts, PromotableCopies copies)
     {
-        var watch = new ReplicaWatch(parts.Identity.Node, parts.Time, Events, PostToLoop, () => _conditions?.LookSoon());
+        var watch = new ReplicaWatch(parts.Identity.Node, parts.Time, Events, PostToLoop, () => _conditions?.LookSoon())
+        {
+            IsInCharge = () => !_observer.Observing,
+        };
         (copies.Judge, copies.Verify) = (watch.Rate, watch.Verify);
         return watch;
     }

@@ -23,6 +23,9 @@ internal sealed class ReplicaWatch(string node, TimeProvider time, IEventSink ev
     private volatile IReadOnlyList<WatchedDisk> _disks = [];
     private Worker? _worker;
 
+    /// <value>False while the node observes: a frozen primary then waits for the predecessor, and not for this cluster.</value>
+    public Func<bool> IsInCharge { get; init; } = () => true;
+
     public IEnumerable<string> Warnings => _disks.SelectMany(disk => (string?[])
     [
         ReplicaProblems.Loss(disk.Declared, StatusOf(disk)?.Record),
@@ -105,7 +108,7 @@ internal sealed class ReplicaWatch(string node, TimeProvider time, IEventSink ev
         {
             var before = (disk.Problem, disk.Drbd?.Disks);
             disk.Note(Observe(disk, asksToWrite: false));
-            if (disk.Problem == NodeWarning.ReplicaFrozen && before.Problem != disk.Problem)
+            if (disk.Problem == NodeWarning.ReplicaFrozen && before.Problem != disk.Problem && IsInCharge())
             {
                 events.Emit(EventKind.ReplicaFrozen, EventSeverity.Error, ("group", disk.Declared.Group),
                     ("resource", disk.Declared.Resource.Name),
