@@ -46,6 +46,7 @@ pacemaker_create() {
     pacemaker_start "$node"
   done
   wait_for 180 pacemaker_has_all_nodes
+  on db1 crm_attribute --name load-threshold --update 10000% # each node sees the load of all, and would run one action at a time
   pacemaker_configuration | on db1 cibadmin --modify --allow-create --xml-pipe
 }
 

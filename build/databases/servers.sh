@@ -31,7 +31,7 @@ postgresql_create() {
 postgresql_settings() { # node
   printf '%s\n' "listen_addresses = '*'" 'ssl = off' 'wal_keep_size = 256MB' 'wal_sender_timeout = 5s' 'wal_receiver_timeout = 5s' \
     'wal_retrieve_retry_interval = 500ms'
-  [ "$target" = pgsql ] || printf '%s\n' "primary_conninfo = 'host=$vip connect_timeout=2 application_name=$1'" \
+  [ "$target" = pgsql ] || printf '%s\n' "primary_conninfo = 'host=$vip tcp_user_timeout=1500 application_name=$1'" \
     "synchronous_standby_names = 'ANY 1 (db1, db2, db3)'"
 }
 
