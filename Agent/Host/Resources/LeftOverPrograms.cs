@@ -23,6 +23,9 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
     /// <summary>How long the stops of left-over resources may keep the node from voting.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same for coordinated copies. Their OCF agents repair a crashed one in a notification, which needs quorum.</summary>
+    private static readonly TimeSpan PatienceWithCopies = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<string, string> _left = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, (string Group, Resource Resource)> _unproven = new(StringComparer.Ordinal);
     private readonly Worker _worker = new("left-overs");
@@ -157,11 +160,11 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
             _running = FoundGroups.ToAdopt(topology, groups.Where(g => found.ContainsKey(g.Name)));
             foreach (var group in _running)
                 LogGoesOn(group);
-            ClearTorn(groups.Where(g => !found.ContainsKey(g.Name) && !(keep && g.Unmanaged == true)), again);
+            ClearTorn(topology, groups.Where(g => !found.ContainsKey(g.Name) && !(keep && g.Unmanaged == true)), again);
         }
     }
 
-    private void ClearTorn(IEnumerable<Group> groups, Action again)
+    private void ClearTorn(ClusterTopology topology, IEnumerable<Group> groups, Action again)
     {
         var recorded = Unrecorded ? null : programs.Started?.Read();
         List<(string Group, Resource Resource)> torn =
@@ -169,6 +172,11 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
         torn.ForEach(r => _unproven[r.Resource.Name] = r);
         _wasStarted = group => recorded?.Any(started => started.Name == group) ?? true;
         _worker.PostAt(LeaseClock.Now + Patience, () => LosePatience(again));
+        _worker.PostAt(LeaseClock.Now + PatienceWithCopies, () =>
+        {
+            if (_unproven.Values.All(left => left.Resource is PrimaryResource role && role.IsCoordinatedIn(topology.Groups)))
+                LosePatience(again);
+        });
         Clear(torn, () => _gone = true, again);
     }
 
