@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Topology;
 
@@ -172,9 +173,18 @@ public class PacemakerPlacementTests
     [Fact]
     public void An_added_voter_runs_neither_clones_nor_groups_without_a_VIP()
     {
-        var report = Importer.Read(new() { Name = "c", Files = Fixtures.Files("pacemaker-kvm-ocfs2"), Voters = [new("v", "192.168.4.9")] });
-        Assert.False(TopologyRules.Forbid(report.Problems));
-        Assert.Equal(["storage", "vm1"], report.Topology!.Groups.Where(group => group.PreferenceOf("v")?.Score < 0).Select(g => g.Name));
+        var crm = """
+            node a
+            node b
+            primitive disk Dummy
+            clone storage disk
+            primitive vm1 Dummy
+            property stonith-enabled=false
+            """u8.ToArray();
+        ImportFile[] files = [new("crm.txt", crm), new("hosts", "192.168.4.1 a\n192.168.4.2 b\n"u8.ToArray())];
+        var report = Importer.Read(new() { Name = "c", Files = files, Voters = [new("v", "192.168.4.9")] });
+        Assert.False(TopologyRules.Forbid(report.Problems), string.Join('\n', report.Problems));
+        Assert.Equal([-1, -1], report.Topology!.Groups.Select(group => group.PreferenceOf("v")?.Score ?? 0));
     }
 
     [Fact]
