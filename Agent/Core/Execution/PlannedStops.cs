@@ -100,7 +100,8 @@ public sealed class PlannedStops(
     private void BeginRound(ClusterTopology topology)
     {
         var round = _resetting = [.. _held.Keys];
-        Deadline = lease.Now + LongestHold;
+        // The core gives no second order when a stopping group loses its lease, so the wait must not outlast the lease.
+        Deadline = Instant.Min(lease.Now + LongestHold, Instant.Max(lease.End, lease.Now));
         resets.Begin(_held.Values.SelectMany(held => held.Vips).ToHashSet(), topology,
             () => onLoop(() => Deadline = _resetting == round ? Instant.Past : Deadline));
     }
