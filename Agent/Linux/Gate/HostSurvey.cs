@@ -6,7 +6,7 @@ namespace ClusterPortal.Agent.Linux.Gate;
 
 /// <param name="Silent">It has no neighbours: the loopback, a tunnel, a dummy.</param>
 /// <param name="Port">It belongs to a bridge or bond, through which all of the host's own traffic on it goes.</param>
-internal sealed record HostLink(int Index, string Name, bool Loopback, bool Silent, bool Port);
+internal sealed record HostLink(int Index, string Name, bool Loopback, bool Silent, bool Port, bool Ethernet);
 
 /// <summary>What the filter needs to know of the host's interfaces and addresses, read with two dumps.</summary>
 internal sealed class HostSurvey
@@ -16,6 +16,7 @@ internal sealed class HostSurvey
     public static readonly HostSurvey Empty = new([], []);
 
     private const ushort PortKind = 4; // linux/if_link.h IFLA_INFO_SLAVE_KIND
+    private const ushort EthernetType = 1; // linux/if_arp.h ARPHRD_ETHER
 
     private readonly Dictionary<string, HostLink> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<IPAddress, HostLink> _served = [];
@@ -77,7 +78,8 @@ internal sealed class HostSurvey
                 port |= part.Type == PortKind && part.Text is "bridge" or "bond" or "team" or "openvswitch";
         }
 
-        return new HostLink(link.Index, link.Name, link.Loopback, link.Loopback || link.NoArp, port);
+        var ethernet = message.Header<LinkHeader>().Type == EthernetType;
+        return new HostLink(link.Index, link.Name, link.Loopback, link.Loopback || link.NoArp, port, ethernet);
     }
 
     private static HostAddress? ReadAddress(NetlinkMessage message) =>

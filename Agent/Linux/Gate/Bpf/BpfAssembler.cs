@@ -12,6 +12,7 @@ internal enum BpfRegister : byte
 internal enum BpfTest : byte
 {
     Equal = 0x10,
+    Greater = 0x20,
     AtLeast = 0x30,
     AnyBit = 0x40,
     NotEqual = 0x50,
@@ -59,6 +60,9 @@ internal sealed class BpfAssembler
     public void Load(BpfWidth width, BpfRegister to, BpfRegister pointer, short offset) => Emit(0x61 | (int)width, to, pointer, offset, 0);
 
     public void Store(BpfWidth width, BpfRegister pointer, short offset, int value) => Emit(0x62 | (int)width, pointer, R0, offset, value);
+
+    public void Store(BpfWidth width, BpfRegister pointer, short offset, BpfRegister value) =>
+        Emit(0x63 | (int)width, pointer, value, offset, 0);
 
     /// <summary>A map, as the argument of a helper (BPF_PSEUDO_MAP_FD).</summary>
     public void MoveMap(BpfRegister to, int descriptor) => Wide(to, 1, descriptor);

@@ -26,6 +26,8 @@ internal sealed unsafe class BpfGate : IDisposable
     private readonly List<FileDescriptor> _descriptors = [];
     private readonly Dictionary<IPAddress, ulong> _entries = [];
     private readonly int _vips;
+    private readonly ProgramPair _anyDevice;
+    private readonly ProgramPair _ethernet;
     private nint _deadline;
 
     /// <exception cref="KernelException">The kernel is older than 5.8, or the process may not use eBPF.</exception>
@@ -38,8 +40,8 @@ internal sealed unsafe class BpfGate : IDisposable
             var deadline = CreateMap(array, sizeof(uint), SharedBytes, 1, mappable);
             var memory = BpfCall.Map(0, SharedBytes, (int)readWrite, (int)shared, _descriptors[^1], 0);
             _deadline = memory != -1 ? memory : throw new KernelException("map the memory of an eBPF map", Errno.Last);
-            Ingress = Load(GatePrograms.Ingress(_vips, deadline));
-            Egress = Load(GatePrograms.Egress(_vips, deadline));
+            _anyDevice = LoadPrograms(deadline, ethernet: false);
+            _ethernet = TryLoadEthernetPrograms(deadline) ?? _anyDevice;
         }
         catch
         {
@@ -48,9 +50,12 @@ internal sealed unsafe class BpfGate : IDisposable
         }
     }
 
-    public int Ingress { get; }
-
-    public int Egress { get; }
+    /// <summary>The descriptor of the program for this hook.</summary>
+    public int Program(HostLink link, TrafficHook hook)
+    {
+        var programs = link.Ethernet ? _ethernet : _anyDevice;
+        return hook == TrafficHook.Ingress ? programs.Ingress : programs.Egress;
+    }
 
     public void SetLeaseEnd(long ticks)
     {
@@ -149,6 +154,22 @@ internal sealed unsafe class BpfGate : IDisposable
     private int CreateMap(uint type, uint keyLength, uint valueLength, uint entries, uint flags) =>
         Keep(BpfCall.Open(MapCreate, [BpfCall.Pair(type, keyLength), BpfCall.Pair(valueLength, entries), flags], "create an eBPF map"));
 
+    private ProgramPair LoadPrograms(int deadline, bool ethernet) =>
+        new(Load(GatePrograms.Ingress(_vips, deadline, ethernet)), Load(GatePrograms.Egress(_vips, deadline, ethernet)));
+
+    // Without CAP_PERFMON, the verifier can refuse to compare packet pointers.
+    private ProgramPair? TryLoadEthernetPrograms(int deadline)
+    {
+        try
+        {
+            return LoadPrograms(deadline, ethernet: true);
+        }
+        catch (KernelException)
+        {
+            return null;
+        }
+    }
+
     private int Load(ulong[] code)
     {
         const uint classifier = 3; // BPF_PROG_TYPE_SCHED_CLS
@@ -167,4 +188,6 @@ internal sealed unsafe class BpfGate : IDisposable
         _descriptors.Add(descriptor);
         return (int)descriptor.DangerousGetHandle();
     }
+
+    private readonly record struct ProgramPair(int Ingress, int Egress);
 }

@@ -74,15 +74,15 @@ internal sealed class GateAttachments(NetlinkClient route)
         else if (queue != TrafficControl.Clsact)
             throw new KernelException($"add a clsact qdisc to {link.Name}", Errno.Exists, "it has an ingress qdisc");
         var missing = false;
+        var name = link.Ethernet ? _name + ":eth" : _name; // a bond takes the type of its first port
         foreach (var hook in Hooks)
         {
             var filters = _control.Filters(link, hook);
             var ours = filters.Find(IsOurs);
-            if (ours?.Name == _name)
+            if (ours?.Name == name)
                 continue;
             var priority = ours?.Priority ?? FreePriority(filters);
-            _control.Set(link, hook, new TrafficFilter(priority, Handle, _name),
-                hook == TrafficHook.Ingress ? programs.Ingress : programs.Egress);
+            _control.Set(link, hook, new TrafficFilter(priority, Handle, name), programs.Program(link, hook));
             missing = true;
         }
 

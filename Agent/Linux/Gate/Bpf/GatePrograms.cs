@@ -42,6 +42,8 @@ internal sealed class GatePrograms
     private const short Protocol = 16;
     private const short ArrivedOn = 36;
     private const short Interface = 40;
+    private const short Data = 76;
+    private const short DataEnd = 80;
     private const int MapLookup = 1;
     private const int LoadBytesRelative = 68;
     private const int BootTime = 125;
@@ -50,6 +52,9 @@ internal sealed class GatePrograms
 
     private const int ForThisHost = 0; // linux/if_packet.h PACKET_HOST
     private const int ForOtherHost = 3; // PACKET_OTHERHOST
+
+    private const short EtherTypeOffset = 12;
+    private const int EthernetHeader = 14;
 
     // EtherTypes in network order.
     private const int IPv4 = 0x0008;
@@ -66,19 +71,21 @@ internal sealed class GatePrograms
     private readonly BpfAssembler _code = new();
     private readonly int _vips;
     private readonly int _deadline;
+    private readonly bool _ethernet;
 
-    private GatePrograms(int vips, int deadline)
+    private GatePrograms(int vips, int deadline, bool ethernet)
     {
-        (_vips, _deadline) = (vips, deadline);
+        (_vips, _deadline, _ethernet) = (vips, deadline, ethernet);
         _code.Move(R6, R1);
         ClearKey();
     }
 
     /// <summary>Drops packets to a closed VIP that arrive on its own interface, except what directors send to a real server.</summary>
-    public static ulong[] Ingress(int vips, int deadline) => new GatePrograms(vips, deadline).WriteIngress();
+    /// <param name="ethernet">The program is for Ethernet devices only, and reads addresses straight from the frame.</param>
+    public static ulong[] Ingress(int vips, int deadline, bool ethernet) => new GatePrograms(vips, deadline, ethernet).WriteIngress();
 
     /// <summary>Drops what the host sends from a closed VIP, ARP and ND included, except a real server's replies.</summary>
-    public static ulong[] Egress(int vips, int deadline) => new GatePrograms(vips, deadline).WriteEgress();
+    public static ulong[] Egress(int vips, int deadline, bool ethernet) => new GatePrograms(vips, deadline, ethernet).WriteEgress();
 
     private ulong[] WriteIngress()
     {
@@ -90,7 +97,7 @@ internal sealed class GatePrograms
         ReadIPv4(offset: 16);
         _code.Jump("lookup");
         _code.Label("ipv6");
-        Read(NetworkHeader, offset: 24, Key, KeyLength);
+        ReadAddress(offset: 24, KeyLength);
         _code.Label("lookup");
         PassUnlessClosed();
 
@@ -148,7 +155,7 @@ internal sealed class GatePrograms
         _code.Jump("read");
 
         _code.Label("ipv6");
-        Read(NetworkHeader, offset: 8, Key, KeyLength);
+        ReadAddress(offset: 8, KeyLength);
         _code.Label("read");
     }
 
@@ -227,7 +234,35 @@ internal sealed class GatePrograms
     private void ReadIPv4(int offset)
     {
         _code.Store(Two, Frame, -6, 0xffff);
-        Read(NetworkHeader, offset, to: -4, length: 4);
+        ReadAddress(offset, length: 4);
+    }
+
+    /// <summary>Fills the end of the key. The helper is left for frames with a VLAN tag or with headers outside the linear data.</summary>
+    private void ReadAddress(int offset, int length)
+    {
+        var (byHelper, done) = ($"helper {offset}", $"address {offset}");
+        if (_ethernet)
+        {
+            _code.Load(Four, R1, R6, Data);
+            _code.Load(Four, R2, R6, DataEnd);
+            _code.Move(R0, R1);
+            _code.Add(R0, EthernetHeader + offset + length);
+            _code.JumpIf(R0, Greater, R2, byHelper);
+            _code.Load(Two, R0, R1, EtherTypeOffset);
+            _code.Load(Four, R2, R6, Protocol);
+            _code.JumpIf(R0, NotEqual, R2, byHelper);
+            for (var at = 0; at < length; at += sizeof(uint))
+            {
+                _code.Load(Four, R0, R1, (short)(EthernetHeader + offset + at));
+                _code.Store(Four, Frame, (short)(at - length), R0);
+            }
+
+            _code.Jump(done);
+        }
+
+        _code.Label(byHelper);
+        Read(NetworkHeader, offset, (short)-length, length);
+        _code.Label(done);
     }
 
     private void ReadByte(int offset)
