@@ -21,6 +21,12 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
     /// <summary>The slowest polls, and round trips, for which there is still time when the first poll is sent.</summary>
     private const int Attempts = 3;
 
+    /// <summary>
+    /// nftables counts a lease in jiffies and can end it two of them early: 8 ms at 250 Hz. The other 8 are for the twelve polls of the
+    /// shortest keepalive.
+    /// </summary>
+    private static readonly TimeSpan LeastLeadUnderLoss = TimeSpan.FromMilliseconds(16);
+
     private bool _polled;
 
     /// <summary>The latest packet that carried a change.</summary>
@@ -62,8 +68,12 @@ internal sealed class Polls(StepContext step, ClusterConfig cluster, PeerTable p
     private TimeSpan Interval(Peer peer) => new(Math.Clamp(peer.RoundTrip.Ticks, ShortestInterval.Ticks, LongestInterval.Ticks));
 
     private Instant Due(Peer peer) => peer.UpUntil(cluster.Deadtime) is var end && end > step.Now
-        ? Instant.Min(ChangeDue(peer), end - new TimeSpan(Attempts * (LongestInterval + peer.RoundTrip).Ticks))
+        ? Instant.Min(ChangeDue(peer), end - Lead(peer))
         : Instant.Never;
+
+    /// <summary>How long before deadtime the polls begin.</summary>
+    private TimeSpan Lead(Peer peer) =>
+        new(Math.Max(Attempts * (LongestInterval + peer.RoundTrip).Ticks, peer.LosesPackets ? LeastLeadUnderLoss.Ticks : 0));
 
     /// <summary>A takeover is a chain of changes, and each one that is lost would hold it up until the next keepalive.</summary>
     private Instant ChangeDue(Peer peer) =>

@@ -25,6 +25,8 @@ internal static class PlantedFaults
             "is var end && end > step.Now", "is var end && !FAULT && end > step.Now"),
         new("Polls are as slow on a LAN as on a serial line", "Peers/Polls.cs",
             "=> cluster.HeartbeatsAreCheap ?", "=> !FAULT && cluster.HeartbeatsAreCheap ?"),
+        new("Polls begin late at the shortest keepalives", "Peers/Polls.cs",
+            "peer.LosesPackets ? LeastLeadUnderLoss", "!FAULT && peer.LosesPackets ? LeastLeadUnderLoss"),
         new("A lost change waits for the next keepalive", "Peers/Polls.cs",
             "peer.LosesPackets &&", "!FAULT && peer.LosesPackets &&"),
         new("Nobody answers with the older key that a peer still uses", "Wire/KeyChoice.cs",
