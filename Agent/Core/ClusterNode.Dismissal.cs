@@ -9,8 +9,12 @@ public sealed partial class ClusterNode
     /// <summary>It was removed or revoked, so it runs nothing.</summary>
     public bool Dismissed => _self.Dismissed;
 
-    /// <summary>False: the driver also passes that node's heartbeats to <see cref="Answer"/>.</summary>
-    public bool IsNode(int sender) => _cluster.Nodes.Contains(sender);
+    /// <summary>False: the driver also passes this heartbeat to <see cref="Answer"/>.</summary>
+    public bool Counts(Heartbeat packet)
+    {
+        ArgumentNullException.ThrowIfNull(packet);
+        return _formerNodes.Counts(packet.Sender, packet.Incarnation, packet.Revision);
+    }
 
     /// <summary>
     /// For an authentic heartbeat from outside the topology, or under a retired key. The driver sends the notice back the way it came,

@@ -28,7 +28,7 @@ public sealed partial class ClusterNode
 
         if (_removed.Receive(packet))
             EvaluateNow();
-        if (!_cluster.Nodes.Contains(packet.Sender))
+        if (!Counts(packet))
         {
             _counters.Count("unknown-node");
             return Consequence.None;

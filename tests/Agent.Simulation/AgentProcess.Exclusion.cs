@@ -16,7 +16,7 @@ public sealed partial class AgentProcess
             return true;
         }
 
-        var isStranger = retired || (held && !(packet.Read(reader) is { } heartbeat && Core.IsNode(heartbeat.Sender)));
+        var isStranger = retired || (held && !(packet.Read(reader) is { } heartbeat && Core.Counts(heartbeat)));
         if (isStranger && !_machine.Outdated && ExclusionCodec.ReadHead(packet.Bytes) is { } head
             && Core.Answer(head, retired, path, _machine.Now) is { } answer)
             _cluster.Network.Send(_machine.Index, _cluster.IndexOf(head.Sender), path, new(ExclusionCodec.Encode(answer), packet.Key));

@@ -21,11 +21,19 @@ internal sealed class FormerNodes(ClusterConfig cluster, LocalNode self, PeerTab
 
     private TimeSpan Memory => cluster.Deadtime > LeastMemory ? cluster.Deadtime : LeastMemory;
 
+    /// <summary>
+    /// A removed node counts while it votes, unless it returns to a pair without the revision. Each of the two would coordinate by its
+    /// own revision, so no view would end that vote, and the removed node would never learn that it must not run alone.
+    /// </summary>
+    public bool Counts(int sender, ulong incarnation, long revision) => cluster.Nodes.Contains(sender)
+        && (revision >= cluster.Revision || cluster.Declared(sender) is not null || IsUp(sender, incarnation)
+            || quorum.Exclusive || quorum.MayNeedVoteOf(sender));
+
     /// <summary>At most twice a keepalive for each sender and path; null: none is due.</summary>
     public ExclusionNotice? Answer(HeartbeatHead head, bool keyRetired, int path, bool serves, Instant now)
     {
         var sender = cluster.Roster.IndexOf(head.Sender);
-        var isNode = sender >= 0 && cluster.Nodes.Contains(sender);
+        var isNode = sender >= 0 && Counts(sender, head.Incarnation, head.Revision);
         if (isNode ? !keyRetired || !MayRunAlone(sender, head) : head.Revision == cluster.Revision)
             return null;
         if (_answered.TryGetValue((head.Sender, path), out var last) ? now < last.At + cluster.HalfKeepalive : !MakeRoom(now))
@@ -49,7 +57,9 @@ internal sealed class FormerNodes(ClusterConfig cluster, LocalNode self, PeerTab
 
     /// <summary>During a rotation, a member also sends copies with a key that this node has retired already.</summary>
     private bool MayRunAlone(int sender, HeartbeatHead head) => !quorum.Exclusive && head.Incarnation != self.Incarnation
-        && !(peers.Up.Contains(sender) && peers[sender].Incarnation == head.Incarnation);
+        && !IsUp(sender, head.Incarnation);
+
+    private bool IsUp(int sender, ulong incarnation) => peers.Up.Contains(sender) && peers[sender].Incarnation == incarnation;
 
     private bool MakeRoom(Instant now)
     {

@@ -74,6 +74,10 @@ internal sealed class Electorate
     /// </summary>
     public int VotesOf(int node) => _declared.VotesOf(node);
 
+    /// <summary>It votes under a rule in force by which this node's own votes are no quorum.</summary>
+    public bool MayNeedVoteOf(int other) =>
+        Counted.Exists(rule => rule.Nodes.Contains(other) && !rule.Quorate(NodeSet.None.With(_cluster.Self)));
+
     /// <summary>For operators: a rule under which these nodes have no quorum, else the agreed one.</summary>
     public QuorumRule Deciding(NodeSet nodes) => Counted.Find(rule => !Quorate(rule, nodes)) ?? State.Agreed;
 

@@ -59,8 +59,8 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
         _sendWith = Array.FindIndex(_keys, k => k.Id == ring.SendWith);
     }
 
-    /// <value>Whether the core counts the heartbeats of a node of its roster.</value>
-    public Func<int, bool> IsNode { get; set; } = _ => true;
+    /// <value>Whether the core counts a heartbeat from a node of its roster.</value>
+    public Func<Packet, bool> Counts { get; set; } = _ => true;
 
     /// <value>The datagram that was opened last was an authentic heartbeat from outside the topology, or under a retired key.</value>
     public (HeartbeatHead Head, bool KeyRetired)? Stranger { get; private set; }
@@ -144,7 +144,7 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
         if (_reader?.Roster != roster)
             _reader = new HeartbeatReader(roster);
         var packet = _reader.Read(body, out refusal);
-        if (packet is null ? refusal == HeartbeatCodec.UnknownSender : !IsNode(packet.Sender))
+        if (packet is null ? refusal == HeartbeatCodec.UnknownSender : !Counts(packet))
             NoteStranger(body, KeyOf(opened.KeyId), keyRetired: false);
         if (packet is null)
             return Refuse(refusal);

@@ -74,7 +74,7 @@ public sealed partial class AgentLoop : IDisposable
             Answer = (head, keyRetired, path) => _node.Answer(head, keyRetired, path, LeaseClock.Now),
             Excluded = _inputs.Enqueue,
         };
-        parts.Packets.IsNode = sender => _node.IsNode(sender);
+        parts.Packets.Counts = packet => _node.Counts(packet);
         _groups = new GroupRunner(
             parts.Lease, parts.Gate, parts.Keeper, parts.Programs,
             new RunnerPorts(_inbox.Post, answer => Answer(parts.Inheritance.Settle(answer)), parts.Directing)
