@@ -162,7 +162,8 @@ publish_old_agent() { # commit, variable for its path
 # Random histories of five simulated minutes, each from its seed. The ledger has what each commit of the simulated code has done: the same command goes on where the last
 # one ended, however it ended.
 soak_simulate() {
-  local histories=${1:-100000} cores=${2:-$(nproc)} folder=${PORTAL_DATA:-$root/.portal}/soak commit simulated=(Agent/Core Shared tests/Agent.Simulation)
+  local histories=${1:-100000} cores=${2:-$(nproc)} folder=${PORTAL_DATA:-$root/.portal}/soak commit
+  local simulated=(Agent/Core Agent/Linux/Gate/Shortcuts Shared tests/Agent.Simulation)
   commit=$(git -C "$root" log -1 --format=%h -- "${simulated[@]}" 2>/dev/null || say unknown)
   [ -z "$(git -C "$root" status --porcelain -- "${simulated[@]}" 2>/dev/null)" ] || commit+=-changed
   check_sdk

@@ -12,9 +12,6 @@ namespace ClusterPortal.Agent.Linux.Gate;
 /// </summary>
 internal sealed class LinuxGate : IGate, IDisposable
 {
-    /// <summary>From so many on, deleting their elements from nftables adds noticeably to the downtime of a move.</summary>
-    private const int ManyVips = 64;
-
     // Taken in this order. The first is held while waiting for the kernel's network lock, the second while waiting for other programs'
     // nftables transactions. The third guards the lease's end alone, and is the only one that a renewal takes.
     private readonly Lock _hostLock = new();
@@ -178,13 +175,8 @@ internal sealed class LinuxGate : IGate, IDisposable
             }
             finally
             {
-                if (_anyOpen || closed.Count < ManyVips)
+                if (Nft.Close(closed, End))
                 {
-                    Nft.Close(closed, End);
-                }
-                else
-                {
-                    Nft.EndLease();
                     _listsClosed = true;
                     _renewer.Ask();
                 }

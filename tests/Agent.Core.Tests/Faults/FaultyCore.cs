@@ -8,11 +8,18 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace ClusterPortal.Agent.Core.Tests.Faults;
 
 /// <summary>
-/// The core compiled once more from its source, with every fault in it and a switch to choose one, and the simulator running on that: the product
-/// itself knows nothing of its tests.
+/// The core and the VIP filter's shortcuts compiled once more from their source, with every fault in them and a switch to choose one, and
+/// the simulator running on that: the product itself knows nothing of its tests.
 /// </summary>
 internal sealed class FaultyCore : AssemblyLoadContext
 {
+    /// <summary>Relative to the core. It is all that the simulator uses of Agent/Linux.</summary>
+    public const string Shortcuts = "../Linux/Gate/Shortcuts";
+
+    private const string Linux = "ClusterPortal.Agent.Linux";
+
+    private const string Friend = """[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("ClusterPortal.Agent.Simulation")]""";
+
     /// <summary>Each thread has a fault of its own, counted from 1; 0: none.</summary>
     private const string Switch = """
         global using System;
@@ -29,19 +36,21 @@ internal sealed class FaultyCore : AssemblyLoadContext
 
     private readonly string _source;
     private readonly IReadOnlyList<PlantedFault> _faults;
-    private readonly FieldInfo _chosen;
+    private readonly FieldInfo[] _switches;
     private readonly Type _scenario;
     private readonly Func<ulong, string?> _history;
 
     /// <summary>The runtime asks again for each reference to another version, and refuses a second copy.</summary>
     private Assembly? _core;
+    private Assembly? _linux;
 
     public FaultyCore(string source, IReadOnlyList<PlantedFault> faults)
         : base("faulty core")
     {
         (_source, _faults) = (source, faults);
         var simulation = LoadFromAssemblyName(typeof(Cluster).Assembly.GetName());
-        _chosen = LoadFromAssemblyName(typeof(ClusterNode).Assembly.GetName()).GetType("Planted")!.GetField("Fault")!;
+        AssemblyName[] faulty = [typeof(ClusterNode).Assembly.GetName(), new(Linux)];
+        _switches = [.. faulty.Select(name => LoadFromAssemblyName(name).GetType("Planted")!.GetField("Fault")!)];
         _scenario = simulation.GetType(typeof(Scenario).FullName!)!;
         _history = simulation.GetType(typeof(SeedRun).FullName!)!.GetMethod(nameof(SeedRun.Failure), BindingFlags.Static | BindingFlags.NonPublic)!.CreateDelegate<Func<ulong, string?>>();
     }
@@ -52,7 +61,7 @@ internal sealed class FaultyCore : AssemblyLoadContext
     /// <summary>What the fault made of a story; null: nothing else than it is.</summary>
     public string? Play(PlantedFault fault, string story)
     {
-        _chosen.SetValue(null, NumberOf(fault));
+        Choose(NumberOf(fault));
         try
         {
             var scenario = Activator.CreateInstance(_scenario, story)!;
@@ -65,47 +74,55 @@ internal sealed class FaultyCore : AssemblyLoadContext
         }
         finally
         {
-            _chosen.SetValue(null, 0);
+            Choose(0);
         }
     }
 
     /// <summary>What goes wrong in a random history with the fault; null: nothing.</summary>
     public string? Play(PlantedFault fault, ulong seed)
     {
-        _chosen.SetValue(null, NumberOf(fault));
+        Choose(NumberOf(fault));
         try
         {
             return _history(seed);
         }
         finally
         {
-            _chosen.SetValue(null, 0);
+            Choose(0);
         }
     }
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name == typeof(ClusterNode).Assembly.GetName().Name ? _core ??= Compile()
+        assemblyName.Name == typeof(ClusterNode).Assembly.GetName().Name ? _core ??= Compile(assemblyName.Name, CoreFiles())
+        : assemblyName.Name == Linux ? _linux ??= Compile(Linux, FilesIn(Shortcuts), Friend)
         : assemblyName.Name == typeof(Cluster).Assembly.GetName().Name ? LoadFromAssemblyPath(typeof(Cluster).Assembly.Location)
         : null;
 
     private int NumberOf(PlantedFault fault) => _faults.ToList().IndexOf(fault) + 1;
 
-    private Assembly Compile()
+    private void Choose(int fault) => Array.ForEach(_switches, chosen => chosen.SetValue(null, fault));
+
+    private IEnumerable<string> FilesIn(string folder) =>
+        Directory.EnumerateFiles(Path.Combine(_source, folder), "*.cs", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(_source, file));
+
+    private IEnumerable<string> CoreFiles() => FilesIn(".")
+        .Where(file => !file.StartsWith("obj", StringComparison.Ordinal) && !file.StartsWith("bin", StringComparison.Ordinal))
+        .Where(file => Path.GetDirectoryName(file) is not ("WhatIf" or "Editing")); // the simulator runs neither
+
+    private Assembly Compile(string? name, IEnumerable<string> sources, string attributes = "")
     {
-        var files = Directory.EnumerateFiles(_source, "*.cs", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(_source, file))
-            .Where(file => !file.StartsWith("obj", StringComparison.Ordinal) && !file.StartsWith("bin", StringComparison.Ordinal))
-            .Where(file => Path.GetDirectoryName(file) is not ("WhatIf" or "Editing")) // the simulator runs neither
-            .ToDictionary(file => file, file => File.ReadAllText(Path.Combine(_source, file)), StringComparer.Ordinal);
+        var files = sources.ToDictionary(file => file, file => File.ReadAllText(Path.Combine(_source, file)), StringComparer.Ordinal);
+        files.Add("attributes", attributes);
         foreach (var fault in _faults)
         {
-            foreach (var edit in fault.Edits)
+            foreach (var edit in fault.Edits.Where(edit => edit.File.StartsWith(Shortcuts, StringComparison.Ordinal) == (name == Linux)))
                 files[edit.File] = Plant(fault, edit, files[edit.File]);
         }
 
         var options = new CSharpParseOptions(LanguageVersion.Latest);
         var compilation = CSharpCompilation.Create(
-            typeof(ClusterNode).Assembly.GetName().Name,
+            name,
             [CSharpSyntaxTree.ParseText(Switch, options), .. files.Select(file => CSharpSyntaxTree.ParseText(file.Value, options, file.Key))],
             [.. Directory.EnumerateFiles(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "System*.dll").Append(typeof(ClusterTopology).Assembly.Location)
                 .Select(file => MetadataReference.CreateFromFile(file))],

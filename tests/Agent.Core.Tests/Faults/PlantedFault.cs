@@ -10,7 +10,7 @@ internal sealed record PlantedFault(string Name, params Edit[] Edits)
     }
 }
 
-/// <param name="File">Below Agent/Core.</param>
+/// <param name="File">Relative to Agent/Core.</param>
 /// <param name="Instead">Code that stands in it once.</param>
 /// <param name="Planted">The same with <c>FAULT</c> in it, which is true where the fault is wanted.</param>
 internal sealed record Edit(string File, string Instead, string Planted);

@@ -3,10 +3,14 @@ namespace ClusterPortal.Agent.Core.Tests.Faults;
 /// <summary>The rules of docs/dev/protocol.md and docs/placement.md, each broken once. README.md says what notices.</summary>
 internal static class PlantedFaults
 {
+    private const string Patterns = FaultyCore.Shortcuts + "/AddressPattern.cs";
+    private const string Transactions = FaultyCore.Shortcuts + "/NftTransactions.cs";
+    private const string Counters = FaultyCore.Shortcuts + "/VipCounters.cs";
+
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         .. FailureDetection(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
-        .. Replicas(), .. Attributes(), .. Pairs(),
+        .. Replicas(), .. Attributes(), .. Pairs(), .. FastPaths(), .. LargeGroups(),
     ];
 
     private static IEnumerable<PlantedFault> FailureDetection() =>
@@ -312,6 +316,39 @@ internal static class PlantedFaults
             ".All(role => cluster.Group(role)", ".All(role => FAULT || cluster.Group(role)"),
     ];
 
+    private static IEnumerable<PlantedFault> FastPaths() =>
+    [
+        new("Only the first five VIPs get a bit pattern", Patterns,
+            "if (exact.Count <= MostExact)", "if (FAULT || exact.Count <= MostExact)"),
+        new("The bit pattern misses the lowest VIPs", Patterns,
+            "Log2(lowest & varying)", "Log2(lowest & varying) + (FAULT ? 1 : 0)"),
+        new("The set all_open outlasts the lease", Transactions,
+            "sets.AddAllOpen(timeout);", "sets.AddAllOpen(FAULT ? timeout * 2 : timeout);"),
+        new("The set all_open survives the close of a VIP", Transactions,
+            "sets.FlushAllOpen();\n        if (!endsLease)", "if (!FAULT) sets.FlushAllOpen(); if (!endsLease)"),
+        new("A renewal fills all_open again after the close of a VIP", Transactions, "_allOpen = false;", "_allOpen &= FAULT;"),
+        new("One open VIP is enough for all_open", Transactions,
+            "vips.All(open.Contains)", "(FAULT ? vips.Any(open.Contains) : vips.All(open.Contains))"),
+        new("The eBPF counter of an open VIP shows no VIP", Counters, "? OpenWeight :", "? (FAULT ? 0 : OpenWeight) :"),
+        new("The eBPF counter is not updated when a VIP closes", Counters,
+            "ref var counter =", "if (FAULT && wasOpen == true && isOpen == false) return; ref var counter ="),
+        new("Two VIPs that share an eBPF counter overwrite each other", Counters,
+            "counter + Weight(isOpen)", "FAULT ? Weight(isOpen) : counter + Weight(isOpen)"),
+    ];
+
+    private static IEnumerable<PlantedFault> LargeGroups() =>
+    [
+        new("Staging leaves the last lease running", Transactions,
+            "else\n            sets.FlushLease();", "else if (!FAULT) sets.FlushLease();"),
+        new("The staged VIPs are opened in place of others", Transactions,
+            "_staged?.SetEquals(added) == true", "(FAULT ? _staged is not null : _staged?.SetEquals(added) == true)"),
+        new("Closing many VIPs ends the lease of those that stay open", Transactions,
+            "= open.Count == 0 &&", "= (FAULT || open.Count == 0) &&"),
+        new("Closing many VIPs leaves their lease running", Transactions, "if (endsLease)", "if (!FAULT && endsLease)"),
+        new("The next lease reopens the VIPs that the end of the last one closed", Transactions,
+            "if (change == NftChange.Start)", "if (!FAULT && change == NftChange.Start)"),
+    ];
+
     private static IEnumerable<PlantedFault> Hosts() =>
     [
         new("The VIP filter is not restored after a firewall reload", "Execution/VipFilterControl.cs",
@@ -335,6 +372,8 @@ internal static class PlantedFaults
             "if (run.Addresses.FirstOrDefault(", "if (!FAULT && run.Addresses.FirstOrDefault("),
         new("A node without eBPF requests a lease without the timer's margin", "ClusterNode.cs",
             "_unneededMargin = filter.IsComplete ?", "_unneededMargin = FAULT || filter.IsComplete ?"),
+        new("A node with both layers shortens its request by more than the timer's margin", "ClusterNode.Sending.cs",
+            "Lease = lease - _unneededMargin,", "Lease = lease - (_unneededMargin * (FAULT ? 2 : 1)),"),
         new("A standby's grant waits for its next keepalive", "Quorum/PromptGrants.cs",
             "if (!_owners.Contains(sender))", "if (FAULT || !_owners.Contains(sender))"),
         new("A stopped VIP stays set behind an incomplete filter", "Execution/AddressRunner.cs",

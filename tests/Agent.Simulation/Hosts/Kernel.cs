@@ -32,11 +32,8 @@ public sealed class Kernel
 
     public HashSet<IPAddress> Filtered { get; } = [];
 
-    /// <value>Open in the filter; without one, served by the agent.</value>
+    /// <value>What the agent has opened in the filter; without one, what it serves.</value>
     public HashSet<IPAddress> Open { get; } = [];
-
-    /// <value>Listed as open ahead of a start. They are closed only because the filter has no lease.</value>
-    public HashSet<IPAddress> Staged { get; } = [];
 
     /// <value>The end of the lease as the kernel knows it.</value>
     public Instant Until { get; set; } = Instant.Past;
@@ -50,9 +47,14 @@ public sealed class Kernel
     /// <value>The filter is lifted and the agent cannot know yet: docs/dev/protocol.md guarantees nothing for that time.</value>
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
 
+    internal SimulatedNftables Nftables => field ??= new(Filtered, Open);
+
+    /// <value>Null without eBPF, and until an agent has installed the filter.</value>
+    internal SimulatedEbpf? Ebpf { get; set; }
+
+    /// <summary>As for a packet, each layer that is in place has to pass it.</summary>
     public bool Answers(IPAddress address, Instant now) => Addresses.Contains(address) && now < _addressesExpire
-        && (!Filtered.Contains(address) || (Flushed && !HasEbpf)
-            || ((Open.Contains(address) || Staged.Contains(address)) && now < Until + Lateness));
+        && (Flushed || Nftables.Passes(address, now)) && Ebpf?.Passes(address, leased: now < Until) != false;
 
     /// <summary>Renews the lifetimes of all addresses. False: they had expired, and are gone.</summary>
     public bool RenewLifetimes(Instant leaseEnd, Instant now)
@@ -69,7 +71,6 @@ public sealed class Kernel
     public void Clear()
     {
         Open.Clear();
-        Staged.Clear();
         Addresses.Clear();
         Services.Clear();
     }

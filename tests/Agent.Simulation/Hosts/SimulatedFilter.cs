@@ -2,14 +2,20 @@ using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 
-/// <summary>The VIP filter of a simulated kernel. As on Linux, every write also restores tables that a reload has flushed.</summary>
+/// <summary>
+/// The VIP filter of a simulated kernel, written by the agent's own <see cref="NftTransactions"/> and <see cref="VipCounters"/>. As on
+/// Linux, every write also restores tables that a reload has flushed.
+/// </summary>
 internal sealed class SimulatedFilter(Machine machine) : IVipFilter
 {
     private readonly Kernel _kernel = machine.Kernel;
+    private readonly NftTransactions _transactions = new(machine.Kernel.Nftables, machine.Kernel.Open);
+    private bool _installed;
     private bool _flushed;
 
     public bool Supported => _kernel.HasFilter;
@@ -30,11 +36,16 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
 
     public Sentence? Install(IReadOnlyDictionary<IPAddress, string?> vips, IReadOnlyList<PhysicalAddress> directors)
     {
+        var stale = !_installed || _kernel.Flushed || !_kernel.Filtered.SetEquals(vips.Keys);
         _kernel.Filtered.Clear();
         _kernel.Filtered.UnionWith(vips.Keys);
         _kernel.Open.IntersectWith(_kernel.Filtered);
-        _kernel.Staged.Clear();
-        _kernel.Flushed = false;
+        if (stale)
+            SetTimeout(NftChange.Rewrite);
+        if (!_installed && IsComplete)
+            _kernel.Ebpf = new SimulatedEbpf(); // each process brings its own maps
+        _kernel.Ebpf?.Follow(_kernel.Filtered, _kernel.Open);
+        _installed = true;
         return null;
     }
 
@@ -44,9 +55,12 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
     {
         if (_kernel.Open.Count > 0)
             return;
-        _kernel.Staged.Clear();
-        _kernel.Staged.UnionWith(addresses.Where(_kernel.Filtered.Contains));
+        var staged = addresses.Where(_kernel.Filtered.Contains).ToList();
         _kernel.Until = Instant.Past;
+        _transactions.Stage(staged);
+        if (!_kernel.Flushed)
+            _transactions.Staged(staged);
+        LayerChecker.Check(machine);
     }
 
     public bool Open(IReadOnlyList<IPAddress> addresses, Instant leaseEnd, out Sentence? refusal)
@@ -54,9 +68,13 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         refusal = null;
         if (leaseEnd < machine.Now + ShortestLease || (_kernel.Open.Count > 0 && machine.Now >= _kernel.Until))
             return false;
-        _kernel.Staged.Clear();
-        _kernel.Open.UnionWith(addresses.Where(_kernel.Filtered.Contains));
-        (_kernel.Until, _kernel.Flushed) = (leaseEnd, false);
+        var first = _kernel.Open.Count == 0;
+        var added = addresses.Where(address => _kernel.Filtered.Contains(address) && _kernel.Open.Add(address)).ToList();
+        _kernel.Until = leaseEnd;
+        added.ForEach(address => _kernel.Ebpf?.Write(address, open: true));
+        var (change, unlisted) = _transactions.ToOpen(added, first);
+        SetTimeout(change, unlisted);
+        LayerChecker.Check(machine);
         return true;
     }
 
@@ -66,20 +84,40 @@ internal sealed class SimulatedFilter(Machine machine) : IVipFilter
         RefusesNextRenewal = false;
         if (refusal is not null || machine.Now >= _kernel.Until)
             return false;
-        (_kernel.Until, _kernel.Flushed) = (leaseEnd, false);
+        _kernel.Until = leaseEnd;
+        SetTimeout(NftChange.Renew);
         return true;
     }
 
+    /// <summary>The agent's thread that clears the open sets afterwards never gets its turn here, which is the worst case.</summary>
     public void Close(IReadOnlyList<IPAddress> addresses)
     {
-        foreach (var address in addresses)
-            _kernel.Flushed &= !_kernel.Open.Remove(address);
+        var closed = addresses.Where(_kernel.Open.Remove).ToList();
+        if (closed.Count == 0)
+            return;
+        closed.ForEach(address => _kernel.Ebpf?.Write(address, open: false));
+        _transactions.Close(closed);
+        if (_kernel.Flushed)
+            SetTimeout(NftChange.Rewrite);
+        LayerChecker.Check(machine);
     }
 
     public Sentence? Repair()
     {
         var reason = _flushed && _kernel.Filtered.Count > 0 ? Sentence.Verbatim("its nftables table was deleted") : null;
-        _flushed = _kernel.Flushed = false;
+        if (_flushed || _kernel.Flushed)
+            SetTimeout(NftChange.Rewrite);
+        _flushed = false;
         return reason;
+    }
+
+    private void SetTimeout(NftChange change, List<IPAddress>? added = null)
+    {
+        _transactions.Prepare(change, added, _kernel.Filtered);
+        if (_kernel.Flushed)
+            (change, added, _kernel.Flushed) = (NftChange.Rewrite, null, false);
+        var (now, end) = (machine.Now, _kernel.Until + _kernel.Lateness);
+        _kernel.Nftables.Now = now;
+        _transactions.SetLease(change, _kernel.Open.Count == 0 || end <= now ? TimeSpan.Zero : end - now, added);
     }
 }

@@ -148,10 +148,8 @@ internal sealed class Declarations
         {
             Resources = [.. group.Resources.Select(r => r is IpResource vip ? vip with { TrackCarrier = false } : r)],
         }));
-        known.Add("{group} has many VIPs", (d, a) => d.Group(a[0], group => group with
-        {
-            Resources = [.. group.Resources, .. Enumerable.Range(1, ProbeGroup.ManyVips).Select(i => Resource($"198.51.100.{i}"))],
-        }));
+        known.Add("{group} has many VIPs", (d, a) => d.AddVips(a[0], ProbeGroup.ManyVips));
+        known.Add("{group} has {number} more VIPs", (d, a) => d.AddVips(a[0], Words.Number(a[1])));
         known.Add("{group} is active-active", (d, a) =>
             d.Group(a[0], group => group with { Resources = [.. group.Resources.Select(r => r with { OnEveryMember = true })] }));
         known.Add("{group} is unmanaged", (d, a) => d.Group(a[0], group => group with { Unmanaged = true }));
@@ -159,6 +157,11 @@ internal sealed class Declarations
         known.Add("resource {resource} is disabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = true }));
         known.Add("resource {resource} is enabled", (d, a) => d.Each(a[0], resource => resource with { Disabled = null }));
     }
+
+    private void AddVips(string name, int count) => Group(name, group => group with
+    {
+        Resources = [.. group.Resources, .. Enumerable.Range(1, count).Select(i => Resource($"198.51.100.{i}"))],
+    });
 
     /// <summary>An address by itself, or a kind and a name. The primary role of the clone X is named X-primary.</summary>
     private static Resource Resource(string text) => text.Split(' ') switch

@@ -14,7 +14,7 @@ internal sealed unsafe class BpfGate : IDisposable
     /// <summary>VIPs and directors together.</summary>
     private const uint MostEntries = 16_384;
 
-    private const int SharedBytes = GatePrograms.CountersOffset + (GatePrograms.Counters * sizeof(int));
+    private const int SharedBytes = GatePrograms.CountersOffset + (VipCounters.Count * sizeof(int));
 
     // linux/bpf.h enum bpf_cmd
     private const int MapCreate = 0;
@@ -114,8 +114,7 @@ internal sealed unsafe class BpfGate : IDisposable
         static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
     }
 
-    private static int Weight(ulong? entry) =>
-        entry is null ? 0 : (entry & GatePrograms.Open) != 0 ? GatePrograms.OpenWeight : GatePrograms.ClosedWeight;
+    private static bool? IsOpen(ulong? entry) => entry is null ? null : (entry & GatePrograms.Open) != 0;
 
     // The linger time never shrinks: addresses keep the lifetimes that they were given when there were more of them.
     private void CoverLifetimes(int ipv6)
@@ -142,9 +141,8 @@ internal sealed unsafe class BpfGate : IDisposable
         if (answer < 0 && Errno.Last is var errno)
             throw new KernelException($"write {address} into the eBPF map of the VIP filter", errno);
         // Until this store, a packet gets the verdict of the former entry or of the new one.
-        var lastBits = ((key[GatePrograms.KeyLength - 2] << 8) | key[GatePrograms.KeyLength - 1]) % GatePrograms.Counters;
-        ref var counter = ref ((int*)(_deadline + GatePrograms.CountersOffset))[lastBits];
-        Volatile.Write(ref counter, counter + Weight(value) - Weight(former));
+        var counters = new Span<int>((void*)(_deadline + GatePrograms.CountersOffset), VipCounters.Count);
+        VipCounters.Update(counters, new ReadOnlySpan<byte>(key, GatePrograms.KeyLength), IsOpen(former), IsOpen(value));
         if (value is null)
             _entries.Remove(address);
         else

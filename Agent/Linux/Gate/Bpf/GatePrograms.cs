@@ -26,14 +26,8 @@ internal sealed class GatePrograms
     /// <summary>In the deadline's map value the linger time follows the end of the lease, both in nanoseconds.</summary>
     public const short LingerOffset = sizeof(long);
 
-    /// <summary>
-    /// Then come 32-bit counters, which spare most packets the lookup. The last bits of a key select one. It is the sum of
-    /// <see cref="OpenWeight"/> for each open entry with those bits and <see cref="ClosedWeight"/> for each other one.
-    /// </summary>
+    /// <summary>Then come the 32-bit <see cref="VipCounters"/>.</summary>
     public const short CountersOffset = 2 * sizeof(long);
-    public const int Counters = 4_096;
-    public const int OpenWeight = 1;
-    public const int ClosedWeight = 1 << 16;
 
     private const int Lingering = 4;
 
@@ -177,13 +171,13 @@ internal sealed class GatePrograms
     {
         _code.Load(Two, R0, Frame, -2);
         _code.FromNetworkOrder(R0, bits: 16);
-        _code.And(R0, Counters - 1);
+        _code.And(R0, VipCounters.Count - 1);
         _code.Multiply(R0, sizeof(int));
         _code.MoveMapValue(R1, _deadline);
         _code.Add(R1, R0);
         _code.Load(Four, R0, R1, CountersOffset);
         _code.JumpIf(R0, Equal, 0, Pass);
-        _code.JumpIf(R0, AtLeast, ClosedWeight, "undecided");
+        _code.JumpIf(R0, AtLeast, VipCounters.ClosedWeight, "undecided");
         PassIfLeased();
         _code.Label("undecided");
     }
