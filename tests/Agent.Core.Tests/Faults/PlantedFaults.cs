@@ -45,6 +45,8 @@ internal static class PlantedFaults
             "if (links.CutOff)", "if (!FAULT && links.CutOff)"),
         new("Nobody tells a removed node of its removal", "ClusterNode.Dismissal.cs",
             "if (!_hadLease ||", "if (FAULT || !_hadLease ||"),
+        new("A removed node that returns to a pair still votes", "Membership/FormerNodes.cs",
+            "|| quorum.Exclusive ||", "|| FAULT || quorum.Exclusive ||"),
         new("A removed node forgets its removal when it boots", "Membership/OwnDismissal.cs",
             "Set(Stored = start.Persisted?.Dismissal);", "Set(Stored = FAULT ? null : start.Persisted?.Dismissal);"),
         new("A node that is added again does not wait for a peer that lacks the revision", "Membership/OwnDismissal.cs",

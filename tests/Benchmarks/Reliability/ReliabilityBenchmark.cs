@@ -11,9 +11,9 @@ public static class ReliabilityBenchmark
     /// <summary>Ours begin at the shortest deadtime that a topology may have. 10 ms is the shortest interval of both programs.</summary>
     private static readonly (bool IsOurs, int IntervalMs, int[] DeadtimesMs)[] Ladders =
     [
-        (true, 100, [200, 250, 300, 400]),
+        (true, 100, [200, 250, 300]),
         (false, 100, [300, 400, 500, 600, 700, 800, 900]),
-        (true, 10, [20, 30, 40, 60, 100]),
+        (true, 10, [20, 25, 30, 35, 40, 60]),
         (false, 10, [50, 60, 70, 80, 90, 100, 120]),
     ];
 

@@ -19,6 +19,7 @@ public static class RoutedBenchmark
     private static readonly Fault[] Faults =
     [
         new("Power loss", Cause: null),
+        new("Power loss, VRRP's default timing", Cause: null, VrrpDefaults: true),
         new("Power loss without BFD", Cause: null, Seconds: 14, Bfd: null),
         new("Hang", (cluster, ours) => Signal(cluster, ours, "STOP"), Seconds: 7),
         new("`kill -9`", (cluster, ours) => Signal(cluster, ours, "KILL"), Seconds: 7),
@@ -68,10 +69,11 @@ public static class RoutedBenchmark
     private static (double Loss, bool IsDoubled) Trial(Fault fault, BgpDaemon daemon, bool ours, TimeSpan phase)
     {
         using var cluster = new RoutedCluster(daemon) { Bfd = fault.Bfd };
+        var timing = fault.VrrpDefaults ? new Timing { DeadtimeMs = 3 * new Timing().KeepaliveMs } : new Timing();
         if (ours)
-            cluster.Start(topology => topology with { Timing = new Timing() });
+            cluster.Start(topology => topology with { Timing = timing });
         else
-            RoutedKeepalived.Start(cluster);
+            RoutedKeepalived.Start(cluster, fault.VrrpDefaults);
         // The long AS path shows that the first claim has ended, but it also appears for a moment before the claim.
         var polls = 0;
         Wait.Until(() => (polls = HasLongPath(cluster) ? polls + 1 : 0) > 2, cluster.Logs, pauseMs: 500);
@@ -153,5 +155,7 @@ public static class RoutedBenchmark
     }
 
     /// <param name="Cause">Its second argument is false for keepalived. Null: a power loss.</param>
-    private sealed record Fault(string Name, Action<RoutedCluster, bool>? Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd);
+    /// <param name="VrrpDefaults">Both programs have a deadtime of three intervals, as in the failover benchmark.</param>
+    private sealed record Fault(
+        string Name, Action<RoutedCluster, bool>? Cause, int Seconds = 5, string? Bfd = RoutedBenchmark.Bfd, bool VrrpDefaults = false);
 }

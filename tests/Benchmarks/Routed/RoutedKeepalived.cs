@@ -6,7 +6,8 @@ namespace ClusterPortal.Benchmarks.Routed;
 internal static class RoutedKeepalived
 {
     /// <summary>The agents' timing: an advert every 0.5 s, and a deadtime of four. Priority 253 adds a skew time of 6 ms.</summary>
-    public static void Start(RoutedCluster cluster)
+    /// <param name="vrrpDefaults">Three adverts instead, and the backup has VRRP's default priority of 100.</param>
+    public static void Start(RoutedCluster cluster, bool vrrpDefaults)
     {
         cluster.StartRouting();
         foreach (var host in cluster.Nodes)
@@ -21,9 +22,9 @@ internal static class RoutedKeepalived
                 vrrp_instance routed {
                   interface eth0
                   virtual_router_id 51
-                  priority {{(host < 3 ? 255 - host : 150)}}
+                  priority {{(vrrpDefaults ? 200 - (50 * host) : host < 3 ? 255 - host : 150)}}
                   advert_int 0.5
-                  down_timer_adverts 4
+                  down_timer_adverts {{(vrrpDefaults ? 3 : 4)}}
                   unicast_src_ip 10.0.{{host}}.11
                   unicast_peer {
                 {{string.Join('\n', cluster.Nodes.Where(other => other != host).Select(other => $"10.0.{other}.11"))}}
