@@ -77,7 +77,8 @@ internal sealed class Candidate(bool isOurs, int intervalMs, int deadtimeMs) : I
 
         if (FailedAfter is null)
             return;
-        Console.Error.WriteLine($"{Program}, {intervalMs} / {deadtimeMs} ms: failed after {FailedAfter.Value.TotalSeconds:0} s");
+        var cause = takeover.HasExited ? "the standby took over" : removal.HasExited ? "the owner removed the VIP" : "a datagram was lost";
+        Console.Error.WriteLine($"{Program}, {intervalMs} / {deadtimeMs} ms: {cause} after {FailedAfter.Value.TotalSeconds:0} s");
         Stop();
     }
 
