@@ -40,7 +40,7 @@ bench_lab_test() { # seconds, class, runs
 bench_all() { # [NAME...]
   local name failed=()
   [ $# -gt 0 ] ||
-    set -- failover addresses loss reliability agent observer checks routed active-active real-server ipvs packets throughput web up memory
+    set -- failover addresses loss reliability agent observer checks routed active-active real-server ipvs packets throughput up memory
   prepare_bench
   [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
   build_programs
