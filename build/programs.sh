@@ -53,9 +53,8 @@ build_programs() {
 }
 
 compile_programs() {
-  # Only a published agent needs the runtime packs and the ReadyToRun compiler: 64 of 165 MB.
   [[ ${quick_build[*]} == *--no-restore* ]] ||
-    dotnet restore "$root/build/programs.slnf" -v minimal -tl:off -p:EnableRuntimePackDownload=false -p:PublishReadyToRun=false || return
+    dotnet restore "$root/build/programs.slnf" -v minimal -tl:off || return
   say compiling
   DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
     dotnet build "$root/build/programs.slnf" "${quick_build[@]}" --no-restore -v minimal -tl:off
