@@ -62,4 +62,4 @@ enroll_all() {
   enroll client probe
 }
 
-sign_in_link() { rest POST /sign-in-links '{}' | json_string url; }
+sign_in_link() { rest POST /sign-in-links '{}' | json_string url | sed "s|\$|\\&returnTo=/clusters/$demo_cluster|"; }

@@ -240,6 +240,14 @@ public sealed class OtherPageTests : Circuit
         Assert.Equal(letters.Count, letters.Distinct().Count());
     }
 
+    [Fact]
+    public void A_sign_in_link_passes_its_target_page_on()
+    {
+        Services.GetRequiredService<Microsoft.AspNetCore.Components.NavigationManager>()
+            .NavigateTo("/sign-in?once=abc&returnTo=/clusters/web-pair");
+        Assert.Equal("/clusters/web-pair", Render<SignIn>().Find("form[action='account/once'] [name=returnTo]").GetAttribute("value"));
+    }
+
     [Theory]
     [InlineData("once=abc", "account/once", "once")]
     [InlineData("error=wrong", "account/sign-in", "password")]

@@ -42,7 +42,7 @@ public sealed class StoryTests(Demonstration demonstration)
         Assert.Empty(await session.SeriousAsync("sign-in"));
         await page.Locator("form[action='account/once'] button").ClickAsync();
         await page.WaitForSelectorAsync("main[data-interactive]");
-        await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync("Overview");
+        await Assertions.Expect(page).ToHaveURLAsync(new Uri(demonstration.Address, Cluster).ToString());
 
         // It works once.
         await using var second = await BrowserSession.StartAsync(demonstration.Address, demonstration.Repository);
