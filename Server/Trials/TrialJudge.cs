@@ -102,12 +102,20 @@ internal sealed class TrialJudge
     private IEnumerable<TrialFinding> OfOldGroups() =>
         from name in _before.Ran ?? _before.Running
         let states = _view.Reports.SelectMany(r => r.Groups).Where(g => g.Group == name).Select(g => g.State).ToList()
-        where !states.Contains(GroupState.Started) && _view.OwnerOf(name) is null
+        where !states.Contains(GroupState.Started) && _view.OwnerOf(name) is null && !MayRunUnseen(name)
         select new TrialFinding(
             states.Contains(GroupState.Starting) ? FindingKind.Pending
             : _altered.Contains(name) && _updated.Count > 0 ? FindingKind.Stalled
             : IsBusy(name) ? FindingKind.Pending : FindingKind.Suspect,
             NotRunning(name));
+
+    /// <summary>
+    /// Its owner is still a member, but does not report. An agent that restarts in place disconnects from the portal, and the first report
+    /// of its new process may have neither members nor groups.
+    /// </summary>
+    private bool MayRunUnseen(string group) => _view.Status.Nodes.Any(node => _view.Members.Contains(node.Name)
+        && (node.Report is null or { Groups: [], Membership.Partition: [] }
+            || (!_view.IsReporting(node.Name) && node.Report.Groups.Any(g => g.Group == group && !g.State.IsIdle()))));
 
     /// <summary>The harmful problems that are new, and concern the cluster or something that the revision wants served.</summary>
     private IEnumerable<TrialFinding> OfProblems()

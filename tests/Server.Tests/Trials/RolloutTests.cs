@@ -44,6 +44,45 @@ public sealed class RolloutTests
         Assert.Equal(21.5, TrialBaseline.Of(Pictures.Healthy(mistaken, "lb1"), mistaken, Before, revision: 2).Watch.TotalSeconds);
     }
 
+    /// <summary>The temporary process does not connect to the portal, and the new one may report before it knows its groups.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_owner_that_restarts_in_place_neither_ends_nor_hurries_the_first_stage(bool reportsEarly)
+    {
+        var steps = RollOutPrefix((second, status) => second is < 1 or > 40 ? status
+            : reportsEarly && second == 1 ? status.With("lb1", r => r with { Groups = [], Addresses = [], Membership = new() })
+            : status.WithNode("lb1", node => node with { Connected = false }));
+
+        Assert.Equal(new RolloutStep.Release(Nodes: null), steps[^1]);
+        Assert.Null(Assert.IsType<RolloutStep.Watch>(steps[1]).Finding);
+        Assert.Equal(["lb1"], Assert.IsType<RolloutStep.Await>(steps[40]).Away);
+    }
+
+    [Fact]
+    public void An_owner_that_its_peers_lose_too_ends_the_rollout_at_once() =>
+        Assert.IsType<RolloutStep.RollBack>(RollOutPrefix((second, status) => second > 0 ? status.Without("lb1") : status)[1]);
+
+    /// <summary>One step for each second, until the rollout ends.</summary>
+    private static List<RolloutStep> RollOutPrefix(Func<int, ClusterStatus, ClusterStatus> disturb)
+    {
+        var group = Before.Groups[0];
+        var after = Before with
+        {
+            Groups = [group with { Resources = [.. group.Resources.Select(r => r is IpResource ip ? ip with { PrefixLength = 25 } : r)] }],
+        };
+        var rollout = new Rollout(TrialBaseline.Of(Pictures.Healthy(Before, "lb1"), Before, after, revision: 2));
+        var (released, steps) = (new HashSet<string>(StringComparer.Ordinal), new List<RolloutStep>());
+        while (steps is { Count: < 600 } and not [.., RolloutStep.Release { Nodes: null } or RolloutStep.RollBack])
+        {
+            var healthy = At(steps.Count, Pictures.Healthy(after, "lb1"), released).WithNode("web2", n => n with { Connected = true });
+            steps.Add(rollout.Next(ClusterView.Of(disturb(steps.Count, healthy)), released, healthy.At));
+            released.UnionWith((steps[^1] as RolloutStep.Release)?.Nodes ?? []);
+        }
+
+        return steps;
+    }
+
     private static ClusterStatus At(int second, ClusterStatus status, HashSet<string> released) => status with
     {
         At = Pictures.Now.AddSeconds(second),
