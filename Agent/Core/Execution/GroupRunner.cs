@@ -120,9 +120,11 @@ public sealed partial class GroupRunner(
         ArgumentNullException.ThrowIfNull(handover);
         ArgumentNullException.ThrowIfNull(topology);
         lease.End = handover.LeaseEnd;
-        Adopt([.. handover.Groups.Where(g => g.State == GroupState.Started)
-            .Join(topology.Groups, g => g.Group, group => group.Name, (g, group) => (g.RunsAs ?? group, g.Attempt),
-                StringComparer.Ordinal)]);
+        Adopt([.. from given in handover.Groups
+                  where given.State == GroupState.Started
+                  let running = given.RunsAs ?? topology.Groups.FirstOrDefault(declared => declared.Name == given.Group)
+                  where running is not null
+                  select (running, given.Attempt)]);
     }
 
     public void Renew(RenewLease renewal)

@@ -9,11 +9,11 @@ namespace ClusterPortal.Agent.Core.Groups;
 internal sealed class InheritedGroups(
     StepContext step, ClusterConfig cluster, LocalGroups groups, GroupControl control, GroupRevisions revisions)
 {
-    private readonly List<LocalGroup> _unedited = [];
+    private readonly List<LocalGroup> _adopted = [];
     private bool _hasUnissuedStops;
 
     /// <summary>Null while a group is in transition: the next process could not know what runs.</summary>
-    public IReadOnlyList<GroupHandover>? HandOver()
+    public IReadOnlyList<GroupHandover>? HandOver(bool resumesUnedited)
     {
         var handovers = new List<GroupHandover>(groups.All.Length);
         foreach (var group in groups.All)
@@ -22,11 +22,16 @@ internal sealed class InheritedGroups(
                 || group.DeferredRestart is not null)
                 return null;
             var differs = groups.IsIncomplete(group) || group is { Established.FailedAppend: not null } or { DeferredEdit: not null };
+            if (differs && !resumesUnedited)
+                return null;
+            // Where the declaration is what runs, it has the newer timeouts.
+            var runs = !differs && cluster.Group(group.Name) is { } declared ? declared.Resources
+                : [.. group.Resources.Take(group.Established.Count)];
             handovers.Add(new GroupHandover(group.Name, group.State, group.Attempt, group.Obeyed.Term,
                 group.Obeyed.Number, group.Failures.Count, group.Failures.At, Sentence.TextOrNull(group.Failures.Error))
             {
                 Eligibility = group.Conditions,
-                RunsAs = differs ? new Group { Name = group.Name, Resources = [.. group.Resources.Take(group.Established.Count)] } : null,
+                RunsAs = group.Idle ? null : new Group { Name = group.Name, Resources = runs },
             });
         }
 
@@ -39,8 +44,10 @@ internal sealed class InheritedGroups(
         {
             var group = groups.Get(handover.Group);
             group.InitFrom(handover, (handover.RunsAs ?? cluster.Group(handover.Group))?.Resources ?? []);
-            if (handover.RunsAs is not null)
-                _unedited.Add(group);
+            if (group.Idle)
+                groups.RemoveIfUndeclared(group);
+            else
+                _adopted.Add(group);
         }
     }
 
@@ -54,7 +61,7 @@ internal sealed class InheritedGroups(
             var unedited = start.Unedited.FirstOrDefault(group => group.Name == name);
             groups.Get(name).InitRunning((unedited ?? declared).Resources, step.Now);
             if (unedited is not null)
-                _unedited.Add(groups.Get(name));
+                _adopted.Add(groups.Get(name));
         }
     }
 
@@ -70,12 +77,12 @@ internal sealed class InheritedGroups(
         }
     }
 
-    /// <summary>Defers edits again and stops unknown groups. In the first step, because the constructor cannot have effects.</summary>
+    /// <summary>Applies the revision and stops unknown groups. In the first step, because the constructor cannot have effects.</summary>
     public void Reconcile()
     {
-        foreach (var group in _unedited)
+        foreach (var group in _adopted)
             revisions.Follow(group);
-        _unedited.Clear();
+        _adopted.Clear();
         if (_hasUnissuedStops)
             control.IssueStops();
         _hasUnissuedStops = false;

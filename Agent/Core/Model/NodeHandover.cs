@@ -56,7 +56,9 @@ public sealed record GroupHandover(string Group, GroupState State, uint Attempt,
     /// <value>Holds until the new process has looked at the conditions itself.</value>
     public Eligibility Eligibility { get; init; }
 
-    /// <value>What runs, if an edit is deferred or an appended resource has not started. Agents before 0.4.0 do not read it.</value>
+    /// <value>
+    /// What runs; null if the group is idle. 0.4.0 sets it only where it differs from the declaration, and earlier agents do not know it.
+    /// </value>
     [JsonIgnore]
     public Group? RunsAs { get; init; }
 

@@ -107,7 +107,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var commands = new NodeCommands(Memory, _loop, _board, _director, Events.Flaps, _unserved, _delivery, time);
         var status = ComposeStatus(parts, commands);
         Replacement = new Replacement(state.Path, parts.IncarnationText, _loop,
-            new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _gate, Events, _diskWatch, log);
+            new StateWriters(_disk, _revisions, Events, Memory, _coreState), _board, _keeper, _programs, _gate, Events, _diskWatch, log);
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
         (_relayClient, _relayPaths) = (ComposeRelayClient(), ComposeRelayPaths(parts));
         var cluster = new ClusterCommands(status, commands, _relayClient);

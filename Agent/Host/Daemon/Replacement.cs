@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Host.Vips;
@@ -16,7 +17,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>Lets another process of this agent take over from this one while the groups keep running.</summary>
 internal sealed partial class Replacement(
     string stateDirectory, string incarnation, LoopLifecycle loop, StateWriters writers, ReportBoard board,
-    AddressKeeper keeper, VipFilterControl gate, EventLog events, DiskWatch disk, ILogger log)
+    AddressKeeper keeper, ProgramRunner programs, VipFilterControl gate, EventLog events, DiskWatch disk, ILogger log)
 {
     /// <summary>For a group that is being started or stopped, and for a stand-in that comes up on a busy machine.</summary>
     private static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(1);
@@ -98,7 +99,7 @@ internal sealed partial class Replacement(
         : !resumesUnedited
             && board.Latest?.Groups.Any(g => g is { State: GroupState.Started, RunsUpTo: not null } or { DeferredEdit: not null }) == true
             ? "A group runs here with other resources than the topology declares. See status, and complete or roll back that change."
-        : "A group is being started or stopped here. Try again when that is done.";
+        : StandIn.GroupIsBusy;
 
     public ControlResponse AskedForPlace(ControlRequest next)
     {
@@ -131,6 +132,9 @@ internal sealed partial class Replacement(
             gate.Remove();
         else if (!next.ReplacesFilter)
             LogFilterStays();
+        // This process lives a little longer, and would restore what the next one removes for a new revision.
+        keeper.PassOn();
+        programs.PassOn();
         loop.PassWatchdogOn();
         events.Emit(EventKind.AgentStopped, EventSeverity.Info, ("reason", "replaced"));
         var text = JsonSerializer.Serialize(writers.GiveUp(handover), HandoverJson.Default.AgentHandover);

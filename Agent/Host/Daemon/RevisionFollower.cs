@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Resources;
@@ -19,7 +18,7 @@ internal sealed partial class RevisionFollower(
     Action<ClusterTopology> applied, ILogger log) : IRevisionReceiver
 {
     private readonly Lock _lock = new();
-    private NodeHandover? _handover;
+    private AgentHandover? _handover;
     private bool _givenUp;
     private bool _ending;
     private int _taking;
@@ -29,12 +28,9 @@ internal sealed partial class RevisionFollower(
     {
         lock (_lock)
         {
-            _handover = handover?.Node;
+            _handover = handover;
             if (handover is not null)
                 memory.CatchUp(handover.Stored?.Summary, handover.Stored?.Core); // the other one went on writing while this one started
-            // Known before the topology: a table that counts as passive for a moment would lose connections.
-            foreach (var group in _handover?.Groups.Where(g => g.State is GroupState.Started) ?? [])
-                director.Directing(group.Group, running: true);
             Follow();
         }
     }
@@ -112,7 +108,7 @@ internal sealed partial class RevisionFollower(
     {
         if (_ending || memory is not { Topology: { } topology, Revision: { } revision })
             return;
-        if (observer.Holds(topology, succeeds: _handover is not null))
+        if (observer.Holds(topology, succeeds: _handover?.Node is not null))
         {
             applied(topology);
             return;
@@ -127,12 +123,24 @@ internal sealed partial class RevisionFollower(
 
     private void Join(ClusterTopology topology, RevisionEnvelope revision)
     {
+        var isNamed = topology.Nodes.Any(n => n.Name == memory.Identity.Node);
+        var started = _handover?.Node?.Groups.Where(g => g.State is GroupState.Started).ToList() ?? [];
+        // A removed node gets no loop that could stop its groups. And an agent up to 0.4.0 leaves it to its revision to say what runs.
+        if (started.Exists(group => !isNamed || (group.RunsAs is null && !_handover!.Held(revision))))
+        {
+            LogNotResumed(revision.Number);
+            (_handover, started) = (null, []);
+        }
+
+        // Known before the topology: a table that counts as passive for a moment would lose connections.
+        foreach (var group in started)
+            director.Directing(group.Group, running: true);
         // A predecessor that gave up its place left everything running on purpose.
-        var settled = _handover is not null || leftOvers.Settled(observer.Adoption?.Partial(topology) ?? topology, again: Resume);
-        if (topology.Nodes.All(n => n.Name != memory.Identity.Node))
+        var settled = _handover?.Node is not null || leftOvers.Settled(observer.Adoption?.Partial(topology) ?? topology, again: Resume);
+        if (!isNamed)
             LogNotNamed(memory.Identity.Node, revision.Number);
         else if (settled)
-            loop.Begin(topology, revision, _handover, leftOvers, observer.Adoption);
+            loop.Begin(topology, revision, _handover?.Node, leftOvers, observer.Adoption);
     }
 
     // Packed here: it takes milliseconds that the loop does not have.
@@ -147,4 +155,7 @@ internal sealed partial class RevisionFollower(
 
     [LoggerMessage(LogLevel.Warning, "{Node} is not a node in revision {Revision}; it stays out of the cluster until it is added")]
     private partial void LogNotNamed(string node, long revision);
+
+    [LoggerMessage(LogLevel.Warning, "the running groups cannot be resumed under revision {Revision}; starting as after a crash")]
+    private partial void LogNotResumed(long revision);
 }

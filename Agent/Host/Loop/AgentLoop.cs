@@ -245,8 +245,7 @@ public sealed partial class AgentLoop : IDisposable
             Report(now);
         if (_nothingLeft && (!_paths.Owes || now >= _farewellUntil))
             _handedOver.Set(); // the last word is on its way
-        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver() is { } handover
-            && (wanted.ResumesUnedited || handover.Groups.All(group => group.RunsAs is null)))
+        if (_placeWanted is { } wanted && _node.ReadyForRestart(now) && _node.HandOver(wanted.ResumesUnedited) is { } handover)
         {
             _ending = true;
             _parts.Kernel.Gate.Release(); // else this process would undo what the next one installs

@@ -108,11 +108,18 @@ public sealed partial class LeftOverPrograms(ProgramRunner programs, string node
 
     private static bool CanBeFound(Resource resource) => !resource.EndsWithLease && !GroupConditions.IsStoredScript(resource);
 
-    /// <summary>The resources of each group, as they were started, of which one is no longer declared for this node.</summary>
-    private IEnumerable<(string Group, Resource Resource)> Dropped(List<Group> mine) => (programs.Started?.Read() ?? [])
-        .Where(started => mine.Find(g => g.Name == started.Name) is not { } declared
-            || !started.Resources.All(r => declared.Resources.Any(d => Planner.SameRun(r, d))))
-        .SelectMany(g => g.Resources.Reverse().Select(r => (g.Name, r)));
+    /// <summary>
+    /// The resources, as they were started, of each group that has lost a service on this node, or was edited other than at its end.
+    /// </summary>
+    private IEnumerable<(string Group, Resource Resource)> Dropped(List<Group> mine)
+    {
+        var runs = programs.Started?.ReadRuns() ?? [];
+        return (programs.Started?.Read() ?? [])
+            .Where(started => mine.Find(g => g.Name == started.Name) is not { } declared
+                || !started.Resources.All(r => declared.Resources.Any(d => Planner.SameRun(r, d)))
+                || runs.Any(run => run.Name == started.Name && run.Resources.Zip(declared.Resources, Planner.SameRun).Contains(false)))
+            .SelectMany(g => g.Resources.Reverse().Select(r => (g.Name, r)));
+    }
 
     private IEnumerable<(string Group, Resource Resource)> UnrecordedStorage(IEnumerable<Group> others) => !Unrecorded ? [] : others
         .SelectMany(g => g.Resources.Reverse().Where(r => r is FilesystemResource or VmResource && MayBeLeft(r)).Select(r => (g.Name, r)));

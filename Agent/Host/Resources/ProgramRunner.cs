@@ -219,6 +219,13 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         done(refusal);
     });
 
+    /// <summary>No route or rule is restored any more.</summary>
+    public void PassOn()
+    {
+        foreach (var (_, monitoring) in _monitored.Where(pair => pair.Key.Has(ResourceTraits.RoutingEntry)))
+            monitoring.Cancel();
+    }
+
     public void Dispose()
     {
         _end.Cancel();

@@ -14,4 +14,8 @@ public sealed record AgentHandover(int Process, long Revision, NodeHandover? Nod
 
     /// <value>Events that are not on disk yet.</value>
     public IReadOnlyList<NodeEvent>? Events { get; init; }
+
+    /// <summary>The process held this revision. A restored state directory can have another one under the same number.</summary>
+    internal bool Held(RevisionEnvelope revision) =>
+        Revision == revision.Number && Stored?.Summary.StartsWith(revision.Hash, StringComparison.Ordinal) != false;
 }

@@ -20,6 +20,9 @@ public static class StandIn
     /// <summary>The refusal after which the next process asks again.</summary>
     internal const string DiskIsBusy = "The disk of the state directory does not answer.";
 
+    /// <summary>The main process asks again after this one: if it exited, systemd would kill the temporary process too.</summary>
+    internal const string GroupIsBusy = "A group is being started or stopped here. Try again when that is done.";
+
     private const string Mark = "CLUSTERPORTAL_STAND_IN";
 
     private static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(5);
@@ -93,7 +96,7 @@ public static class StandIn
                 var answer = ControlClient.Ask(state.Path, request);
                 return JsonSerializer.Deserialize(answer.Text ?? "null", HandoverJson.Default.AgentHandover);
             }
-            catch (AgentException e) when (e.Message == DiskIsBusy)
+            catch (AgentException e) when (e.Message == DiskIsBusy || (e.Message == GroupIsBusy && !Here))
             {
                 waiting?.Invoke();
             }

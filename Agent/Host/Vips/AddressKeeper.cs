@@ -162,6 +162,17 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
         return removed.Task.Wait(longest) && removed.Task.Result;
     }
 
+    /// <summary>Leaves the VIPs to the next process: they stay set, and are no longer restored or renewed. Does not wait.</summary>
+    public void PassOn()
+    {
+        Withdraw(_held.Keys);
+        _worker.Post(() =>
+        {
+            RemoveParked(Instant.Never);
+            _held.Clear();
+        });
+    }
+
     public void Announce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Begin(Find(addresses)));
 
     public void AnnounceOnce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Once(Find(addresses)));

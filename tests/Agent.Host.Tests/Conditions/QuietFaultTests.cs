@@ -40,6 +40,10 @@ public sealed class QuietFaultTests : IDisposable
         Assert.Single(_hosts.Report(1).Warnings, warning => NodeWarning.CodeOf(warning) == "route-shadowed");
 
         _hosts.Revise(1, _topology with { Groups = [group with { Resources = [Vip, .. added] }] });
+        _hosts.WaitForStarts(1, 5);
+        _hosts.Until(() => _hosts.Run(1, "ip -o address show dev eth0").Contains(" 10.88.0.51/24 ", StringComparison.Ordinal),
+            "the kernel does not get the corrected prefix");
+        Assert.DoesNotContain("/8 ", _hosts.Run(1, "ip -o address show dev eth0; ip route"), StringComparison.Ordinal);
         _hosts.Until(() => _hosts.TryReport(1)?.Addresses.Count(vip => vip.Set) == 3 && Problem(1, "route-shadowed:a/10.0.0.0/8") is null,
             "the problem outlasts the fault");
     }
