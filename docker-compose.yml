@@ -1,8 +1,10 @@
 # PostgreSQL, the portal and three agents that share the virtual address 172.28.0.100.
-#   docker compose up --build
-#   docker compose logs setup                        prints a sign-in link that works once
-#   docker compose exec node3 curl http://172.28.0.100/
-#   docker compose kill node1                        and the address moves
+#   docker compose up --build -d
+#   docker compose logs setup                                  prints a sign-in link that works once
+#   docker compose exec node3 curl -sS http://172.28.0.100/    prints the node that has the address, once the agents have started
+#   docker compose kill node1                                  the address moves to node2
+#   docker compose down                                        keeps the data; with -v, deletes it
+#   docker compose up -d
 # A backup is the dump and the sealing key:
 #   docker compose exec portal dotnet ClusterPortal.Server.dll backup /tmp/portal.dump
 #   docker compose cp portal:/tmp/portal.dump . && docker compose cp portal:/keys/sealing.key .
@@ -16,18 +18,21 @@ services:
     volumes: [database:/var/lib/postgresql/data]
     networks: [back]
     healthcheck:
-      test: [CMD-SHELL, pg_isready -U portal -d portal]
-      interval: 5s
-      timeout: 3s
-      retries: 20
+      # Over TCP: while the image creates the database, a temporary server answers on the Unix socket.
+      test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U portal -d portal]
+      interval: 30s
+      timeout: 20s
+      start_period: 5m
 
   portal:
     build: { context: ., dockerfile: build/compose/portal.Dockerfile }
     image: clusterportal
     environment:
-      ConnectionStrings__Portal: Host=postgres;Database=portal;Username=portal;Password=${PORTAL_DB_PASSWORD:-portal}
+      # All containers share the CPUs. With the default of 3 s, connections that time out and retry can keep a slow machine overloaded.
+      ConnectionStrings__Portal: Host=postgres;Database=portal;Username=portal;Password=${PORTAL_DB_PASSWORD:-portal};Timeout=30
       SealingKey: /keys/sealing.key # on its own volume: the database does not open without it, and must not contain it
       Bootstrap__TokenFile: /bootstrap/token
+      DOTNET_EnableWriteXorExecute: "0" # a faster start for less hardening. Remove it outside a demo.
     volumes: [keys:/keys, bootstrap:/bootstrap]
     ports: ["127.0.0.1:5080:5080"]
     networks: [back, cluster]
@@ -36,6 +41,7 @@ services:
 
   setup:
     image: clusterportal
+    pull_policy: never # built here: no registry has it
     entrypoint: [bash, /compose/setup.sh]
     healthcheck: { disable: true }
     volumes: [bootstrap:/bootstrap, ./build/compose:/compose:ro]
@@ -46,6 +52,7 @@ services:
   node1:
     <<: &node
       image: clusterportal-agent
+      pull_policy: never
       environment:
         PORTAL: http://portal:5080
         CLUSTERPORTAL_SIMULATE_IPVS: "1" # only where the host has not loaded ip_vs: failover works, nothing is balanced
