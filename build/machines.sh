@@ -26,6 +26,7 @@ Environment: MACHINES_KERNEL    uml (default); qemu, which is slower and has all
                                 systemd. It is read at each power-on
              MACHINES_DEBIAN    12 (default) or 13. The kernel is the same for both
              MACHINES_PACKAGES  more Debian packages for the image, separated by spaces
+             MACHINES_MEMORY    megabytes for each x86-64 guest (default 1024)
              MACHINES_LIFE      seconds after which a guest is switched off (default 7200)
              MACHINES_TIMEOUT   seconds for "run", "copy" and "wait" (default 300); exit code 124 when they are over
 TEXT
@@ -169,8 +170,8 @@ guest_has_process() { guest_is_on "$1" && ps --ppid "$(<"$folder/$1.pid")" >/dev
 # Both set the caller's machine. Of the host's files a guest sees only the kernel's modules.
 describe_uml_guest() { # guest, kernel arguments...
   local n
-  machine=(linux.uml mem=1024M "ubd0=$disks/$1.disk" "ubd1=$disks/$1.own" "ubd2c=$disks/shared" "uml_dir=$folder" "umid=$1"
-    hostfs=/usr/lib/uml/modules root=/dev/ubda init=/usr/sbin/lab-boot con=null "con0=null,fd:1" "${@:2}")
+  machine=(linux.uml "mem=${MACHINES_MEMORY:-1024}M" "ubd0=$disks/$1.disk" "ubd1=$disks/$1.own" "ubd2c=$disks/shared"
+    "uml_dir=$folder" "umid=$1" hostfs=/usr/lib/uml/modules root=/dev/ubda init=/usr/sbin/lab-boot con=null "con0=null,fd:1" "${@:2}")
   for n in 0 1 2; do machine+=("eth$n=tuntap,g$1e$n,02:77:00:00:0$n:0$1"); done
 }
 
@@ -180,8 +181,8 @@ describe_qemu_guest() { # guest, kernel arguments...
   [ -e "$kernel/initrd" ] || make_qemu_kernel "$kernel" || fail "The lab's kernel could not be made: see the message above."
   # The kernel unpacks one archive after the other.
   { (cd "$root/build/machines" && say qemu-root | cpio -o -H newc --quiet); cat "$kernel/initrd"; } >"$disks/$1.initrd"
-  machine=(qemu-system-x86_64 -accel tcg -cpu Nehalem -m 1024 -nodefaults -display none -serial stdio -device virtio-rng-pci
-    -kernel "$kernel"/root/boot/vmlinuz-* -initrd "$disks/$1.initrd"
+  machine=(qemu-system-x86_64 -accel tcg -cpu Nehalem -m "${MACHINES_MEMORY:-1024}" -nodefaults -display none -serial stdio
+    -device virtio-rng-pci -kernel "$kernel"/root/boot/vmlinuz-* -initrd "$disks/$1.initrd"
     -append "console=ttyS0 rdinit=/qemu-root nokaslr norandmaps cryptomgr.notests ${*:2}"
     -virtfs "local,path=$kernel/root/lib/modules,mount_tag=modules,security_model=none,readonly=on"
     -drive "if=virtio,format=raw,file=$disks/$1.disk" -drive "if=virtio,format=raw,file=$disks/$1.own"
