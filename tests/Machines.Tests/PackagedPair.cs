@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace ClusterPortal.Machines.Tests;
 
-/// <summary>A running <c>./portal up --machines</c>, with the packages that are in out/packages.</summary>
+/// <summary>A running <c>./portal up --machines</c>.</summary>
 internal sealed class PackagedPair : IDisposable
 {
     public const string Vip = "192.168.2.254";
@@ -19,7 +19,7 @@ internal sealed class PackagedPair : IDisposable
     {
         var data = _data.Path;
         File.SetUnixFileMode(data, File.GetUnixFileMode(data) | UnixFileMode.OtherExecute);
-        _portal = new(("PORTAL_DATA", data), ("PORTAL_PORT", Port.ToString(CultureInfo.InvariantCulture)), ("PORTAL_SKIP_BUILD", "1"));
+        _portal = new(("PORTAL_DATA", data), ("PORTAL_PORT", Port.ToString(CultureInfo.InvariantCulture)));
         _up = _portal.Start("up", "--machines");
         _up.OutputDataReceived += (_, line) => _output.Enqueue(line.Data);
         _up.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data);

@@ -8,6 +8,7 @@ namespace ClusterPortal.Server.Tests;
 
 /// <summary>The portal's own command line beside a running portal: what an administrator does when all else is lost.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class CommandTests(PortalFixture portal)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.SignalR.Client;
 namespace ClusterPortal.Server.Tests;
 
 /// <summary>A portal of its own, whose database goes and comes back.</summary>
+[Trait("Suite", "extended")]
 public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<PortalFixture>
 {
     [Fact]
@@ -48,7 +49,6 @@ public sealed class DatabaseAwayTests(PortalFixture portal) : IClassFixture<Port
     }
 
     [Fact]
-    [Trait("Suite", "extended")]
     public async Task A_rollout_pauses_while_the_database_is_away_and_then_finishes()
     {
         var topology = Samples.Topology(Samples.Name()) with

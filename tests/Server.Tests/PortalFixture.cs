@@ -231,3 +231,10 @@ public sealed class PortalCollection : ICollectionFixture<PortalFixture>
 {
     public const string Name = "portal";
 }
+
+/// <summary>A second portal, for tests that mostly wait for its timers, so that they do not hold up the others.</summary>
+[CollectionDefinition(Name)]
+public sealed class WaitingPortalCollection : ICollectionFixture<PortalFixture>
+{
+    public const string Name = "waiting portal";
+}

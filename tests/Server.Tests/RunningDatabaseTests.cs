@@ -5,6 +5,7 @@ using Npgsql;
 
 namespace ClusterPortal.Server.Tests;
 
+[Trait("Suite", "extended")]
 public sealed class RunningDatabaseTests : IDisposable
 {
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("cprd-");

@@ -1,7 +1,10 @@
+using Xunit.Sdk;
+
 namespace ClusterPortal.Tests.Support;
 
 /// <summary>A test with a program of the distribution: shown as skipped where that is not installed.</summary>
-public sealed class FoundFactAttribute : FactAttribute
+[TraitDiscoverer(ExtendedSuiteDiscoverer.Name, ExtendedSuiteDiscoverer.Assembly)]
+public sealed class FoundFactAttribute : FactAttribute, ITraitAttribute
 {
     public FoundFactAttribute(string path)
     {

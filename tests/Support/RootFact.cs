@@ -1,7 +1,10 @@
+using Xunit.Sdk;
+
 namespace ClusterPortal.Tests.Support;
 
-/// <summary>A test that makes network namespaces: shown as skipped, with the reason, where that is not allowed.</summary>
-public sealed class RootFactAttribute : FactAttribute
+/// <summary>A test of the extended suite that needs root: shown as skipped, with the reason, for other users.</summary>
+[TraitDiscoverer(ExtendedSuiteDiscoverer.Name, ExtendedSuiteDiscoverer.Assembly)]
+public sealed class RootFactAttribute : FactAttribute, ITraitAttribute
 {
     private static readonly string[] Places = ["/usr/sbin/ip", "/sbin/ip", "/usr/bin/ip"];
 
@@ -12,7 +15,7 @@ public sealed class RootFactAttribute : FactAttribute
 
     /// <summary>Why it cannot be done here; null: it can.</summary>
     public static string? Refusal { get; } =
-        Environment.UserName != "root" ? "needs root to make network namespaces"
+        Environment.UserName != "root" ? "needs root, or the user namespace of ./portal test, to make network namespaces"
         : !Places.Any(File.Exists) ? "needs ip(8) to make network namespaces"
         : null;
 }

@@ -36,9 +36,10 @@ public sealed class PacemakerOracleTests
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public void Imported_clusters_behave_as_under_Pacemaker_or_the_report_warns()
     {
-        Assert.True(OracleRun.IsAvailable, "crm_simulate is missing: install pacemaker-cli-utils, as ./portal test does.");
+        Assert.True(OracleRun.IsAvailable, "crm_simulate is missing: install pacemaker-cli-utils, as ./portal test all does.");
         var runs = Enumerable.Range(1, 24).Select(seed => OracleRun.Of((ulong)seed)).ToList();
         Assert.All(runs, run =>
             Assert.True(run.Unexplained.Count == 0, $"Seed {run.Seed}:\n{run.Crm}{string.Join('\n', run.Unexplained)}"));

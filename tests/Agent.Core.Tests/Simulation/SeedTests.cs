@@ -8,10 +8,14 @@ namespace ClusterPortal.Agent.Core.Tests.Simulation;
 /// <summary>Random histories of five simulated minutes; <c>./portal soak simulate</c> plays as many as one likes.</summary>
 public sealed class SeedTests(ITestOutputHelper output)
 {
-    private const int Sample = 200;
+    private const int Few = 20, Sample = 200;
 
     [Fact]
-    public void Every_invariant_holds_in_a_sample_of_histories() => Play(1, Sample);
+    public void Every_invariant_holds_in_a_few_histories() => Play(1, Few);
+
+    [Fact]
+    [Trait("Suite", "extended")]
+    public void Every_invariant_holds_in_a_sample_of_histories() => Play(Few + 1, Sample);
 
     [Fact]
     [Trait("Suite", "soak")]

@@ -9,6 +9,7 @@ namespace ClusterPortal.Agent.Core.Tests.Status;
 /// Plays every scenario, looks at it once a second as a portal would, and compares the view with the hosts. Healthy means that everything
 /// wanted is served, once; every outage has a problem that names its cause; no problem outlives its cause.
 /// </summary>
+[Trait("Suite", "extended")]
 public sealed class ScenarioViewTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -18,7 +18,8 @@ public sealed class HeartbeatCodecTests
         Check(Packets.Any(nodes), packet =>
         {
             var decoded = HeartbeatCodec.Decode(Encoded(packet, roster), roster, out var refusal);
-            return (refusal is null && Packets.Text(decoded!) == Packets.Text(packet)).Label(refusal ?? Packets.Text(packet) + "\n" + Packets.Text(decoded!));
+            var (sent, heard) = (Packets.Text(packet), refusal ?? Packets.Text(decoded!));
+            return (refusal is null && heard == sent).Label(sent + "\n" + heard);
         });
     }
 

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Host.Bgp;
 
 namespace ClusterPortal.Agent.Host.Tests.Bgp;
 
+[Trait("Suite", "both")]
 public sealed class RoutingConfigTests
 {
     [Theory]

@@ -26,7 +26,8 @@ public sealed class QuietFaultTests : IDisposable
         _hosts.Until(() => Problem(1, "no-carrier:a/uplink") is null, "the problem outlasts the fault");
     }
 
-    [RootFact]
+    [NamespaceFact]
+    [Trait("Suite", "both")]
     public void A_prefix_that_takes_clients_from_the_default_route_is_a_problem_but_a_network_of_its_own_is_not()
     {
         _hosts.Run(1, "ip route replace default via 10.88.0.4");

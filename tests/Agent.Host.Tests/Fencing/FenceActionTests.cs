@@ -32,6 +32,7 @@ public sealed class FenceActionTests : IDisposable
     [InlineData("fence_ovh", "none", "nodename=b action=off")]
     [InlineData("fence_pve", null, "plug=7 action=off")]
     [InlineData("fence_scsi", "key", "key=7 nodename=b action=off")]
+    [Trait("Suite", "extended")]
     public async Task The_metadata_of_the_real_agent_decides_what_is_sent(string agent, string? plugParameter, string sent)
     {
         var script = _folder.Script("recorder", $$"""

@@ -6,7 +6,8 @@ namespace ClusterPortal.Agent.Host.Tests.Namespaces;
 [Trait("Proves", "safety")]
 public sealed class FailoverTests(ITestOutputHelper output)
 {
-    [RootFact]
+    [NamespaceFact]
+    [Trait("Suite", "both")]
     public void The_address_follows_the_living() => Tell(hosts: 4, cluster =>
     {
         cluster.WaitForOwner(1);
@@ -31,8 +32,8 @@ public sealed class FailoverTests(ITestOutputHelper output)
         Assert.False(File.Exists(Path.Combine(cluster.StateOf(2), "control.sock")));
     });
 
-    [RootFact]
-    [Trait("Suite", "extended")]
+    [NamespaceFact]
+    [Trait("Suite", "both")]
     public void A_hung_agent_and_one_that_is_heard_but_does_not_hear_lose_the_address() => Tell(hosts: 3, cluster =>
     {
         cluster.WaitForOwner(1);

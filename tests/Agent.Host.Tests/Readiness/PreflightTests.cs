@@ -18,6 +18,7 @@ public sealed class PreflightTests
     [Theory]
     [InlineData("mariadb", "warn", "attrd_updater (db)")]
     [InlineData("conntrackd", "good", "installed")]
+    [Trait("Suite", "extended")]
     public void A_promotable_agent_is_searched_for_tools_of_Pacemaker(string type, string grade, string words)
     {
         var copy = new OcfResource { Name = "db", Type = type, OnEveryMember = true, Promotable = true };

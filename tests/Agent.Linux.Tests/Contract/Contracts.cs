@@ -9,6 +9,7 @@ public sealed class MemoryGateTests() : GateContract(() => new MemoryBench());
 
 public sealed class LinuxAddressTests() : AddressContract(() => new LinuxBench());
 
+[Trait("Suite", "extended")]
 public sealed class LinuxGateTests() : GateContract(() => new LinuxBench());
 
 public sealed class MemoryRouteTests() : RouteContract(() => new MemoryBench());
@@ -18,6 +19,7 @@ public sealed class LinuxRouteTests() : RouteContract(() => new LinuxBench());
 public sealed class MemoryIpvsTests() : IpvsContract(() => new MemoryBench());
 
 /// <summary>Runs where the kernel has ip_vs: in a lab.</summary>
+[Trait("Suite", "extended")]
 public sealed class LinuxIpvsTests() : IpvsContract(() => new LinuxBench());
 
 /// <summary>One test of a contract; on the real kernel it is skipped, with the reason, where namespaces cannot be made.</summary>

@@ -7,9 +7,11 @@ using static ClusterPortal.Agent.Linux.Tests.Gate.GateBench;
 namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
 /// <summary>As where eBPF is refused.</summary>
+[Trait("Suite", "extended")]
 public sealed class LinuxGateNftLayerTests() : GateLayerContract(bpf: false);
 
 /// <summary>As after a firewall reload while the agent hangs.</summary>
+[Trait("Suite", "extended")]
 public sealed class LinuxGateBpfLayerTests() : GateLayerContract(bpf: true);
 
 /// <summary>What each layer of the filter does alone, with real packets over IPv4 and IPv6.</summary>

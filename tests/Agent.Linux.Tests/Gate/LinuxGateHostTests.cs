@@ -9,6 +9,7 @@ namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
 /// <summary>The real filter beside other programs, other processes of the agent, and a process that is held up.</summary>
 [Trait("Proves", "safety")]
+[Trait("Suite", "extended")]
 public sealed class LinuxGateHostTests : IDisposable
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(500);

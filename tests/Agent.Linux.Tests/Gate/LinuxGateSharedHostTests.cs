@@ -7,6 +7,7 @@ namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
 /// <summary>The real filter on a host that has other duties: a firewall, containers, guests, many interfaces.</summary>
 [Trait("Proves", "safety")]
+[Trait("Suite", "extended")]
 public sealed class LinuxGateSharedHostTests : IDisposable
 {
     private readonly GateBench _bench = new();

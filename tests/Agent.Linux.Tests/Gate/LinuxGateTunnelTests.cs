@@ -9,6 +9,7 @@ namespace ClusterPortal.Agent.Linux.Tests.Gate;
 
 /// <summary>The eBPF layer reads Ethernet frames directly. A tunnel's packets have no Ethernet header.</summary>
 [Trait("Proves", "safety")]
+[Trait("Suite", "extended")]
 public sealed partial class LinuxGateTunnelTests : IDisposable
 {
     private readonly GateBench _bench = new();

@@ -1,12 +1,16 @@
+using Xunit.Sdk;
+
 namespace ClusterPortal.Checks.Tests.Servers;
 
 /// <summary>A test against a real server: shown as skipped, with the reason, where that is not installed.</summary>
-public sealed class ServerFactAttribute : FactAttribute
+[TraitDiscoverer(ExtendedSuiteDiscoverer.Name, ExtendedSuiteDiscoverer.Assembly)]
+public sealed class ServerFactAttribute : FactAttribute, ITraitAttribute
 {
     public ServerFactAttribute(string program) => Skip = ServerProcess.Refusal(program)!;
 }
 
-public sealed class ServerTheoryAttribute : TheoryAttribute
+[TraitDiscoverer(ExtendedSuiteDiscoverer.Name, ExtendedSuiteDiscoverer.Assembly)]
+public sealed class ServerTheoryAttribute : TheoryAttribute, ITraitAttribute
 {
     public ServerTheoryAttribute(string program) => Skip = ServerProcess.Refusal(program)!;
 }

@@ -30,7 +30,7 @@ public abstract class ServerProcess(string program, int port) : IAsyncLifetime
     /// <summary>Why it cannot run here; null: it can.</summary>
     public static string? Refusal(string program) =>
         Environment.UserName != "root" ? "needs root to run servers as their packages mean them to"
-        : Find(program) is null ? $"needs {program}{(program.StartsWith('/') ? "" : " (build/checks.sh installs it)")}"
+        : Find(program) is null ? $"needs {program}{(program.StartsWith('/') ? "" : " (build/peers.sh installs it)")}"
         : null;
 
     public async Task InitializeAsync()

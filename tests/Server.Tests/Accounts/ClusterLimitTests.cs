@@ -148,6 +148,7 @@ public sealed class ClusterLimitTests(PortalFixture portal) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task The_command_line_limits_users_and_tokens()
     {
         using var cli = new CliUser();

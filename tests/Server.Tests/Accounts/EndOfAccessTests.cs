@@ -19,6 +19,7 @@ public sealed class EndOfAccessTests(PortalFixture portal)
     private readonly string _name = Samples.Name();
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task Guessing_from_one_address_locks_nobody_out_at_another_and_never_blocks_a_good_link()
     {
         await portal.SaveUserAsync(_name, Roles.Viewer, Browser.Password);

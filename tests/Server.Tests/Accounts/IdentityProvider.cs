@@ -21,7 +21,7 @@ public sealed class IdentityProvider : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var folder = FindFolder();
-        Assert.True(Directory.Exists(Path.Combine(folder, "node_modules")), $"Run \"./portal test\", or \"npm ci\" in {folder}.");
+        Assert.True(Directory.Exists(Path.Combine(folder, "node_modules")), $"Run \"./portal test all\", or \"npm ci\" in {folder}.");
         _node = Process.Start(new ProcessStartInfo("node", [Path.Combine(folder, "provider.mjs"), _accounts])
         {
             RedirectStandardInput = true,

@@ -37,6 +37,7 @@ public sealed class OwnPasswordTests(PortalFixture portal)
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task Wrong_current_passwords_are_limited_like_sign_ins()
     {
         await portal.SaveUserAsync(_name, Roles.Viewer, Browser.Password);

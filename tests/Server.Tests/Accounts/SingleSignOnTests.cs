@@ -11,6 +11,7 @@ using Microsoft.Extensions.Options;
 namespace ClusterPortal.Server.Tests.Accounts;
 
 /// <summary>Against a real provider. Each sign-in starts on one replica and ends on the other.</summary>
+[Trait("Suite", "extended")]
 public sealed class SingleSignOnTests(IdentityProvider provider) : IClassFixture<IdentityProvider>
 {
     [Fact]

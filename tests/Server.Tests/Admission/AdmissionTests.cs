@@ -8,6 +8,7 @@ namespace ClusterPortal.Server.Tests.Admission;
 
 /// <summary>A request is judged in the state in which it takes effect.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class AdmissionTests(PortalFixture portal) : PlayedCluster(portal)
 {
     private const string AllStops = "192.0.2.100 stop, http stop";

@@ -5,6 +5,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Tests.Alerting;
 
 /// <summary>Two portals over one database, and a third that starts after they have ended.</summary>
+[Trait("Suite", "extended")]
 public sealed class AlertDeliveryTests : IAsyncLifetime
 {
     private readonly List<PortalFixture> _portals =

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests.Alerting;
 
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class AlertItemTests(PortalFixture portal)
 {
     [Fact]

@@ -25,6 +25,7 @@ public sealed class HastyPortal : IAsyncLifetime
     public Task DisposeAsync() => ((IAsyncLifetime)Portal).DisposeAsync();
 }
 
+[Trait("Suite", "extended")]
 public sealed class OnCallTests(HastyPortal hasty) : IClassFixture<HastyPortal>, IDisposable
 {
     private readonly CliUser _user = new();

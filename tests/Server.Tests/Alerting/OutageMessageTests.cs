@@ -17,6 +17,7 @@ public sealed class PagingPortal : IAsyncLifetime
 }
 
 /// <summary>What the on-call engineer gets.</summary>
+[Trait("Suite", "extended")]
 public sealed class OutageMessageTests(PagingPortal paging) : IClassFixture<PagingPortal>
 {
     private PortalFixture Portal => paging.Portal;

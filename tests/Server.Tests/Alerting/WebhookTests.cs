@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace ClusterPortal.Server.Tests.Alerting;
 
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class WebhookTests(PortalFixture portal)
 {
     private const string DingTalk = "/robot/send?access_token=the-secret-token";

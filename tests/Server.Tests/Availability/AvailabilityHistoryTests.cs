@@ -9,12 +9,13 @@ using Npgsql;
 namespace ClusterPortal.Server.Tests.Availability;
 
 /// <summary>The history in PostgreSQL.</summary>
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class AvailabilityHistoryTests(PortalFixture portal)
 {
     private readonly string _name = Samples.Name();
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task An_outage_that_two_portals_saw_counts_once_and_is_in_the_backup()
     {
         var (served, began) = (AvailabilityMeterTests.Seen(Samples.Topology(_name), ObservationState.Answered), DateTimeOffset.UtcNow);

@@ -9,16 +9,24 @@ namespace ClusterPortal.Server.Tests.Changes;
 /// </summary>
 public sealed class ChangeSeedTests(ITestOutputHelper output)
 {
-    private const int Seeds = 200;
+    private const int Few = 20, Seeds = 200;
+
+    /// <summary>Seeds that have caught a mutant. The search tries them first.</summary>
+    private static readonly int[] Catching = [1, 2, 4, 13, 74];
 
     public static TheoryData<string> Mutants => [.. Mutant.All.Keys];
 
     [Fact]
+    public void No_change_of_a_few_seeds_causes_an_outage_that_was_not_announced() =>
+        Assert.All(Enumerable.Range(1, Few), seed => Assert.Null(ChangeRun.Failure((ulong)seed, Mutant.None)));
+
+    [Fact]
+    [Trait("Suite", "extended")]
     public void No_change_causes_an_outage_that_was_not_announced()
     {
         var asked = Environment.GetEnvironmentVariable("CHANGE_SEEDS")?.Split("..")
             .Select(n => int.Parse(n, CultureInfo.InvariantCulture)).ToList();
-        var (first, last) = asked is null ? (1, Seeds) : (asked[0], asked[^1]);
+        var (first, last) = asked is null ? (Few + 1, Seeds) : (asked[0], asked[^1]);
         using var log = first == last ? new StringWriter(CultureInfo.InvariantCulture) : null;
         using var results = Environment.GetEnvironmentVariable("CHANGE_RESULTS") is { } path
             ? TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }) : null;
@@ -57,10 +65,11 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Mutants))]
+    [Trait("Suite", "extended")]
     public void Random_runs_catch_a_fault_that_is_put_back(string mutant)
     {
-        var caught = Enumerable.Range(1,
-            Seeds).Select(seed => (Seed: (ulong)seed, Failure: ChangeRun.Failure((ulong)seed, Mutant.All[mutant], isBasic: true)))
+        var caught = Catching.Union(Enumerable.Range(1, Seeds))
+            .Select(seed => (Seed: (ulong)seed, Failure: ChangeRun.Failure((ulong)seed, Mutant.All[mutant], isBasic: true)))
             .FirstOrDefault(run => run.Failure is not null && ChangeRun.Failure(run.Seed, Mutant.None, isBasic: true) is null).Failure;
 
         output.WriteLine(caught ?? "");

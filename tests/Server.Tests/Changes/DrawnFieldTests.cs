@@ -4,6 +4,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Changes;
 
+[Trait("Suite", "extended")]
 public sealed class DrawnFieldTests
 {
     private static readonly Dictionary<string, string> NotDrawn = new(StringComparer.Ordinal)

@@ -7,6 +7,7 @@ namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>What REST and the CLI say, and refuse, before a change interrupts service.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "both")]
 public sealed class AnnouncementTests(PortalFixture portal) : IAsyncLifetime
 {
     private readonly CliUser _user = new();

@@ -8,6 +8,7 @@ namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>The program against a real portal, for everything that needs no agent.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class CliTests(PortalFixture portal) : IAsyncLifetime
 {
     private const string Hostile = "a\e[2J\u009b31m\r\n\u202e\u0085 \"yes\": \\ 数据 😀 #";

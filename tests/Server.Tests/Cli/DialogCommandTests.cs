@@ -7,6 +7,7 @@ namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>The commands that the dashboard's dialogs show, run by a real shell and the real CLI.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
 {
     private const string Awkward = "-it's \"$HOME\" `echo x` a=b; * \\ 中";
@@ -58,7 +59,6 @@ public sealed class DialogCommandTests(PortalFixture portal) : IAsyncLifetime
 
     /// <summary>Without a login, a command that parses exits with 5, and any other with 2.</summary>
     [Fact]
-    [Trait("Suite", "extended")]
     public async Task The_command_of_every_other_dialog_parses()
     {
         _user.Variables.Remove("CLUSTERPORTAL_URL");

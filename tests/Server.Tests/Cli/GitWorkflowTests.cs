@@ -5,6 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Tests.Cli;
 
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class GitWorkflowTests(PortalFixture portal) : IDisposable
 {
     private const string Password = "hunter2 \"#: 密";

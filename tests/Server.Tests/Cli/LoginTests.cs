@@ -9,6 +9,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Server.Tests.Cli;
 
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class LoginTests(PortalFixture portal) : IDisposable
 {
     private readonly CliUser _user = new();

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>The released portals ignore unknown query parameters, so a dry run must be a request that they refuse.</summary>
+[Trait("Suite", "both")]
 public sealed class OlderPortalTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace ClusterPortal.Server.Tests.Cli;
 
 /// <summary>A file that is older than the cluster does not silently undo what was changed since.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class StaleFileTests(PortalFixture portal) : IAsyncLifetime
 {
     private const string Undone = "added /groups/vip/resources/second";

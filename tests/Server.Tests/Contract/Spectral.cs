@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Xunit.Sdk;
 
 namespace ClusterPortal.Server.Tests.Contract;
 
@@ -27,7 +28,8 @@ public static class Spectral
 }
 
 /// <summary>Shown as skipped where the linter is not installed.</summary>
-public sealed class SpectralFactAttribute : FactAttribute
+[TraitDiscoverer(ExtendedSuiteDiscoverer.Name, ExtendedSuiteDiscoverer.Assembly)]
+public sealed class SpectralFactAttribute : FactAttribute, ITraitAttribute
 {
     public SpectralFactAttribute()
     {

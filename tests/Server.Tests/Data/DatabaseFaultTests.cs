@@ -8,6 +8,7 @@ using Npgsql;
 namespace ClusterPortal.Server.Tests.Data;
 
 /// <summary>A real PostgreSQL as production has it: with a standby, behind PgBouncer, with a full disk.</summary>
+[Trait("Suite", "extended")]
 public sealed class DatabaseFaultTests(PortalFixture portal) : IClassFixture<PortalFixture>, IAsyncLifetime
 {
     private const string PgBouncer = "/usr/sbin/pgbouncer";

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace ClusterPortal.Server.Tests.Install;
 
 /// <summary>HTTPS between a portal process and an agent process. The agent runs as a probe, which changes nothing here.</summary>
+[Trait("Suite", "extended")]
 public sealed class CertificateTests(SecurePortal portal) : IClassFixture<SecurePortal>
 {
     private const string Connected = "connected to the portal";

@@ -5,6 +5,7 @@ namespace ClusterPortal.Server.Tests.Install;
 /// The dashboard's command with real curl, apt and agent, in a mount namespace whose system folders are overlays. Its systemctl only
 /// records what it is asked.
 /// </summary>
+[Trait("Suite", "extended")]
 public sealed class NodeCommandTests(SecurePortal portal) : IClassFixture<SecurePortal>
 {
     private const string Machine = """

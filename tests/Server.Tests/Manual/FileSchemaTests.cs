@@ -3,6 +3,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Tests.Manual;
 
 /// <summary>Python's jsonschema judges the schema that editors get.</summary>
+[Trait("Suite", "extended")]
 public sealed class FileSchemaTests
 {
     private const string Validator = """

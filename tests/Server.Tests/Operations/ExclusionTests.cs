@@ -5,12 +5,13 @@ using Npgsql;
 
 namespace ClusterPortal.Server.Tests.Operations;
 
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class ExclusionTests(PortalFixture portal)
 {
     private static readonly DrillPlan Drill = new("cut", [new("alone", [new LinkCut("lb1", "lb2")], 300)]);
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task Of_rivals_that_reach_two_portals_at_once_one_starts()
     {
         await using var hosts = await CutOverHosts.StartAsync(portal);

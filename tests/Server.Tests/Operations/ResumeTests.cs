@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace ClusterPortal.Server.Tests.Operations;
 
 /// <summary>A portal continues what another one left. <c>CutOverResumeTests</c> interrupts a cut-over at every step.</summary>
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class ResumeTests(PortalFixture portal)
 {
     [Fact]

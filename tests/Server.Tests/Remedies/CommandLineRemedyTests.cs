@@ -8,6 +8,7 @@ namespace ClusterPortal.Server.Tests.Remedies;
 
 /// <summary>What the real program tells a user who has interrupted it or made a mistake.</summary>
 [Collection(PortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class CommandLineRemedyTests(PortalFixture portal) : PlayedCluster(portal)
 {
     [Theory]

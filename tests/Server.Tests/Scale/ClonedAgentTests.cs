@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.SignalR.Client;
 namespace ClusterPortal.Server.Tests.Scale;
 
 /// <summary>Two machines with one agent's key, at one replica or at two.</summary>
+[Trait("Suite", "extended")]
 public sealed class ClonedAgentTests(TwoReplicas replicas) : IClassFixture<TwoReplicas>, IAsyncLifetime
 {
     private const string Warning = "cloned 127.0.0.1, 127.0.0.1";

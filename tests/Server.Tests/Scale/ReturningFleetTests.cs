@@ -11,7 +11,7 @@ using Npgsql;
 namespace ClusterPortal.Server.Tests.Scale;
 
 /// <summary>What a portal does for many clusters at once after its start.</summary>
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class ReturningFleetTests(PortalFixture portal)
 {
     private const int Agents = 30;

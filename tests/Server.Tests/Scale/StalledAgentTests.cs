@@ -9,7 +9,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace ClusterPortal.Server.Tests.Scale;
 
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
+[Trait("Suite", "extended")]
 public sealed class StalledAgentTests(PortalFixture portal)
 {
     [Fact]

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Server.Tests.Trials;
 
 /// <summary>A change on trial with agents that are connected for real and play their part.</summary>
-[Collection(PortalCollection.Name)]
+[Collection(WaitingPortalCollection.Name)]
 public sealed class TrialTests(PortalFixture portal)
 {
     private readonly ClusterTopology _topology = Samples.Topology(Samples.Name()) with { Timing = new Timing { KeepaliveMs = 100, WarntimeMs = 150, DeadtimeMs = 300, InitdeadMs = 1_000 } };

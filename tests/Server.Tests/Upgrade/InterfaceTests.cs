@@ -86,6 +86,7 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     };
 
     [Collection(nameof(FirstBackup))]
+    [Trait("Suite", "extended")]
     public sealed class FirstRelease(FirstBackup restored) : InterfaceTests(restored);
 
     public abstract class SinceSecond(UpgradedPortal restored) : InterfaceTests(restored)
@@ -104,6 +105,7 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     }
 
     [Collection(nameof(SecondBackup))]
+    [Trait("Suite", "extended")]
     public sealed class SecondRelease(SecondBackup restored) : SinceSecond(restored);
 
     [Collection(nameof(ThirdBackup))]

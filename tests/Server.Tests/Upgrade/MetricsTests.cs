@@ -120,9 +120,11 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     }
 
     [Collection(nameof(FirstBackup))]
+    [Trait("Suite", "extended")]
     public sealed class FirstRelease(FirstBackup restored) : MetricsTests(restored);
 
     [Collection(nameof(SecondBackup))]
+    [Trait("Suite", "extended")]
     public sealed class SecondRelease(SecondBackup restored) : MetricsTests(restored);
 
     [Collection(nameof(ThirdBackup))]

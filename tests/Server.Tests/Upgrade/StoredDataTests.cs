@@ -48,6 +48,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public Task An_enrolled_agent_connects_keeps_its_keys_and_can_verify_the_next_revision() => portal.AsAgentAsync(async hub =>
     {
         var state = portal.Release.Json("agent.json");
@@ -65,6 +66,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     });
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task The_audit_chain_verifies_across_old_and_new_entries()
     {
         using var admin = portal.With(portal.Release.Token("admin"));
@@ -81,6 +83,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public async Task The_other_commands_still_work()
     {
         var links = await portal.RunAsync("admin-link", "ada", "--urls", "https://portal.example");
@@ -107,6 +110,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
+    [Trait("Suite", "extended")]
     public sealed class FirstRelease(FirstDatabase stored) : StoredDataTests(stored), IClassFixture<FirstDatabase>;
 
     public abstract class SinceSecond(UpgradedPortal stored) : StoredDataTests(stored)
@@ -127,6 +131,7 @@ public abstract class StoredDataTests(UpgradedPortal portal)
         }
     }
 
+    [Trait("Suite", "extended")]
     public sealed class SecondRelease(SecondDatabase stored) : SinceSecond(stored), IClassFixture<SecondDatabase>;
 
     public sealed class ThirdRelease(ThirdDatabase stored) : SinceSecond(stored), IClassFixture<ThirdDatabase>;

@@ -55,7 +55,7 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
         if (_portal is not null)
         {
             // Not killed: it has to stop its own PostgreSQL.
-            using var stop = Process.Start("kill", ["-TERM", $"{_portal.Id}"]);
+            Tool.Signal(_portal, "TERM");
             await _portal.WaitForExitAsync().WaitAsync(Patience);
             _portal.Dispose();
         }

@@ -10,6 +10,7 @@ namespace ClusterPortal.Server.Tests.WhatIf;
 /// Wherever a scenario of the core's tests does something that what-if can ask (power loss, cut links, lost ping groups, a revision),
 /// the simulator is brought to rest just before. What-if gets its nodes' reports, and must predict what the simulator then does.
 /// </summary>
+[Trait("Suite", "extended")]
 public sealed partial class AgreementTests(ITestOutputHelper output)
 {
     private const int Seconds = 60;

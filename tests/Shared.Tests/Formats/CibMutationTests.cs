@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Shared.Tests.Formats;
 
 /// <summary>A setting that changes what Pacemaker's scheduler does must change the topology, a warning or a question.</summary>
+[Trait("Suite", "extended")]
 public class CibMutationTests(ITestOutputHelper output)
 {
     private const string A = """<primitive id="a"/>""";

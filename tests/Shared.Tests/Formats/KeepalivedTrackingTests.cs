@@ -125,6 +125,7 @@ public sealed class KeepalivedTrackingTests
         Assert.Equal(ImportOutcome.Warning, Pair("", line).Lines.Max(l => l.Outcome));
 
     [Fact]
+    [Trait("Suite", "extended")]
     public void An_export_passes_keepaliveds_own_check_and_imports_as_the_same()
     {
         var topology = Clean(Pair(Everything.Replace("killall", "/usr/bin/killall", StringComparison.Ordinal), Tracks));

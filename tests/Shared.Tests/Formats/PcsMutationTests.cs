@@ -6,6 +6,7 @@ namespace ClusterPortal.Shared.Tests.Formats;
 /// A word of a pcs command that changes the import of pcs's CIB must change the import of the command. <see cref="CibMutationTests"/>
 /// covers the way from the CIB to its behaviour.
 /// </summary>
+[Trait("Suite", "extended")]
 public class PcsMutationTests(ITestOutputHelper output)
 {
     private const string Before = """

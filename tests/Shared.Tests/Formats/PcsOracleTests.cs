@@ -4,6 +4,7 @@ using System.Xml.Linq;
 namespace ClusterPortal.Shared.Tests.Formats;
 
 /// <summary>The real pcs runs a script on a file. The script, that CIB and what pcs prints of it must give the same groups.</summary>
+[Trait("Suite", "extended")]
 public class PcsOracleTests
 {
     private static readonly string[] Resources =

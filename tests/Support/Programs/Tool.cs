@@ -44,7 +44,7 @@ public static class Tool
         Feed(string.Join('\n', lines) + "\n", "ip", space is null ? ["-batch", "-"] : ["-n", space, "-batch", "-"]);
 
     /// <param name="signal">For example TERM.</param>
-    public static void Signal(Process process, string signal) => Run("kill", "-" + signal, $"{process.Id}");
+    public static void Signal(Process process, string signal) => Run("sh", "-c", $"kill -{signal} {process.Id}");
 
     private static Task<string> ReadOnOwnThread(StreamReader reader) =>
         Task.Factory.StartNew(reader.ReadToEnd, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -9,6 +9,7 @@ using static ClusterPortal.Shared.Tests.Formats.Keepalived.KeepalivedImport;
 namespace ClusterPortal.Shared.Tests.Formats.Keepalived;
 
 /// <summary>The real keepalived judges what is imported and exported. tests/Lab compares the IPVS tables.</summary>
+[Trait("Suite", "extended")]
 public sealed partial class KeepalivedOracleTests
 {
     private static readonly int Count =

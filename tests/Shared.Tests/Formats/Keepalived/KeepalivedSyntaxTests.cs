@@ -39,6 +39,7 @@ public sealed class KeepalivedSyntaxTests
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
     public void A_prefix_length_after_a_peer_or_server_is_dropped()
     {
         var file = Instance("unicast_src_ip 192.0.2.1/24;unicast_peer {;192.0.2.2/24;}")
