@@ -32,7 +32,6 @@ services:
       ConnectionStrings__Portal: Host=postgres;Database=portal;Username=portal;Password=${PORTAL_DB_PASSWORD:-portal};Timeout=30
       SealingKey: /keys/sealing.key # on its own volume: the database does not open without it, and must not contain it
       Bootstrap__TokenFile: /bootstrap/token
-      DOTNET_EnableWriteXorExecute: "0" # a faster start for less hardening. Remove it outside a demo.
     volumes: [keys:/keys, bootstrap:/bootstrap]
     ports: ["127.0.0.1:5080:5080"]
     networks: [back, cluster]

@@ -50,4 +50,6 @@ copy_compose_project() {
   for program in portal agent; do
     say "FROM localhost/built-$program" | machines run "$compose_lab" 1 "cat >$project/build/compose/$program.Dockerfile"
   done
+  # Mapping all compiled code twice is too slow for user-mode Linux.
+  on_compose_guest "echo ENV DOTNET_EnableWriteXorExecute=0 >>$project/build/compose/portal.Dockerfile"
 }
