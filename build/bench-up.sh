@@ -12,7 +12,7 @@ bench_up() {
   git clone -q "$root" "$folder/clone" || { rm -rf "$folder"; fail "This needs a Git checkout: it clones the last commit."; }
   mkfifo "$folder/output"
   # With caches and a compiler server of its own. That server does not start if its name has a slash.
-  env -u CLUSTERPORTAL_AGENT -u PORTAL_SKIP_BUILD "PORTAL_DATA=$folder/data" "PORTAL_PORT=$(free_port)" "NUGET_PACKAGES=$folder/packages" \
+  env -u CLUSTERPORTAL_AGENT "PORTAL_DATA=$folder/data" "PORTAL_PORT=$(free_port)" "NUGET_PACKAGES=$folder/packages" \
     "NUGET_HTTP_CACHE_PATH=$folder/http" "SharedCompilationId=${folder##*/}-compiler" MSBUILDDISABLENODEREUSE=1 \
     setsid unshare --pid --ipc --mount-proc --kill-child "$folder/clone/portal" up </dev/null >"$folder/output" 2>&1 &
   up_pid=$!
@@ -23,7 +23,7 @@ bench_up() {
   time_phases "$up_pid" "$folder" <&"$output"
   say ''
   phase_table <"$folder/phases" | tee ${PORTAL_FIGURES:+"$PORTAL_FIGURES/up.md"}
-  say "Not included: the .NET SDK, git clone, and the distribution's packages, which a new machine installs during the build."
+  say "Not included: the .NET SDK, git clone, and the distribution's packages."
 }
 
 # Reads the output of "up" until the link, and notes the time and CPU time at which each phase begins.
@@ -33,8 +33,7 @@ time_phases() { # process, folder
   say "$EPOCHREALTIME 0 Check the machine" >"$2/phases"
   while read -r -t 600 line; do
     case $line in
-      '==> Building'*) phase='Download NuGet packages' ;;
-      *' s  compiling') phase=Compile ;;
+      '==> Building'*) phase='Download NuGet packages, compile' ;;
       '==> Starting the portal'*) phase='Create the database, start the portal' ;;
       '==> Importing'*) phase='Import the cluster, enrol its nodes' ;;
       '==> Starting the demonstration'*) phase='Start the cluster, until it serves' ;;

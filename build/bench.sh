@@ -3,12 +3,49 @@
 
 benchmarks=$root/tests/Benchmarks/bin/Release/net10.0/ClusterPortal.Benchmarks.dll
 
+bench_usage() {
+  cat <<'TEXT'
+usage: ./portal bench VERB
+
+  all [NAME...]    run every published comparison, or the named ones, and write the tables of docs/figures.md
+  loss             count needless failovers while 10 to 30 % of the heartbeats are lost, beside keepalived
+  failover [RUNS] [--intervals 1,0.1,0.01] [--fault power]
+                   measure failover beside keepalived, in the same namespaces (default: 10 runs at each keepalive)
+  addresses [RUNS] [COUNT]
+                   measure the downtime of a planned move of 1,000 VIPs, beside keepalived
+  reliability [MINUTES]
+                   find the shortest deadtime that survives 20 % heartbeat loss and its downtime, beside keepalived
+  routed [RUNS [ROW]]
+                   measure routed VIPs beside keepalived with BIRD and FRR; ROW is a part of a row's name
+  active-active    count the connections that are reset when an active-active director comes or goes, in the lab
+  agent [NODES...] measure the cost of an idle agent and of each packet (default: clusters of 2, 5 and 16)
+  observer         measure what the client tests of 1,000 VIPs cost a node
+  ipvs [uml]       measure the director's table beside ipvsadm, keepalived and a bare loop, in the lab
+  packets          measure the time for each packet on the owner, beside a host whose addresses were set by hand
+  throughput       measure connections and packets a second through IPVS beside keepalived, under QEMU
+  web [RUNS]       measure the downtime of Apache on NFS beside heartbeat and Pacemaker, on booted guests (default: 3 runs)
+  connections      fail over with ten thousand established connections, in the lab
+  checks [lab]     measure thousands of health checks; in the lab with keepalived beside them
+  real-server [RUNS]
+                   count failed requests after a real server loses power, beside keepalived, in the lab
+  memory [MINUTES] watch the agent's memory under 100 HTTPS checks a second (default: 60 minutes)
+  up               time the phases of "up" in a fresh clone with an empty NuGet cache
+  import           measure the import and export of 5,000 services
+  dashboard [N...] measure event latency, cost and page size with N open dashboards (default: 1, 50 and 200)
+  portal [ROW...] [--agents 5000] [--protocol current|released] [--peer CHECKOUT]
+                   measure portals with simulated agents; rows: cpu, memory, wal, replicas, weight, ack, restart, enrol;
+                   more sizes: --nodes 5, --seconds 60, --warm-up 30, --saves 100, --services 1000,10000
+TEXT
+}
+
 bench() {
-  case ${1:-} in
+  case ${1:-help} in
+    help | -h | --help) bench_usage ;;
     all | failover | addresses | loss | routed | agent | observer | ipvs | web | connections | checks | real-server | \
       reliability | active-active | packets | throughput | import | dashboard | portal | memory | up)
+      if [[ $1 =~ ^(all|routed|active-active)$ ]]; then prepare_machine; else enter_peer_layer; fi
       "bench_${1/-/_}" "${@:2}" ;;
-    *) fail "usage: ./portal bench NAME. \"./portal help\" lists the names." ;;
+    *) bench_usage >&2; fail "There is no verb \"bench $1\"." ;;
   esac
 }
 
@@ -31,7 +68,7 @@ bench_in_lab() { # uml or qemu, seconds, command...
 }
 
 bench_lab_test() { # seconds, class, runs
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" "${quick_build[@]}" -v quiet
+  compile tests/Lab
   bench_in_lab uml "$1" "BENCH_RUNS=${3:-1}" dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
     "--TestCaseFilter:FullyQualifiedName~$2" "--logger:console;verbosity=detailed"
 }
@@ -42,9 +79,9 @@ bench_all() { # [NAME...]
   [ $# -gt 0 ] ||
     set -- failover addresses loss reliability agent observer checks routed active-active real-server ipvs packets throughput up memory
   prepare_bench
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/ClusterPortal.sln" "${quick_build[@]}" -v quiet
+  compile ClusterPortal.sln
   build_programs
-  export PORTAL_SKIP_BUILD=1 PORTAL_FIGURES=$root/TestResults/figures
+  export PORTAL_FIGURES=$root/TestResults/figures
   for name; do
     rm -rf "$PORTAL_FIGURES"
     mkdir -p "$PORTAL_FIGURES"
@@ -90,7 +127,7 @@ bench_dashboard() { # [DASHBOARDS...]
   url=http://127.0.0.1:$(free_port)
   step "Building the portal and the probes"
   publish Server/Server.csproj server
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  compile tests/Benchmarks
   dotnet "$server_program" --urls "$url" --DataDirectory "$folder/data" --Bootstrap:TokenFile "$folder/token" </dev/null >"$folder/portal.log" 2>&1 &
   portal_pid=$!
   # shellcheck disable=SC2064
@@ -117,7 +154,7 @@ bench_portal() { # [ROW...] [OPTION...]
   install_packages "postgresql|the portal's own database|has_postgresql"
   step "Building the portal and the probes"
   release_program server "$host_arch"
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  compile tests/Benchmarks
   [ -z "$peer" ] || dotnet publish "$peer/Server" -c Release -v quiet -nologo -p:RunAnalyzers=false \
     --artifacts-path "$programs/peer-build" -o "$programs/peer"
   for server in "$release/server-$host_arch/ClusterPortal.Server" ${peer:+"$programs/peer/ClusterPortal.Server.dll"}; do
@@ -129,7 +166,7 @@ bench_portal() { # [ROW...] [OPTION...]
 bench_import() {
   check_sdk
   step "Building"
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  compile tests/Benchmarks
   dotnet "$benchmarks" import
 }
 
@@ -157,14 +194,12 @@ bench_addresses() { # RUNS COUNT
 bench_routed() { # [RUNS [ROW]]
   check_runs "${1:-3}"
   prepare_bench
-  prepare_machine
   dotnet "$benchmarks" routed "${1:-3}" "${2:-}"
 }
 
 # Connections that are reset when an active-active director comes or goes.
 bench_active_active() {
   prepare_bench
-  prepare_machine
   bench_lab_test 900 ActiveActiveBenchmark
 }
 
@@ -194,7 +229,7 @@ bench_checks() { # [lab]
 bench_memory() { # MINUTES
   [[ ${1:-60} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a valid number of minutes: 1 to 9999."
   prepare_bench
-  install_without_services "nginx|answers the checks|have nginx"
+  install_packages "nginx|answers the checks|have nginx"
   dotnet "$benchmarks" memory "${1:-60}"
 }
 
@@ -253,7 +288,7 @@ bench_throughput() {
 bench_connections() {
   check_sdk
   step "Building"
-  dotnet build "$root/tests/Lab" -c Release -v quiet -nologo
+  compile tests/Lab
   lab -t 1800 -m 4096 -- dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
     '--TestCaseFilter:Proof=long&FullyQualifiedName!~ExistingClient' "--logger:console;verbosity=detailed"
 }
@@ -263,7 +298,7 @@ bench_web() { # runs
   check_runs "${1:-3}"
   cd "$root"
   prepare_bench
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || build_tests Machines.Tests
+  build_tests Machines.Tests
   PORTAL_RUNS=${1:-3} dotnet test tests/Machines.Tests -c Release --no-build --nologo --filter Proof=bench \
     --logger 'console;verbosity=detailed' </dev/null
 }

@@ -62,4 +62,7 @@ enroll_all() {
   enroll client probe
 }
 
-sign_in_link() { rest POST /sign-in-links '{}' | json_string url | sed "s|\$|\\&returnTo=/clusters/$demo_cluster|"; }
+# Of the portal's answer on standard input: the link, which then opens the demo's cluster.
+link_to_cluster() { json_string url | sed "s|\$|\\&returnTo=/clusters/$demo_cluster|"; }
+
+sign_in_link() { rest POST /sign-in-links '{}' | link_to_cluster; }

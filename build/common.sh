@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Words to the person, and where things are.
 
+# An ordinary Debian user has no sbin directory on the PATH, but may run nft and bridge in a user namespace.
+[[ :$PATH: == *:/usr/sbin:* ]] || export PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+
 say() { printf '%s\n' "$*"; }
 step() { printf '\n==> %s\n' "$*"; }
 fail() { printf 'portal: %s\n' "$*" >&2; exit 1; }

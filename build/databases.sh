@@ -20,7 +20,7 @@ soak_databases() { # agent or "all", faults, seed
 }
 
 install_for_databases() {
-  install_without_services "corosync|Pacemaker's membership|test -x /usr/sbin/corosync" \
+  install_packages "corosync|Pacemaker's membership|test -x /usr/sbin/corosync" \
     "pacemaker|the original to compare with|test -x /usr/sbin/pacemakerd" "redis-server|a database|have redis-server" \
     "mariadb-server|a database|have mariadbd-safe" "postgresql-15|a database|test -x /usr/lib/postgresql/15/bin/postgres"
   install_packages "resource-agents-paf|the pgsqlms agent|test -e /usr/lib/ocf/resource.d/heartbeat/pgsqlms" \

@@ -16,6 +16,7 @@ usage: ./portal demo VERB [NODE]
   start-web NODE    start it again
   stop-portal       stop the portal and its PostgreSQL; the cluster keeps running
   start-portal      start them again
+  link              print a new sign-in link
   status            show whether each host is on, off or cut
   run NODE COMMAND  run a command on a host, e.g. run client curl -s http://192.168.2.254/lvs_testpage.html
 
@@ -27,8 +28,9 @@ demo() {
   local verb=${1:-help}
   [ $# -eq 0 ] || shift
   case $verb in
-    help) demo_usage; return ;;
-    kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-web | start-web | stop-portal | start-portal | status | run)
+    help | -h | --help) demo_usage; return ;;
+    kill | start | cut | plug | kill-agent | pause-agent | resume-agent | stop-web | start-web | stop-portal | start-portal | \
+      link | status | run)
       find_runtime_folder ;;
     *) demo_usage >&2; fail "There is no verb \"demo $verb\"." ;;
   esac
@@ -44,6 +46,7 @@ demo() {
       order "$verb" '@(on|cut)' "$@" ;;
     stop-portal) signal_up USR1 ;;
     start-portal) signal_up USR2 ;;
+    link) demo_link ;;
     status) demo_status ;;
     run) run_on "$@" ;;
   esac
@@ -59,6 +62,12 @@ order() {
 
 # shellcheck disable=SC2053
 has_state() { [[ $(<"$runtime/hosts/$1") == $2 ]]; }
+
+demo_link() {
+  [ -e "$runtime/url" ] || fail "The demo is still starting. It prints a sign-in link when it is ready."
+  portal_url=$(<"$runtime/url")
+  sign_in_link || fail "The portal gave no link. If you have stopped it, run ./portal demo start-portal."
+}
 
 demo_status() {
   local host

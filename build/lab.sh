@@ -59,7 +59,7 @@ lab_job() (
 
 install_for_lab() { # uml or qemu
   local packages=(
-    "busybox-static|the lab's first programs|busybox_is_static"
+    "busybox|the lab's first programs|have busybox"
     "kmod|loads modules in the lab|have modprobe"
     "iproute2|makes the lab's networks|have ip"
     "ipvsadm|the original to compare with|have ipvsadm"
@@ -71,8 +71,6 @@ install_for_lab() { # uml or qemu
   fi
   install_packages "${packages[@]}"
 }
-
-busybox_is_static() { have busybox && ! ldd "$(command -v busybox)" 2>/dev/null | grep -q libc; }
 
 # User-mode Linux maps its memory from an unlinked file. On a disk, the guest stalls whenever this machine writes those pages back.
 memory_folder() { # megabytes, fallback
@@ -120,15 +118,18 @@ make_qemu_kernel() { # folder
     cp "$module" "$new/first/modules/"
     basename "$module" >>"$new/first/order"
   done
-  cp "$(command -v busybox)" "$new/first/bin/busybox"
+  # Unpacked: installing it would remove the host's busybox.
+  (cd "$new" && apt-get -q download busybox-static && dpkg -x ./*.deb static && rm ./*.deb) || return 1
+  find "$new/static" -path '*/bin/busybox' -type f -exec cp {} "$new/first/bin" ';'
   cp "$root/build/lab/qemu-root" "$new/first/init"
   (cd "$new/first" && find . | cpio -o -H newc --quiet | gzip -1) >"$new/initrd"
-  rm -rf "$new/first"
+  rm -rf "$new/first" "$new/static"
   mv -T "$new" "$1" 2>/dev/null || rm -rf "$new" # another run was first
 }
 
 # The tests that need ip_vs, all in one boot. Each prints its name when it ends, so that the log shows where a run stopped.
 lab_tests() { # folder for the trx file, filter
+  taskset -pc "$(processor_of_guest 1)" "$BASHPID" >/dev/null # user-mode Linux switches processes faster on one core
   lab -t 900 -o "$1" -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" "ROUTING_DAEMONS=${ROUTING_DAEMONS:-}" dotnet vstest \
     tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll \
     tests/Agent.Linux.Tests/bin/Release/net10.0/ClusterPortal.Agent.Linux.Tests.dll \

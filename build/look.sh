@@ -4,6 +4,6 @@
 look() { # [FOLDER [PAGE...]]
   check_sdk
   [ $# -gt 0 ] || set -- "$root/TestResults/look"
-  dotnet build "$root/tests/EndToEnd.Tests" -c Release -nologo -v quiet -clp:ErrorsOnly </dev/null
+  compile tests/EndToEnd.Tests
   dotnet "$root/tests/EndToEnd.Tests/bin/Release/net10.0/ClusterPortal.EndToEnd.Tests.dll" look "$@"
 }

@@ -23,6 +23,17 @@ declare -A description_of=(
   [cli]='This client shows and changes clusters through the REST API of a portal.'
   [server]='The portal stores cluster definitions, shows their status and serves the agent to new nodes. Failover does not depend on it.')
 
+package_usage() {
+  cat <<'TEXT'
+usage: ./portal package [--arch x64|arm64] [--sign KEY] [agent|cli|server|ansible...]
+       ./portal sign KEY [PACKAGES [REPOSITORY]]
+
+"package" writes .deb, .rpm, tar archives and the Ansible collection to out/packages (default: everything).
+With a GnuPG key, it also writes signed apt and dnf repositories to out/repository.
+"sign" makes those repositories of existing packages, without the .NET SDK.
+TEXT
+}
+
 package() {
   local archs=() wanted=() arch program version maintainer key=''
   while [ $# -gt 0 ]; do
@@ -30,7 +41,8 @@ package() {
       --arch) [[ ${2:-} =~ ^(x64|arm64)$ ]] || fail "--arch takes x64 or arm64."; archs+=("$2"); shift ;;
       --sign) [ -n "${2:-}" ] || fail "--sign takes the fingerprint or the mail address of a GnuPG key."; key=$2; shift ;;
       agent | cli | server | ansible) wanted+=("$1") ;;
-      *) fail "usage: ./portal package [--arch x64|arm64] [--sign KEY] [agent|cli|server|ansible...]" ;;
+      help | -h | --help) package_usage; return ;;
+      *) package_usage >&2; fail "\"package\" has no argument \"$1\"." ;;
     esac
     shift
   done

@@ -25,7 +25,7 @@ up_machines() {
   lock_data_folder
   clean_leftovers
   check_port "$port"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || (package --arch x64) {lock}>&-
+  (package --arch x64) {lock}>&-
   mkdir -p "$data/log"
   make_runtime_folder
   pair_lab=cp$(say "$data" | digest | cut -c1-8)
@@ -107,14 +107,19 @@ install_pair_node() { # host
 create_node_command() { on_guest web2 "clusterportal create node-command $1 --secret-file $1.command >/dev/null"; } # host
 run_node_command() { on_guest "$1" 'sh && sync' <<<"$command"; } # host
 
-announce_pair() {
+pair_link() {
   local link
   link=$(on_guest web2 "curl -sSfk --json {} -H @- https://$pair_portal/api/v1/sign-in-links <<<\"Authorization: Bearer \$(
-    cat /var/lib/clusterportal/token)\"" </dev/null | json_string url)
+    cat /var/lib/clusterportal/token)\"" </dev/null | link_to_cluster)
+  say "$(<"$runtime/url")${link#*"$pair_portal"}"
+}
+
+announce_pair() {
+  say "https://127.0.0.1:$port" >"$runtime/url"
   cat <<TEXT
 
 The portal:      https://127.0.0.1:$port (your browser will warn about its generated certificate)
-Sign in once by: ${link/$pair_portal/127.0.0.1:$port}
+Sign in once by: $(pair_link)
 The cluster:     $demo_cluster, VIP $pair_vip, on four guests
 The client:      five requests a second through IPVS; tail -f $data/log/client.log
 
@@ -132,6 +137,7 @@ demo_machines() { # verb, host, command...
   pair_lab=$(<"$runtime/lab")
   case $1 in
     status) for host in "${servers[@]}"; do printf '%-11s %s\n' "$host" "$(machines status "$pair_lab" "${guest_of[$host]}")"; done; return ;;
+    link) pair_link; return ;;
     stop-portal | start-portal) on_guest web2 "systemctl ${1%-portal} clusterportal-server"; return ;;
     run) [ $# -gt 2 ] || fail "Say on which host to run which command."; [ "$host" != client ] || { in_pair_lab "${@:3}"; return; } ;;
   esac

@@ -6,14 +6,25 @@ server_program=$programs/server/ClusterPortal.Server.dll
 # By default the demo runs the agent on the installed .NET runtime: trimming and precompiling it would double the first start.
 agent_program=${CLUSTERPORTAL_AGENT:-$programs/demo-agent/clusterportal-agent}
 
-# Analyzers take more time than the compiler. "./portal test" runs them in its own build.
 # Some build images turn the compiler server off, which makes a build with analyzers four times as slow.
 export UseSharedCompilation=true
-quick_build=(-c Release -nologo -p:RunAnalyzers=false)
+
+# Every verb restores and compiles through this function, so that the tests get the programs that a user gets.
+# The analyzers change no output and take longer than the compiler, so only CI and the full suite run them.
+msbuild() { # build or publish, project, more arguments
+  local analyzers=false
+  [ "${CI:-}" != true ] || analyzers=true
+  DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 DOTNET_CLI_UI_LANGUAGE=en \
+    briefly dotnet "$1" "$root/$2" -c Release -nologo -tl:off -nodeReuse:false -p:RestoreLockedMode=true -p:RunAnalyzers=$analyzers \
+    "${@:3}" </dev/null
+}
+
+compile() { # project or solution
+  msbuild build "$1" -v minimal | show_progress "$(now)" || fail "$1 does not build: see the messages above."
+}
 
 publish() { # project, folder, more arguments
-  dotnet publish "$root/$1" "${quick_build[@]}" -o "$programs/$2" -v quiet "${@:3}" </dev/null ||
-    fail "$1 does not build: see the messages above."
+  msbuild publish "$1" -o "$programs/$2" -v quiet "${@:3}" || fail "$1 does not build: see the messages above."
 }
 
 # The agent that users install. This script and its children use it from here on.
@@ -34,30 +45,21 @@ sources_fingerprint() (
 )
 
 build_programs() {
-  [ "${PORTAL_SKIP_BUILD:-}" != 1 ] || return 0
   local began fingerprint stamp=$programs/fingerprint
   began=$(now) fingerprint=$(sources_fingerprint)
   if [ -e "$server_program" ] && [ -d "$programs/demo-agent" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$fingerprint" ]; then
     say "The portal and the agent are up to date."
     return
   fi
-  step "Building the portal and the agent (about a minute the first time)"
+  step "Building the portal and the agent (one or two minutes the first time)"
   rm -f "$stamp"
-  briefly compile_programs </dev/null | show_progress "$began" || fail "The portal or the agent does not build: see the messages above."
-  briefly publish Server/Server.csproj server --no-build
+  compile build/programs.slnf
+  publish Server/Server.csproj server --no-build
   # A copy, so that the next build does not replace the files of running agents.
   rm -rf "$programs/demo-agent"
   cp -r "$root/Agent/Host/bin/Release/net10.0" "$programs/demo-agent"
   say "$fingerprint" >"$stamp"
   say "built in $(($(now) - began)) s"
-}
-
-compile_programs() {
-  [[ ${quick_build[*]} == *--no-restore* ]] ||
-    dotnet restore "$root/build/programs.slnf" -v minimal -tl:off || return
-  say compiling
-  DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-    dotnet build "$root/build/programs.slnf" "${quick_build[@]}" --no-restore -v minimal -tl:off
 }
 
 # Shortens MSBuild's output to a line for each project, and prints a line at least every ten seconds.
@@ -81,5 +83,6 @@ show_progress() { # start time
 
 simulate() {
   check_sdk
-  dotnet run --project "$root/tests/Agent.Simulation" -c Release -p:RunAnalyzers=false -v quiet -- "$@"
+  compile tests/Agent.Simulation >&2
+  dotnet "$root/tests/Agent.Simulation/bin/Release/net10.0/ClusterPortal.Agent.Simulation.dll" "$@"
 }

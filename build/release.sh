@@ -45,6 +45,14 @@ install_linker() { # arch
   fi
 }
 
+package_hashes() { grep -o '"contentHash": "[^"]*"' "$1" | sort -u; } # lock file
+
+# A release may add the compiler's packages to those that were tested, but not change or drop one.
+check_locked_packages() { # project
+  [ -z "$(comm -23 <(package_hashes "$root/$1/packages.lock.json") <(package_hashes "$root/$1/obj/release.lock.json"))" ] ||
+    fail "The release build of $1 lacks a locked package: compare $1/packages.lock.json with $1/obj/release.lock.json."
+}
+
 release_program() { # program, arch
   local folder=$release/$1-$2 triple=${machine_of[$2]}-linux-gnu sysroot='' options sources fingerprint
   case $1 in
@@ -60,9 +68,11 @@ release_program() { # program, arch
   [ "$(cat "$folder.stamp" 2>/dev/null)" != "$fingerprint" ] || return 0
   step "Compiling the released $1 for $2 (a few minutes)"
   rm -rf "$folder" "$folder.stamp"
-  # The compiler and runtime packs are not in the lock files, so this restore keeps its files apart. Versions are exact all the same.
+  # The compiler and runtime packs are not in the lock files, so this restore keeps its files apart.
   LINK_TRIPLE=$triple LINK_SYSROOT=$sysroot publish "${project_of[$1]}" "release/$1-$2" -r "linux-$2" "${options[@]}" \
-    --artifacts-path "$release/build" -p:RuntimeIdentifiers= -p:RestoreLockedMode=false -p:NuGetLockFilePath=obj/release.lock.json
+    --artifacts-path "$release/build" -p:RuntimeIdentifiers= -p:RestoreLockedMode=false -p:NuGetLockFilePath=obj/release.lock.json \
+    -p:RunAnalyzers=false
+  check_locked_packages "${project_of[$1]}"
   find "$folder" \( -name '*.pdb' -o -name '*.dbg' -o -name '*.xml' ! -name 'ClusterPortal.*' \) -delete
   cp "$release/build/bin/$(basename "$root/${project_of[$1]}"/*.csproj .csproj)/release_linux-$2"/*.deps.json "$folder.deps.json"
   say "$fingerprint" >"$folder.stamp"

@@ -1,10 +1,48 @@
 # shellcheck shell=bash
 # "soak": proofs that take as long as one lets them, each with a ledger that goes on where the last run ended.
 
+soak_usage() {
+  cat <<'TEXT'
+usage: ./portal soak VERB
+
+  tests [NAME]      run the tests that take too long for CI, or those of one project
+  simulate [RUNS [CORES]]
+                    simulate many runs, resuming where the last soak ended (default: 100000 on all cores)
+  pacemaker [CLUSTERS]
+                    compare imported Pacemaker clusters with crm_simulate (default: 1000)
+  keepalived [PAIRS [SEED]]
+                    put keepalived and agents through the same faults, and compare who holds each VIP (root; default: 8)
+  machines [MINUTES [SCENE...]]
+                    inject faults into real agents in network namespaces (default: 60 minutes);
+                    scenes: faults, hosts (firewall, links, addresses, routes, MAC, conditions), serial, jitter, busy
+  guests [FILTER]   run the tests in booted guests: packages, systemd, networks, cut-over, services (FILTER: part of a test's name)
+  starts [COUNT [host|lab]]
+                    start the released agent again and again on one CPU, here and in the lab (default: 200 in each)
+  clients [FILTER]  keep TCP, persistent and UDP clients through real IPVS while servers die and directors fail over and back
+  mutants           check that random runs, not only scenarios, catch the mutants of the core
+  changes [STEPS [SEED]]
+                    make random edits, typos and actions with real agents and the CLI, and fail on a gap that no plan announced
+  truth [FAULTS [SEED]]
+                    compare the status with a client under faults that no rule knows (default: 200 faults)
+  routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
+  databases [AGENT [FAULTS [SEED]]]
+                    write to replicated databases during seeded faults, beside Pacemaker (root; default: all agents)
+  compose           run the commands of docker-compose.yml with Docker, in a guest (root)
+  rollouts          kill the portal at each step of a staged rollout, with real agents
+  fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
+TEXT
+}
+
 soak() {
-  local kind=${1:-}
+  local kind=${1:-help}
   [ $# -eq 0 ] || shift
   case $kind in
+    help | -h | --help | simulate | mutants) ;;
+    tests | changes | routed | rollouts) prepare_machine ;;
+    *) enter_peer_layer ;;
+  esac
+  case $kind in
+    help | -h | --help) soak_usage ;;
     simulate) soak_simulate "$@" ;;
     pacemaker) soak_pacemaker "$@" ;;
     keepalived) soak_keepalived "$@" ;;
@@ -17,11 +55,11 @@ soak() {
     changes) soak_changes "$@" ;;
     truth) soak_truth "$@" ;;
     databases) soak_databases "$@" ;;
+    compose) soak_compose ;;
     routed) soak_routed ;;
     rollouts) ALL_ROLLOUT_STEPS=1 test_verb Server KilledRolloutTests ;;
     mutants) ALL_FAULT_SEEDS=1 test_verb Agent.Core FaultTests ;;
-    *) fail "usage: ./portal soak tests | simulate | mutants | changes | rollouts | pacemaker | machines | guests | clients |" \
-      "keepalived | truth | routed | databases | starts | fuzz; \"./portal help\" has their arguments." ;;
+    *) soak_usage >&2; fail "There is no verb \"soak $kind\"." ;;
   esac
 }
 
@@ -29,7 +67,7 @@ soak() {
 soak_tests() { # project
   local suite=soak
   install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
-  install_without_services "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
+  install_packages "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
     "conntrackd|carries a gateway's connections over a move|test -x /usr/sbin/conntrackd" \
     "python3-etcd|Patroni's client for etcd|test -d /usr/lib/python3/dist-packages/etcd" \
     "patroni|elects the leader that a VIP follows|have patroni" "etcd-server|holds Patroni's state|have etcd" \
@@ -54,9 +92,8 @@ soak_changes() { # steps, seed
   [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of steps."
   [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
   check_sdk
-  prepare_machine
   cd "$root"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || build_tests Server.Tests
+  build_tests Server.Tests
   CHANGE_STEPS=${1:-200} CHANGE_SEED=${2:-1} dotnet test tests/Server.Tests -c Release --no-build --nologo --filter RealChangeSoak \
     --logger 'console;verbosity=detailed' </dev/null
 }
@@ -64,7 +101,7 @@ soak_changes() { # steps, seed
 # TCP, persistent and UDP clients through real IPVS while servers leave and directors change.
 soak_clients() { # filter
   check_sdk
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Lab" -c Release -v quiet -nologo </dev/null
+  compile tests/Lab
   lab -t 1800 -m 3072 -- env "CLUSTERPORTAL_AGENT=${CLUSTERPORTAL_AGENT:-}" \
     dotnet vstest "$root/tests/Lab/bin/Release/net10.0/ClusterPortal.Lab.Tests.dll" \
     "--TestCaseFilter:FullyQualifiedName~ExistingClient${1:+&FullyQualifiedName~$1}" '--logger:console;verbosity=detailed'
@@ -76,7 +113,7 @@ soak_pacemaker() {
   [[ $clusters =~ ^[1-9][0-9]{0,6}$ ]] || fail "\"$clusters\" is not a number of clusters."
   check_sdk
   install_packages "pacemaker-cli-utils|crm_simulate, to compare imports with|test -x /usr/sbin/crm_simulate"
-  dotnet run --project "$root/tests/Agent.Simulation" -c Release -- --pacemaker "1..$clusters" </dev/null
+  simulate --pacemaker "1..$clusters" </dev/null
 }
 
 # Who holds the VIPs of imported pairs under faults, against keepalived itself.
@@ -87,7 +124,8 @@ soak_keepalived() { # pairs, first seed
   check_sdk
   install_packages "keepalived|the original to compare with|have keepalived"
   cd "$root"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || { publish_agent; build_tests Agent.Host.Tests; }
+  publish_agent
+  build_tests Agent.Host.Tests
   KEEPALIVED_PAIRS=${1:-8} KEEPALIVED_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
     --filter KeepalivedBehaviourTests --logger 'console;verbosity=detailed' </dev/null
 }
@@ -100,7 +138,8 @@ soak_truth() { # faults, seed
   check_sdk
   install_packages "nftables|drops packets|have nft" "busybox|the web server behind the VIP|have busybox"
   cd "$root"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || { publish_agent; build_tests Agent.Host.Tests; }
+  publish_agent
+  build_tests Agent.Host.Tests
   TRUTH_FAULTS=${1:-200} TRUTH_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
     --filter TruthTests --logger 'console;verbosity=detailed' </dev/null
 }
@@ -111,7 +150,7 @@ soak_fuzz() { # minutes
   [[ $minutes =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$minutes\" is not a number of minutes."
   check_sdk
   install_packages "afl++|mutates the importers' input|have afl-fuzz"
-  [ "${PORTAL_SKIP_BUILD:-}" = 1 ] || dotnet build "$root/tests/Fuzz" -c Release -v quiet -nologo </dev/null
+  compile tests/Fuzz
   mkdir -p "$folder/seeds" "$folder/program"
   cp -r "$built/." "$folder/program"
   dotnet "$built/ClusterPortal.Fuzz.dll" seeds "$root/tests/Shared.Tests/Fixtures" "$folder/seeds"
@@ -154,8 +193,8 @@ publish_old_agent() { # commit, variable for its path
     source=$(mktemp -d)
     trap 'rm -rf "$source"' EXIT
     git -C "$root" archive "$1" | tar -x -C "$source" || fail "This needs the commit $1: use a full clone."
-    dotnet publish "$source/Agent/Host" "${quick_build[@]}" -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
-      -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
+    dotnet publish "$source/Agent/Host" -c Release -nologo -r linux-x64 -p:RestoreLockedMode=false -o "$folder" -v quiet \
+      -p:RunAnalyzers=false -p:Native=true -p:CppCompilerAndLinker=gcc </dev/null
   )
 }
 
@@ -170,7 +209,8 @@ soak_simulate() {
   mkdir -p "$folder"
   folder=$(realpath "$folder")
   # A copy of its own: what is built meanwhile does not disturb it.
-  dotnet publish "$root/tests/Agent.Simulation" -c Release -o "$folder/simulator-$commit" -v quiet -nologo </dev/null || fail "The simulator does not build: see the messages above."
+  msbuild publish tests/Agent.Simulation -o "$folder/simulator-$commit" -v quiet ||
+    fail "The simulator does not build: see the messages above."
   step "$histories histories on $cores cores; the ledger is $folder/simulate.jsonl"
   simulating dotnet "$folder/simulator-$commit/ClusterPortal.Agent.Simulation.dll" --soak "$folder/simulate.jsonl" --commit "$commit" --count "$histories" --cores "$cores"
 }
@@ -215,8 +255,7 @@ soak_starts() { # count, host or lab
 }
 
 build_agent_and_probes() {
-  [ "${PORTAL_SKIP_BUILD:-}" != 1 ] || { agent_program=${CLUSTERPORTAL_AGENT:-$programs/agent/clusterportal-agent}; return; }
   publish_agent
   step "Building the probes"
-  dotnet build "$root/tests/Benchmarks" -c Release -v quiet -nologo
+  compile tests/Benchmarks
 }

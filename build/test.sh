@@ -5,12 +5,14 @@ test_usage() {
   cat <<'TEXT'
 usage: ./portal test [extended | all] [NAME [FILTER]]
 
-  ./portal test             analyzers, format check and the standard suite: every layer, in about ten minutes
-  ./portal test extended    the long suite, with the released agent
-  ./portal test all         both in one pass, with the released agent and CLI, as CI runs them
-  ./portal test NAME        one project, without analyzers; "extended" or "all" before NAME selects its suite
-  ./portal test NAME FILTER the tests of that project, in any suite, whose full name contains FILTER
+  ./portal test                   the standard suite: every layer, as any user, with the packages of "up"
+  ./portal test extended          the other tests, with analyzers, linters, peers, a browser and the released programs (root)
+  ./portal test all               both suites in one pass (root)
+  ./portal test journey [COMMIT]  the README's commands, as an ordinary user on a minimal Debian (root)
+  ./portal test NAME              one project; "extended" or "all" before NAME selects its suite
+  ./portal test NAME FILTER       the tests of that project, in any suite, whose full name contains FILTER
 
+With PORTAL_ALLOW_SKIPS=1, a test that this machine cannot run does not fail the command.
 TEXT
   say "Projects: $(test_projects | sed 's/\.Tests$//' | paste -sd' ')"
 }
@@ -29,80 +31,101 @@ test_verb() {
   local suite=standard
   case ${1:-} in
     -h | --help | help) test_usage; return ;;
+    journey) test_journey "${@:2}"; return ;;
     extended | all) suite=$1; shift ;;
   esac
   run_suite "$@"
 }
 
-# Runs the caller's suite. A test is in the standard suite unless it has the trait Suite=extended or Suite=soak.
+# Runs the caller's suite; filter_of says which tests are in it.
 run_suite() { # project, filter
   local projects only=${2:-} results status=0 whole=$(($# == 0))
   [ $# -le 2 ] || { test_usage >&2; fail "Too many arguments."; }
   mapfile -t projects < <(test_projects | if [ $# -gt 0 ]; then grep -ixF -e "${1%/}" -e "$1.Tests"; else cat; fi)
   [ ${#projects[@]} -gt 0 ] || { test_usage >&2; fail "There is no test project \"$1\"."; }
   [ $# -lt 2 ] || suite=selected
+  if ((!whole)) && [ "$suite" = standard ] && ! has_suite "${projects[0]}"; then suite=all; fi
   export DOTNET_CLI_UI_LANGUAGE=en # the output of the tests is read
   # Builds and tests start hundreds of short .NET processes. Profiling, early recompilation and spinning only cost them CPU time.
   export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x400 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   cd "$root"
   check_sdk
   check_space "$root" 4000
+  prepare_suite
   results=$(mktemp -d)
-  if ((whole)); then
-    export CI=true
-    stage_of "$results" "installation" prepare_all
-    stage_of "$results" "build with analyzers" build_all
-  else
-    stage_of "$results" "build" prepare_project "${projects[0]}"
-  fi
+  stage_of "$results" "build" build_suite
   mapfile -t projects < <(for project in "${projects[@]}"; do if has_suite "$project"; then say "$project"; fi; done)
-  stage_of "$results" "programs, static checks and computing tests" run_computing
-  stage_of "$results" "tests with real agents and servers" run_real
-  if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
-  stage_of "$results" "retries" again "$results"
+  if [ "$suite" = standard ]; then
+    stage_of "$results" "tests" run_standard
+  else
+    stage_of "$results" "programs, static checks and computing tests" run_computing
+    stage_of "$results" "tests with real agents and servers" run_real
+    if is_chosen "$guests"; then stage_of "$results" "packages and guests" run_guests; fi
+    stage_of "$results" "retries" again "$results"
+  fi
   print_stages "$results"
+  if ((whole)) && [ "$suite" = standard ]; then describe_full_suite; fi
   sum_results "$results" || status=1
-  keep_results "$results"
+  keep_results "$results" last
   return "$status"
 }
 
-prepare_machine() {
-  is_root || [ "${PORTAL_ALLOW_SKIPS:-}" = 1 ] ||
-    fail "Tests with namespaces, mounts and real servers need root. Run this as root, or skip them with PORTAL_ALLOW_SKIPS=1 ./portal test."
-  install_for_test
-  install_for_lab uml
+describe_full_suite() {
+  cat <<'TEXT'
+
+"./portal test all" (as root, about half an hour) adds analyzers and linters, the released programs and packages, a browser, real IPVS,
+more faults with real agents, and comparisons with keepalived, ldirectord and Pacemaker. It installs these into a cache, not on the host.
+
+TEXT
 }
 
-prepare_project() { # project
-  case $1 in
-    Shared.Tests | Agent.Core.Tests | Client.Tests) ;; # nothing but computation
-    *) prepare_machine ;;
-  esac
-  build_tests "$1"
-  [ "$1" != Lab ] || build_tests Agent.Linux.Tests
+only_computes() { ((!whole)) && [[ " ${computing[*]} " == *" ${projects[0]} "* ]]; }
+
+prepare_suite() {
+  if [ "$suite" != standard ] && { [ "$suite" != selected ] || { is_root && ! only_computes; }; }; then
+    prepare_machine
+  elif ! only_computes; then
+    install_for_up
+    # Such a host can still run all other tests.
+    has_namespaces || { explain_namespaces /proc/sys; say "The tests in namespaces are skipped."; export PORTAL_ALLOW_SKIPS=1; }
+  fi
+}
+
+prepare_machine() {
+  if is_root; then
+    use_peers
+    install_identity_provider
+    install_linter
+  elif [ "${PORTAL_ALLOW_SKIPS:-}" != 1 ]; then
+    fail "Tests with mounts, peers and real servers need root. Run this as root, or run the standard suite with ./portal test."
+  fi
+}
+
+build_suite() {
+  if ((!whole)); then
+    build_tests "${projects[0]}"
+    ! is_chosen Lab || build_tests Agent.Linux.Tests
+  elif [ "$suite" = standard ]; then
+    step "Building the programs and their tests"
+    compile build/tests.slnf
+  else
+    step "Building with analyzers; a warning is an error"
+    export CI=true
+    twice dotnet tool restore
+    compile ClusterPortal.sln
+  fi
 }
 
 build_tests() { # project
   step "Building $1"
-  dotnet build "tests/$1" "${quick_build[@]}" -v quiet </dev/null || fail "$1 does not build: see the messages above."
-}
-
-prepare_all() {
-  prepare_machine
-  step "Restoring exactly what the lock files name"
-  twice dotnet tool restore
-  twice dotnet restore ClusterPortal.sln
-}
-
-build_all() {
-  step "Building; a warning is an error"
-  dotnet build ClusterPortal.sln -c Release --no-restore -nologo -v minimal
+  compile "tests/$1"
 }
 
 static_checks() {
   step "Format, scripts and migrations"
   dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
-  shellcheck --external-sources --check-sourced portal .ci/run build/compose/*.sh Server/Install/node.sh build/lab/*
+  shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
+  shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine}
   shellcheck --external-sources --check-sourced build/databases/{run,boot,fence_lab,recording}
   shellcheck build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
@@ -117,27 +140,37 @@ is_chosen() { [[ " ${projects[*]} " == *" $1 "* ]]; } # project
 
 has_suite() { # project
   case $suite in
-    extended | soak) grep -rqsF --include='*.cs' "Trait(\"Suite\", \"$suite\")" "tests/$1" ;;
-    standard | all) [ "$1" != "$guests" ] ;;
+    standard) grep -qF "tests/$1/" "$root/build/tests.slnf" ;;
+    soak) grep -rqsF --include='*.cs' 'Trait("Suite", "soak")' "tests/$1" ;;
+    extended | all) [ "$1" != "$guests" ] ;;
   esac
+}
+
+# The agents run as they do in the demo: on the installed runtime, and without optimising their code at the start.
+run_standard() {
+  step "Testing"
+  local first
+  briefly run_lane Server.Tests &
+  first=$!
+  briefly run_lane "${computing[@]}" Agent.Linux.Tests Checks.Tests &
+  briefly run_lane Agent.Host.Tests
+  wait "$first"
+  wait $!
 }
 
 run_computing() {
   local beside
-  if is_chosen EndToEnd.Tests; then
-    # With the analyzers switched off, what they have just built would be compiled again.
-    (if ((whole)); then quick_build=(-c Release -nologo --no-restore); fi; build_programs)
-    export PORTAL_SKIP_BUILD=1 # "up" in the end-to-end tests takes these
-  fi
+  if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
   (
+    renice -n 15 -p "$BASHPID" >/dev/null || true # the native compiler takes longer, and often uses only one core
     run_lane "${computing[@]}"
-    if ((whole)) && [[ $suite == standard || $suite == all ]]; then static_checks; fi
+    if ((whole)) && [ "$suite" != soak ]; then static_checks; fi
   ) &
   beside=$!
   if needs_released_agent; then publish_agent; fi
-  if ((whole)) && [ "$suite" = all ]; then
+  if is_chosen Journey.Tests; then
+    (package --arch "$host_arch")
     # The tests start the CLI hundreds of times, and the released one starts in a fraction of the time.
-    (package --arch "$host_arch" agent cli ansible)
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
   fi
   wait "$beside"
@@ -146,7 +179,6 @@ run_computing() {
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
 needs_released_agent() {
   case $suite in
-    standard) false ;;
     selected) is_chosen Lab ;;
     *) is_chosen Lab || is_chosen EndToEnd.Tests || is_chosen Agent.Host.Tests ;;
   esac
@@ -183,32 +215,44 @@ prepare_guests() {
   publish_agent
 }
 
+# Suite=both is for tests of the standard suite that run again with the released agent and CLI.
 filter_of() { # project
   case $suite in
     standard) say 'Suite!=extended&Suite!=soak' ;;
-    all) say 'Suite!=soak' ;;
-    selected) say "FullyQualifiedName~$only" ;;
+    extended) say '(Suite=extended|Suite=both)&Suite!=soak' ;;
+    all) say 'Suite!=soak&Suite!=journey' ;;
+    selected) say "FullyQualifiedName~$only&Suite!=journey" ;;
     *) say "Suite=$suite" ;;
   esac
 }
 
+# Lets any user make network namespaces, as the demo does. The shell stays as process 1, to reap the orphans.
+as_namespace_root=(unshare "${own_namespaces[@]}" bash -ec 'mount -t tmpfs tmpfs /run; ip link set lo up; "$@"; exit' tests)
+
 run_lane() { # projects; it leaves out those that are not chosen
-  local project filter
+  local project filter around tuning=()
   for project in "$@"; do
     is_chosen "$project" || continue
-    filter=$(filter_of "$project")
+    filter=$(filter_of "$project") around=()
+    case $project in
+      Journey.Tests) around=("$fresh_machine" with) ;;
+      Agent.Host.Tests | Agent.Linux.Tests) if ! in_peer_layer && has_namespaces; then around=("${as_namespace_root[@]}"); fi ;;
+    esac
     case $project in
       Lab) run_lab "$results" "$filter" ;;
-      Agent.Core.Tests) simulating run_project "$results" "$project" --filter "$filter" ;;
+      Agent.Core.Tests) # a short run ends before those settings pay off
+        [ "$suite" = standard ] || tuning=(simulating)
+        "${tuning[@]}" run_project "$results" "$project" --filter "$filter" ;;
       Agent.Linux.Tests) # the others run in the lab
         run_project "$results" "$project" --filter "$filter&FullyQualifiedName!~LinuxIpvs&FullyQualifiedName!~OnVlan" ;;
+      Server.Tests) run_project "$results" "$project" --filter "$filter" -- xUnit.MaxParallelThreads=3 ;; # its tests often wait
       *) run_project "$results" "$project" --filter "$filter" ;;
     esac
   done
 }
 
-keep_results() { # results
+keep_results() { # results, name
   mkdir -p TestResults
-  rm -rf TestResults/last
-  mv "$1" TestResults/last
+  rm -rf "TestResults/${2:?}"
+  mv "$1" "TestResults/$2"
 }

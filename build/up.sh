@@ -14,7 +14,7 @@ up() {
   check_sdk
   check_space "$root" 2500
   check_namespaces
-  is_installed "${packages_for_up[@]}" || install_while_building
+  install_for_up
   choose_data_folder
   check_space "$data" 500
   lock_data_folder
@@ -37,17 +37,6 @@ up() {
   trap stop_portal USR1
   trap start_portal_again USR2
   attend
-}
-
-# Of the packages, the build needs only ICU.
-install_while_building() {
-  { is_root && have apt-get && has_icu; } || { install_for_up; return; }
-  check_port "$port"
-  install_for_up &
-  local installer=$!
-  trap wait EXIT # an interrupted apt-get would leave packages half installed
-  build_programs
-  wait "$installer"
 }
 
 start_portal() {
@@ -89,6 +78,7 @@ The cluster:     $demo_cluster, virtual address 192.168.2.254, logs in $data/log
 
 In another terminal: ./portal demo kill lvs-master   (then "start"; "./portal demo help" lists more)
                      ./portal demo run client curl -s http://192.168.2.254/lvs_testpage.html
+                     ./portal demo link              (a new sign-in link)
 Ctrl-C stops everything and keeps the data.
 TEXT
   printf "%s\n" "$portal_url" >"$runtime/url"

@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+
+namespace ClusterPortal.Agent.Host.Tests.Programs;
+
+/// <summary>What <c>./portal</c> tells a user whose machine lacks something.</summary>
+public sealed class PortalScriptTests : IDisposable
+{
+    private const string AsUser = "source build/common.sh; source build/install.sh; root=$PWD; is_root() { false; }; ";
+
+    private readonly TemporaryFolder _folder = new();
+
+    [Fact]
+    public async Task The_help_fits_on_one_screen()
+    {
+        var lines = (await ShellAsync(0, "./portal help")).Split('\n');
+
+        Assert.InRange(lines.Length, 10, 23);
+        Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
+    }
+
+    [Theory]
+    [InlineData("soak", "simulate")]
+    [InlineData("bench", "failover")]
+    [InlineData("demo", "link")]
+    public async Task A_verb_lists_its_own_verbs(string verb, string own) =>
+        Assert.Contains($"\n  {own} ", await ShellAsync(0, $"./portal {verb} --help"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("kernel/apparmor_restrict_unprivileged_userns", 1, "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0")]
+    [InlineData("kernel/unprivileged_userns_clone", 0, "sudo sysctl -w kernel.unprivileged_userns_clone=1")]
+    [InlineData("user/max_user_namespaces", 0, "sudo sysctl -w user.max_user_namespaces=1000")]
+    [InlineData("kernel/unprivileged_userns_clone", 1, "unprivileged container")]
+    public async Task The_setting_that_restricts_user_namespaces_is_named(string setting, int value, string remedy)
+    {
+        var said = await ShellAsync(0, $"{AsUser} cd {_folder.Path}; mkdir kernel user; echo {value} >{setting}; explain_namespaces .");
+
+        Assert.Contains(remedy, said, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_user_without_sudo_gets_one_command_for_the_missing_packages()
+    {
+        var said = await ShellAsync(1, AsUser + "have() { [ $1 != sudo ]; }; install_packages 'a|why|false' 'b|why|true' 'c|why|false'");
+
+        Assert.EndsWith("/build/install-packages a c", said, StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static Task<string> ShellAsync(int exitCode, string commands, [CallerFilePath] string here = "") =>
+        Child.RunAsync(exitCode, "bash", "-ec", "cd \"$0\"; " + commands, Path.GetDirectoryName(here) + "/../../..");
+}
