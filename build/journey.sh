@@ -8,6 +8,7 @@ test_journey() { # commit
   [ $# -le 1 ] || fail "usage: ./portal test journey [COMMIT]"
   is_root || fail "The journey needs root to install its minimal Debian."
   commit=$(git -C "$root" rev-parse --quiet --verify "${1:-HEAD}^{commit}") || fail "This checkout has no commit \"${1:-HEAD}\"."
+  check_namespaces
   check_sdk
   check_space /tmp 5000
   use_peers

@@ -70,7 +70,7 @@ peer_cache() {
 
 # Starts this call of ./portal again inside the layer, so call it before any work.
 enter_peer_layer() {
-  if in_peer_layer || ! is_root || ! have apt-get; then return; fi
+  if in_peer_layer || ! is_root || ! have apt-get || ! has_namespaces; then return; fi
   cd "$started_in" || exit
   exec "$root/build/peer-layer" read "$(peer_cache)" "$root/portal" "${portal_arguments[@]}"
 }

@@ -82,7 +82,7 @@ TEXT
 only_computes() { ((!whole)) && [[ " ${computing[*]} " == *" ${projects[0]} "* ]]; }
 
 prepare_suite() {
-  if [ "$suite" != standard ] && { [ "$suite" != selected ] || { is_root && ! only_computes; }; }; then
+  if [ "$suite" != standard ] && { [ "$suite" != selected ] || { is_root && has_namespaces; }; }; then
     prepare_machine
   elif ! only_computes; then
     install_for_up
@@ -92,12 +92,12 @@ prepare_suite() {
 }
 
 prepare_machine() {
-  if is_root; then
+  if is_root && has_namespaces; then
     use_peers
     install_identity_provider
     install_linter
   elif [ "${PORTAL_ALLOW_SKIPS:-}" != 1 ]; then
-    fail "Tests with mounts, peers and real servers need root. Run this as root, or run the standard suite with ./portal test."
+    fail "Tests with mounts, peers and real servers need root, outside an unprivileged container. Any user can run ./portal test."
   fi
 }
 

@@ -7,7 +7,7 @@ internal static class FreshMachine
 
     /// <summary>Where the host sees a file of the machine.</summary>
     public static string PathOf(string file) =>
-        (Environment.GetEnvironmentVariable("FRESH_MACHINE") ?? throw new InvalidOperationException("Run this with ./portal test.")) + file;
+        (Environment.GetEnvironmentVariable("FRESH_MACHINE") ?? throw new InvalidOperationException("Run ./portal test all.")) + file;
 
     /// <summary>Runs a shell line that must succeed, without a terminal.</summary>
     public static string Run(string user, string line) => Tool.Run(Script, "run", user, line).Trim();
