@@ -54,10 +54,12 @@ demo() {
 
 # verb, expected state, host
 order() {
-  is_host "${3:-}" || fail "There is no host \"${3:-}\": it is one of ${hosts[*]}."
+  [ -n "${3:-}" ] || fail "Name a host: one of ${hosts[*]}."
+  is_host "$3" || fail "There is no host \"$3\": it is one of ${hosts[*]}."
   printf '%s %s\n' "$1" "$3" >"$runtime/control"
   wait_for 10 has_state "$3" "$2" ||
     fail "$3 is $(<"$runtime/hosts/$3"): \"$1\" does nothing to such a host."
+  [ ! -t 1 ] || say "$1 $3: done. The host is $(<"$runtime/hosts/$3")."
 }
 
 # shellcheck disable=SC2053

@@ -10,8 +10,8 @@ declare -A lan_addresses=(
 declare -A heartbeat_addresses=(
   [lvs-master]=192.168.1.250 [lvs-backup]=192.168.1.251 [web1]=192.168.1.252 [web2]=192.168.1.253)
 
-is_host() { [ -n "${lan_addresses[${1:-}]:-}" ]; }
-is_server() { [ -n "${heartbeat_addresses[${1:-}]:-}" ]; }
+is_host() { [ -n "${lan_addresses[${1:-none}]:-}" ]; }
+is_server() { [ -n "${heartbeat_addresses[${1:-none}]:-}" ]; }
 
 # Own mount, process and network namespaces; as an ordinary user inside a user namespace. Whatever runs in
 # them ends with the command. The tmpfs keeps the names of network namespaces out of the machine's own list.

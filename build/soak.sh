@@ -5,13 +5,15 @@ soak_usage() {
   cat <<'TEXT'
 usage: ./portal soak VERB
 
+The verbs with real agents, peers or guests need root.
+
   tests [NAME]      run the tests that take too long for CI, or those of one project
   simulate [RUNS [CORES]]
                     simulate many runs, resuming where the last soak ended (default: 100000 on all cores)
   pacemaker [CLUSTERS]
                     compare imported Pacemaker clusters with crm_simulate (default: 1000)
   keepalived [PAIRS [SEED]]
-                    put keepalived and agents through the same faults, and compare who holds each VIP (root; default: 8)
+                    put keepalived and agents through the same faults, and compare who holds each VIP (default: 8)
   machines [MINUTES [SCENE...]]
                     inject faults into real agents in network namespaces (default: 60 minutes);
                     scenes: faults, hosts (firewall, links, addresses, routes, MAC, conditions), serial, jitter, busy
@@ -26,8 +28,8 @@ usage: ./portal soak VERB
                     compare the status with a client under faults that no rule knows (default: 200 faults)
   routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
   databases [AGENT [FAULTS [SEED]]]
-                    write to replicated databases during seeded faults, beside Pacemaker (root; default: all agents)
-  compose           run the commands of docker-compose.yml with Docker, in a guest (root)
+                    write to replicated databases during seeded faults, beside Pacemaker (default: all agents)
+  compose           run the commands of docker-compose.yml with Docker, in a guest
   rollouts          kill the portal at each step of a staged rollout, with real agents
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)
 TEXT

@@ -25,7 +25,10 @@ public sealed partial class DemonstrationButtons
     private void Ask(string verb)
     {
         _verb = verb;
-        _ = Node(Page.Status!);
+        var (chosen, view) = (Node(Page.Status!), Page.View);
+        // After a failover the selector shows the new owner, which needs no power.
+        if (verb == "start" && view.IsSeenByPeers(chosen))
+            _node = view.Status.Nodes.FirstOrDefault(node => !view.IsSeenByPeers(node.Name))?.Name ?? chosen;
         _dialog?.Show();
     }
 

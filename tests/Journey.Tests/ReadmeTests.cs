@@ -50,7 +50,7 @@ public sealed class ReadmeTests(ITestOutputHelper output)
         await visit.SeesAsync("main", "192.168.2.254 moved from lvs-master to lvs-backup");
         await visit.PictureAsync("after");
 
-        await visit.Page.GetByLabel("Demo node").SelectOptionAsync("lvs-master");
+        await visit.Page.GetByLabel("Demo node").SelectOptionAsync("lvs-backup"); // as on a page opened after the failover
         await visit.PressAsync("Power on…");
         await visit.PressAsync("Start lvs-master");
         await ServedByAsync(visit, "lvs-master", Healthy);
