@@ -34,6 +34,9 @@ public static class NodeWarning
     /// <summary>(resource, and the call of a Pacemaker tool that its OCF agent made and this agent refused)</summary>
     public const string ToolRefused = "tool-refused";
 
+    /// <summary>(absent voters) A change of the voters waits, because only these may have the latest attributes or DRBD records.</summary>
+    public const string RecordsUnconfirmed = "records-unconfirmed";
+
     public const string NoKeys = "no-keys";
     public const string NoRevision = "no-revision";
     public const string NotInTopology = "not-in-topology";

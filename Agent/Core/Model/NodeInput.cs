@@ -48,6 +48,9 @@ public sealed record ResourceEnded(string Group, uint Attempt) : NodeInput;
 /// <param name="LongestGrant">The longest grant ever given.</param>
 public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : NodeInput
 {
+    /// <value>The ID of the cluster in which it was written; null: by an agent before 0.5.0.</value>
+    public Guid? Cluster { get; init; }
+
     /// <value>The nodes that may hold an open grant.</value>
     public IReadOnlyList<string> Grantees { get; init; } = [];
 
@@ -65,6 +68,11 @@ public sealed record StatePersisted(ulong TermCeiling, TimeSpan LongestGrant) : 
     public IReadOnlyList<ReplicaRecord> Replicas { get; init; } = [];
 
     public AttributeRecord? Attributes { get; init; }
+
+    /// <value>Set by a start without stored state, while only an absent voter could tell whether there were records.</value>
+    public bool RecordsUnknown { get; init; }
+
+    public IReadOnlyList<PeerRecord> PeerRecords { get; init; } = [];
 
     public IReadOnlyList<ProvenPart> Proven { get; init; } = [];
 

@@ -8,6 +8,9 @@ public sealed record NodeStart
     /// <value>This node's name in the topology.</value>
     public required string Name { get; init; }
 
+    /// <value>The cluster's ID.</value>
+    public Guid Cluster { get; init; }
+
     /// <value>Random, never used before.</value>
     public required ulong Incarnation { get; init; }
 

@@ -42,10 +42,13 @@ internal sealed partial class CoreStateWriter(StateDirectory directory, Guid age
             var stored = new CoreState(state.TermCeiling, state.LongestGrant.TotalMilliseconds,
                 state.Grantees, state.Votes, state.GrantsUnknown)
             {
+                ClusterId = state.Cluster,
                 LastLives = state.AbsentNodes is [] ? null : state.AbsentNodes,
                 Watchdogs = state.Watchdogs is [] ? null : state.Watchdogs,
                 Replicas = state.Replicas is [] ? null : state.Replicas,
                 Attributes = state.Attributes,
+                RecordsUnknown = state.RecordsUnknown ? true : null,
+                PeerRecords = state.PeerRecords is [] ? null : state.PeerRecords,
                 Proven = state.Proven is [] ? null : state.Proven,
                 Removed = state.Removed is [] ? null : state.Removed,
                 Nodes = state.Nodes,

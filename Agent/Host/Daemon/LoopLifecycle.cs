@@ -57,6 +57,7 @@ internal sealed class LoopLifecycle(
         _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart
         {
             Name = daemon.Identity.Node,
+            Cluster = daemon.Identity.ClusterId,
             Incarnation = daemon.Incarnation,
             Topology = topology,
             Revision = revision.Number,

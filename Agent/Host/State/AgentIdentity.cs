@@ -45,6 +45,9 @@ public sealed record AgentIdentity
 public sealed record CoreState(
     ulong TermCeiling, double LongestPromiseMs, IReadOnlyList<string>? Promised = null, VoteRecord? Votes = null, bool Forgetful = false)
 {
+    /// <inheritdoc cref="StatePersisted.Cluster"/>
+    public Guid? ClusterId { get; init; }
+
     /// <value>Of nodes that are away; null: none.</value>
     public IReadOnlyList<AbsentNode>? LastLives { get; init; }
 
@@ -55,6 +58,12 @@ public sealed record CoreState(
     public IReadOnlyList<Core.Model.ReplicaRecord>? Replicas { get; init; }
 
     public Core.Model.AttributeRecord? Attributes { get; init; }
+
+    /// <inheritdoc cref="StatePersisted.RecordsUnknown"/>
+    public bool? RecordsUnknown { get; init; }
+
+    /// <value>Null: none.</value>
+    public IReadOnlyList<PeerRecord>? PeerRecords { get; init; }
 
     /// <value>Null: none.</value>
     public IReadOnlyList<ProvenPart>? Proven { get; init; }

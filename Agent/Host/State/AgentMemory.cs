@@ -200,6 +200,7 @@ public sealed class AgentMemory
 
     private StatePersisted Read(CoreState core) => new(core.TermCeiling, TimeSpan.FromMilliseconds(core.LongestPromiseMs))
     {
+        Cluster = core.ClusterId,
         Grantees = core.Promised ?? [],
         Votes = core.Votes,
         GrantsUnknown = core.Forgetful,
@@ -207,6 +208,8 @@ public sealed class AgentMemory
         Watchdogs = core.Watchdogs ?? [],
         Replicas = core.Replicas ?? [],
         Attributes = core.Attributes,
+        RecordsUnknown = core.RecordsUnknown ?? false,
+        PeerRecords = core.PeerRecords ?? [],
         Proven = core.Proven ?? [],
         Removed = core.Removed ?? [],
         Nodes = core.Nodes ?? [],
