@@ -16,6 +16,8 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     private readonly Dictionary<string, Hosts.Kernel> _writtenOn = new(StringComparer.Ordinal);
     private ulong _requests;
 
+    private IEnumerable<Dictionary<string, ulong>> Floors => _open.Values.Select(open => open.Floor).Append(_floor);
+
     /// <summary>Of the node's last request: open, done, overlimit or unavailable.</summary>
     public string OutcomeOn(string node) => _lastOutcome.GetValueOrDefault(node, "open");
 
@@ -56,13 +58,34 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     /// <summary>The protocol assumes that the voters which stored a write do not all lose their disks.</summary>
     public void DiskLost()
     {
-        var voters = cluster.Machines.Where(machine => machine.StoredAttributes is not null
-            && cluster.Revisions.All(revision => revision.Nodes.Any(node => node.Name == machine.Name && node.Votes > 0))).ToList();
-        foreach (var floor in _open.Values.Select(open => open.Floor).Append(_floor))
+        var voters = cluster.Machines.Where(machine => machine.StoredAttributes is not null && cluster.Voters.Votes(machine)).ToList();
+        var known = _floor.Count;
+        foreach (var floor in Floors)
         {
-            foreach (var node in floor.Keys.Where(node => !voters.Exists(voter => NumberOf(node, voter.StoredAttributes!) >= floor[node])))
-                floor.Remove(node);
+            foreach (var (node, number) in floor.Where(written => written.Value > 0))
+            {
+                if (!voters.Exists(voter => NumberOf(node, voter.StoredAttributes!) >= number))
+                    floor.Remove(node);
+            }
         }
+
+        cluster.Exemptions.Excuse(Exemption.LostRecord, _floor.Count < known);
+    }
+
+    /// <summary>An operator accepts the loss of what was written so far. Later writes must last.</summary>
+    public void GiveUp()
+    {
+        foreach (var floor in Floors)
+            floor.Clear();
+    }
+
+    /// <summary>Writes on some node of a whole cluster. Null: that succeeds within a second and a deadtime.</summary>
+    public string? Unavailable()
+    {
+        var (writer, before) = (random.Pick(cluster.Machines.Where(machine => machine.Declared).ToList()), _requests);
+        Ask(writer, AttributeScope.Permanent);
+        cluster.Run(TimeSpan.FromMilliseconds(1_000 + cluster.Topology.Timing.DeadtimeMs));
+        return _floor.GetValueOrDefault(writer.Name) > before ? null : $"{writer.Name} cannot write an attribute";
     }
 
     private static ulong NumberOf(string node, AttributeTable table) =>

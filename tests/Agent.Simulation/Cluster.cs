@@ -40,6 +40,10 @@ public sealed class Cluster
 
     public GateChecker Gates { get; }
 
+    internal Exemptions Exemptions { get; } = new();
+
+    internal VoterHistory Voters => field ??= new(this);
+
     internal StagingChecker Staging { get; } = new();
 
     internal DeliveryChecker Delivery { get; }

@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Simulation;
 /// </summary>
 internal sealed class DecisionChecker(AgentProcess process)
 {
-    private readonly Dictionary<string, NodeSet> _startedIn = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Group, NodeSet Members)> _startedIn = new(StringComparer.Ordinal);
     private View _accepted = View.None;
     private Heartbeat _sent = new();
 
@@ -27,8 +27,8 @@ internal sealed class DecisionChecker(AgentProcess process)
         {
             if (effect is ChangeGroup { Change: GroupChange.Acquire start, Group: var group })
                 Starts(group, start, effects.Exists(e => e is MigrateGroup { Step: MigrationStep.Resume } resume && resume.Group == group));
-            else if (effect is ChangeGroup)
-                _startedIn.Clear(); // a copy that was started beside another may restart in place until one of them is stopped
+            else if (effect is ChangeGroup changed)
+                ForgetStart(changed.Group);
             if (effect is not SendHeartbeat { Packet: var packet })
                 continue;
             if (packet.Accepted != _accepted)
@@ -91,24 +91,32 @@ internal sealed class DecisionChecker(AgentProcess process)
 
     /// <summary>The node was not in the view in which the start of the resource was decided.</summary>
     public bool WasOutside(string node, Resource resource) =>
-        !_startedIn.TryGetValue(resource.Identity, out var members) || !process.Core.Roster.Names(members).Contains(node);
+        !_startedIn.TryGetValue(resource.Identity, out var start) || !process.Core.Roster.Names(start.Members).Contains(node);
+
+    /// <summary>A copy that was started beside another may restart in place until one of them is stopped.</summary>
+    private void ForgetStart(string group)
+    {
+        foreach (var (resource, _) in _startedIn.Where(start => start.Value.Group == group))
+            _startedIn.Remove(resource);
+    }
 
     /// <param name="migrated">It is taken from the node that ran it, so the leases of others do not matter.</param>
     private void Starts(string group, GroupChange.Acquire start, bool migrated)
     {
         foreach (var resource in start.Resources.Skip((start as GroupChange.Append)?.Keeps ?? 0))
-            _startedIn[resource.Identity] = process.Core.AcceptedView.Members;
+            _startedIn[resource.Identity] = (group, process.Core.AcceptedView.Members);
         PairChecker.Starts(process, start);
         if (start.LeaseEnd <= process.Machine.Now && !ActiveActive.Covers(start.Resources))
             throw Broken($"starts {group} without the right to run", 2);
-        if (migrated || !RestsOnPromises(process) || start.Resources.Any(resource => resource.OnEveryMember))
+        if (migrated || start.Resources.Any(resource => resource.OnEveryMember))
             return;
         var members = process.Core.Roster.Names(process.Core.AcceptedView.Members);
         foreach (var other in process.Cluster.Machines)
         {
-            if (!members.Contains(other.Name) && other.Agent is { } agent && RestsOnPromises(agent)
-                && agent.Core.LeaseEnd > agent.Decisions._releasedAt
-                && agent.Core.LeaseEnd > agent.Decisions._byOwnVoteUntil && agent.Core.LeaseEnd + Outlasts(other) > other.Now)
+            if (!members.Contains(other.Name) && other.Agent is { } agent
+                && agent.Core.LeaseEnd > agent.Decisions._releasedAt && agent.Core.LeaseEnd + Outlasts(other) > other.Now
+                && !process.Cluster.Exemptions.Excuse(Exemption.OwnLease,
+                    !RestsOnPromises(process) || !RestsOnPromises(agent) || agent.Core.LeaseEnd <= agent.Decisions._byOwnVoteUntil))
                 throw Broken($"starts {group} while {other.Name}, outside its view, has the right to run", 2);
         }
     }

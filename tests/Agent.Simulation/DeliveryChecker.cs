@@ -24,16 +24,16 @@ internal sealed class DeliveryChecker(Cluster cluster)
 
     public void Serves(Machine machine, string group)
     {
-        if (!cluster.BearsSplits && machine.Topology.Groups.Any(declared => declared.Name == group && IsInCloud(declared))
-            && Drawing(group) is [var one, var other, ..])
+        if (machine.Topology.Groups.Any(declared => declared.Name == group && IsInCloud(declared))
+            && Drawing(group) is [var one, var other, ..] && !MaySplit())
             throw new InvariantException($"the cloud finds {group} on {one.Name} and on {other.Name} (invariant 8)");
     }
 
     /// <summary>A gratuitous ARP from a VIP's virtual MAC.</summary>
     public void Announces(Machine machine, IPAddress vip)
     {
-        if (!cluster.BearsSplits && cluster.AllMachines.FirstOrDefault(other =>
-            other != machine && other.Kernel.Answers(vip, other.Now) && !other.Kernel.Unguarded) is { } owner)
+        if (cluster.AllMachines.FirstOrDefault(other =>
+            other != machine && other.Kernel.Answers(vip, other.Now) && !other.Kernel.Unguarded) is { } owner && !MaySplit())
             throw new InvariantException($"{machine.Name} takes the virtual MAC of {vip} from {owner.Name} (invariant 8)");
         _ports[vip] = machine;
     }
@@ -44,6 +44,17 @@ internal sealed class DeliveryChecker(Cluster cluster)
         .FirstOrDefault(wrong => wrong is not null);
 
     private static bool IsInCloud(Group group) => group.Resources.OfType<IpResource>().Any(group.IsInCloud);
+
+    private bool MaySplit() => cluster.Exemptions.Excuse(Exemption.SplitBrain, cluster.BearsSplits);
+
+    /// <summary>The links decide, unless they allow several partitions.</summary>
+    private bool IsMember(Machine machine)
+    {
+        var cliques = Expectation.QuorateCliques(cluster);
+        return cluster.Exemptions.Excuse(Exemption.CoresChoice, cliques.Count > 1)
+            ? machine.Agent!.Core.Report(machine.Now).Membership is { ViewInstalled: true, MayRun: true }
+            : cliques.Exists(clique => clique.Contains(machine.Index));
+    }
 
     private List<Machine> Drawing(string group) =>
         [.. cluster.AllMachines.Where(machine => machine.Agent?.DrawsCloudTraffic(group) == true)];
@@ -89,8 +100,7 @@ internal sealed class DeliveryChecker(Cluster cluster)
             var heard = directors.FindAll(other => links[machine.Index].Contains(other.Index));
             return directors.Contains(machine) && !machine.Standby
                 && !heard.Exists(other => announcing.Contains(other.Name) && Checks(other).Weight > Checks(machine).Weight)
-                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count
-                    && machine.Agent!.Core.Report(machine.Now).Membership is { ViewInstalled: true, MayRun: true }));
+                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count && IsMember(machine)));
         }
     }
 }

@@ -12,8 +12,10 @@ public static class Expectation
     {
         ArgumentNullException.ThrowIfNull(cluster);
         var cliques = QuorateCliques(cluster);
-        return Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled && !group.OnEveryMember)
-            .Select(group => Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group)).FirstOrDefault(unmet => unmet is not null);
+        return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled)
+            .Select(group => group.OnEveryMember ? MissingCopy(cluster, group, cliques)
+                : Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group))
+            .FirstOrDefault(unmet => unmet is not null);
     }
 
     /// <summary>
@@ -45,6 +47,11 @@ public static class Expectation
         return cliques.FindAll(clique => Members(cluster, clique).TrueForAll(member => Quorate(cluster, member, clique)));
     }
 
+    private static string? ForeignVoter(Cluster cluster) => cluster.Machines
+        .FirstOrDefault(machine => machine.StoredVotes?.Agreed.Votes.ContainsKey(Machine.Stranger) == true) is { } misled
+        ? $"{misled.Name} counts the voters of another cluster"
+        : null;
+
     /// <summary>Everybody takes those for up, and those alone, with whom a link works both ways.</summary>
     private static string? Misjudged(Cluster cluster)
     {
@@ -61,13 +68,16 @@ public static class Expectation
         var owners = cluster.Owners(group.Name);
         if (owners.Count > 1)
             return $"{group.Name} runs on {string.Join(" and ", owners)}";
+        if (cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze)
+            return null;
         if (cliques.Count == 0)
         {
             // Nobody can agree on a new view then; who was in the last one may go on while a quorum hears it and supports it.
             return owners.Count > 0 && !Quorate(cluster, cluster[owners[0]], cluster.Links()[cluster[owners[0]].Index]) ? $"{group.Name} runs on {owners[0]} without quorum" : null;
         }
 
-        if (owners.Count == 0 && cliques.TrueForAll(clique => SomeoneCan(cluster, group, clique)) && !cluster.Topology.Nodes.Any(node => node.Maintenance))
+        if (owners.Count == 0 && cliques.TrueForAll(clique => SomeoneCan(cluster, group, Allowed(cluster, group, clique)))
+            && !cluster.Exemptions.Excuse(Exemption.NeedsFencing, NeedsOperator(cluster, group)))
             return $"{group.Name} runs nowhere though {string.Join(" or ", cliques.Select(clique => Show(cluster, clique)))} could run it";
         if (owners.Count == 1 && !cliques.Exists(clique => clique.Contains(cluster[owners[0]].Index)))
             return $"{group.Name} runs on {owners[0]}, which is in no quorate partition";
@@ -75,6 +85,37 @@ public static class Expectation
             return $"{group.Name} runs on {owners[0]}, which is standby or has no role for it";
         return null;
     }
+
+    /// <summary>Of a clone, on a node that is in every possible view. <see cref="DeliveryChecker"/> judges active-active groups.</summary>
+    private static string? MissingCopy(Cluster cluster, Group clone, List<NodeSet> cliques) => cliques.Count == 0 || clone.IsActiveActive()
+        ? null
+        : Members(cluster, Allowed(cluster, clone, cliques.Aggregate((one, other) => one & other)))
+            .Where(machine => SomeoneCan(cluster, clone, NodeSet.Of(machine.Index)) && !cluster.Owners(clone.Name).Contains(machine.Name))
+            .Select(machine => $"{clone.Name} does not run on {machine.Name}").FirstOrDefault();
+
+    /// <summary>The nodes on which maintenance, the group's list of nodes and the places of other groups let it start.</summary>
+    private static NodeSet Allowed(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique)
+        .Where(machine => !cluster.Topology.Nodes.Any(node => node.Name == machine.Name && node.Maintenance)
+            && (!group.PreferredOnly || group.Preferences.Any(preference => preference.Node == machine.Name))
+            && group.Constraints.All(constraint => cluster.Owners(constraint.Group) is var others && constraint.Kind switch
+            {
+                ConstraintKind.Apart => !others.Contains(machine.Name),
+                ConstraintKind.With => others.Contains(machine.Name) || (others.Count == 0 && IsMutual(cluster, group, constraint)),
+                _ => others.Count > 0 || constraint.Optional == true,
+            }))
+        .Aggregate(NodeSet.None, (nodes, machine) => nodes.With(machine.Index));
+
+    /// <summary>Two groups must not excuse each other.</summary>
+    private static bool IsMutual(Cluster cluster, Group group, GroupConstraint constraint) =>
+        cluster.Topology.Groups.Any(other => other.Name == constraint.Group && other.Constraints.Any(back => back.Group == group.Name)
+            && cluster.Machines.Any(machine => machine.Healthy && SomeoneCan(cluster, other, NodeSet.Of(machine.Index))));
+
+    /// <summary>Nothing proves that a dead node has stopped the group's services.</summary>
+    private static bool NeedsOperator(Cluster cluster, Group group) =>
+        group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(resource => resource is { Exclusive: true, EndsWithLease: false })
+        && cluster.Machines.Any(machine => !machine.Powered
+            && !cluster.Topology.FenceDevices.Any(device => device.Nodes.Contains(machine.Name))
+            && (machine.WatchdogTimeout == TimeSpan.Zero || cluster.Topology.Quorum.Policy is QuorumPolicy.TwoNode or QuorumPolicy.Ping));
 
     private static string? BrokenRule(Cluster cluster, Group group)
     {

@@ -42,9 +42,10 @@ public sealed class GateChecker(Cluster cluster)
     public void Appeared(Machine machine, IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(machine);
-        if (cluster.BearsSplits || !Answers(machine))
+        if (!Answers(machine))
             return;
-        if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other)) is { } second)
+        if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other)) is { } second
+            && !cluster.Exemptions.Excuse(Exemption.SplitBrain, cluster.BearsSplits))
             throw new InvariantException($"{address} answers on {second.Name} and on {machine.Name} (invariant 1)");
 
         bool Answers(Machine on) => on.Kernel.Answers(address, on.Now) && !on.Kernel.Unguarded;
@@ -108,9 +109,11 @@ public sealed class GateChecker(Cluster cluster)
     private void StoppedAfter(AgentProcess process, Instant until)
     {
         // Groups that others need stop after them; meanwhile the kernel holds the address back.
-        if (Undisturbed(process, until) && process.Machine.Topology.Groups.All(group => group.Constraints.Count == 0))
+        if (Undisturbed(process, until) && !cluster.Exemptions.Excuse(Exemption.LateStop, process.Machine.Kernel.Open.All(IsNeeded)))
             throw new InvariantException($"{process.Machine.Name} has not stopped {Vip(process)} when its lease ended (invariant 2)");
     }
+
+    private bool IsNeeded(IPAddress vip) => GroupsOf.Vip(cluster, vip).Any(group => GroupsOf.Dependents(cluster, group).Any());
 
     private static IPAddress Vip(AgentProcess process) => process.Machine.Kernel.Open.First();
 

@@ -5,15 +5,19 @@ namespace ClusterPortal.Agent.Simulation;
 /// <summary>Its disk: written, lost, restored from a backup, cloned.</summary>
 public sealed partial class Machine
 {
+    /// <summary>A node of another cluster.</summary>
+    internal const string Stranger = "stranger";
+
     private StatePersisted? _disk;
     private StatePersisted? _backup;
+    private int _backupRevision;
 
     /// <value>A second machine with a copy of this one's disk, on the same cables.</value>
     public Machine? Clone { get; private set; }
 
     public bool IsClone { get; private init; }
 
-    /// <value>Votes, nodes and timing are as they were then. Else docs/guides/backup.md says to delete the core's state.</value>
+    /// <value>The backup differs only in its terms and revision, so it is harmless at any moment even without forget-state.</value>
     public bool BackupIsOfUse => _backup is not null && _disk is not null && _backup.LongestGrant == _disk.LongestGrant
         && _backup.AbsentNodes.SequenceEqual(_disk.AbsentNodes) && _backup.Replicas.SequenceEqual(_disk.Replicas)
         && _backup.Watchdogs.SequenceEqual(_disk.Watchdogs) && _backup.Attributes == _disk.Attributes
@@ -22,7 +26,11 @@ public sealed partial class Machine
 
     public IReadOnlyList<ReplicaRecord> StoredReplicas => _disk?.Replicas ?? [];
 
-    public AttributeTable? StoredAttributes => _disk?.Attributes?.Table;
+    public AttributeTable? StoredAttributes => OwnState?.Attributes?.Table;
+
+    public VoteRecord? StoredVotes => OwnState?.Votes;
+
+    private StatePersisted? OwnState => _disk?.Cluster == Guid.AllBitsSet ? null : _disk;
 
     /// <value>It refuses every write.</value>
     public bool DiskFails { get; private set; }
@@ -39,39 +47,49 @@ public sealed partial class Machine
 
     public void Write(StatePersisted state) => _disk = state;
 
-    /// <summary>
-    /// Without this disk, those who do not know the agreed votes would be a quorum beside those who do: by earlier votes, or by heads as a new cluster.
-    /// docs/dev/protocol.md assumes that it is not lost then.
-    /// </summary>
-    public bool IsLastToRemember()
+    /// <summary>As after <c>forget-state</c>: the revision stays.</summary>
+    public void LoseDisk() => ReplaceDisk(state: null);
+
+    /// <summary>It is enrolled anew, and so gets the newest revision.</summary>
+    public void Reinstall()
     {
-        var remembering = cluster.Machines.Where(machine => machine != this && machine._disk?.Votes is { Since: > 0 } or { Pending: not null }).ToList();
-        var mostForgot = 2 * remembering.Count <= cluster.Machines.Count;
-        return cluster.Machines.Any(other => other._disk?.Votes is { } votes
-            && ((KnowsLaterThan(votes.Agreed) && AreQuorum(cluster.Machines.Where(machine => machine == this || !machine.KnowsLaterThan(votes.Agreed)), votes.Agreed))
-                || (mostForgot && (AreQuorum(remembering, votes.Agreed) || AreQuorum(remembering, votes.Pending ?? votes.Agreed)))));
+        LoseDisk();
+        TakeRevision(cluster.Revisions.Count - 1);
     }
 
-    private static bool AreQuorum(IEnumerable<Machine> machines, RuleRecord rule) => 2 * machines.Sum(machine => rule.Votes.GetValueOrDefault(machine.Name)) > rule.Votes.Values.Sum();
+    /// <summary>The machine has served in a cluster with other voters, later terms and attributes of its own.</summary>
+    public void BringForeignState()
+    {
+        Reinstall();
+        var term = cluster.Views.HighestTerm + 5_000;
+        var voters = new SortedDictionary<string, int>(StringComparer.Ordinal) { [name] = 1, [Stranger] = 2 };
+        _disk = new StatePersisted(term, TimeSpan.FromMilliseconds(10))
+        {
+            Cluster = Guid.AllBitsSet,
+            Votes = new VoteRecord(term << 16, new RuleRecord(cluster.Revisions.Count + 1, QuorumTraits.None, voters), 0, Pending: null),
+            Attributes = new AttributeRecord(term, 1, AttributeTable.Empty),
+        };
+    }
 
-    private bool KnowsLaterThan(RuleRecord old) => _disk?.Votes is { } votes && (votes.Pending ?? (votes.Since > 0 ? votes.Agreed : old)).Revision > old.Revision;
+    public void BackUp() => (_backup, _backupRevision) = (_disk, _revision);
 
-    public void LoseDisk()
+    /// <param name="forgets">The operator runs <c>forget-state</c> before the agent starts.</param>
+    public void Restore(bool forgets)
+    {
+        _revision = _backupRevision;
+        ReplaceDisk(forgets ? null : _backup);
+    }
+
+    private void ReplaceDisk(StatePersisted? state)
     {
         cluster.Trace.Add(7, index);
         cluster.Trace.Write(name, $"DISK LOST");
-        _disk = null;
-        Standby = false;
+        var replicas = StoredReplicas;
+        (_disk, Standby) = (state, false);
         cluster.Attributes.DiskLost();
+        cluster.Drbd?.RecordsLost(replicas);
+        cluster.Voters.Forgot(this);
         cluster.Views.Forgotten(name);
-    }
-
-    public void BackUp() => _backup = _disk;
-
-    public void Restore()
-    {
-        LoseDisk();
-        _disk = _backup;
     }
 
     public void StartClone()

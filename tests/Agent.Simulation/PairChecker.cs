@@ -17,6 +17,7 @@ internal sealed class PairChecker(Cluster cluster)
     private static readonly TimeSpan Notice = TimeSpan.FromMilliseconds(10);
 
     private long _excusedAt;
+    private bool _isCounted;
 
     /// <summary>A node whose own cables are out, or do not forward yet, starts nothing that its peer runs.</summary>
     public static void Starts(AgentProcess process, GroupChange.Acquire start)
@@ -38,10 +39,15 @@ internal sealed class PairChecker(Cluster cluster)
         cluster.Scheduler.After(Interval, Watch);
         var (a, b) = (cluster.Machines[0], cluster.Machines[1]);
         if (!Hears(a, b) || !Hears(b, a)
-            || a.Kernel.Open.FirstOrDefault(vip => a.Kernel.Answers(vip, a.Now) && b.Kernel.Answers(vip, b.Now)) is not { } twice
-            || IsHeldUp(a) || IsHeldUp(b))
+            || a.Kernel.Open.FirstOrDefault(vip => a.Kernel.Answers(vip, a.Now) && b.Kernel.Answers(vip, b.Now)) is not { } twice)
         {
-            _excusedAt = cluster.Scheduler.Now;
+            (_excusedAt, _isCounted) = (cluster.Scheduler.Now, false);
+            return;
+        }
+
+        if (cluster.Network.Weather is not { Loss.Of: 0, DelayMax.TotalMilliseconds: <= 1 } || IsHeldUp(a, twice) || IsHeldUp(b, twice))
+        {
+            (_excusedAt, _isCounted) = (cluster.Scheduler.Now, _isCounted || cluster.Exemptions.Excuse(Exemption.SlowMerge));
             return;
         }
 
@@ -55,11 +61,18 @@ internal sealed class PairChecker(Cluster cluster)
         : machine.Kernel.Services.Contains(resource.Identity);
 
     private bool Hears(Machine listener, Machine speaker) => listener.Healthy && cluster.Network.Open(speaker.Index, listener.Index)
-        && cluster.Network.Weather is { Loss.Of: 0 } weather && weather.DelayMax <= TimeSpan.FromMilliseconds(1)
         && listener.Keys.Holds(speaker.Keys.Held[speaker.Keys.SendWith].Id);
 
     /// <summary>A stop is under way or has failed, or the node lacks the revision that says which group has the VIP.</summary>
-    private bool IsHeldUp(Machine machine) => machine.Agent!.Core.Revision != cluster.Revisions.Count
-        || machine.Agent.Core.Report(machine.Now).Groups
-            .Any(g => g.State is GroupState.Starting or GroupState.Stopping or GroupState.Blocked);
+    private bool IsHeldUp(Machine machine, IPAddress vip)
+    {
+        var groups = GroupsOf.Vip(cluster, vip).SelectMany(group => GroupsOf.Dependents(cluster, group).Append(group)).ToList();
+        return !Declared(machine.Topology).SequenceEqual(Declared(cluster.Topology), StringComparer.Ordinal)
+            || machine.Agent!.Core.Report(machine.Now).Groups
+                .Any(g => groups.Contains(g.Group) && g.State is GroupState.Starting or GroupState.Stopping or GroupState.Blocked);
+
+        IEnumerable<string> Declared(ClusterTopology topology) => topology.Groups.Where(group => groups.Contains(group.Name))
+            .SelectMany(group => group.Resources.Select(resource => resource.Identity).Prepend(group.Name))
+            .Concat(topology.Nodes.Select(node => node.Name));
+    }
 }

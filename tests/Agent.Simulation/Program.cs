@@ -80,12 +80,15 @@ static int Tell(Scenario scenario, bool log, bool packets)
     try
     {
         scenario.Tell(seen, log ? Console.Out : null, packets);
+        Console.WriteLine($"\n{Exemptions.Table([scenario.Stage!.Cluster.Exemptions.Counts])}");
         Console.WriteLine($"\nEvery invariant held; trace {scenario.Stage!.Cluster.Trace.Hash:x16}.");
         return 0;
     }
     catch (InvariantException broken)
     {
         Console.WriteLine($"\nFAILED {broken.Message}");
+        if (SeedRun.IsExcused(scenario))
+            Console.WriteLine($"Among many seeds, this counts as an exemption ({Exemption.SecondQuorum.Name}).");
         return 1;
     }
 }
@@ -117,6 +120,7 @@ static int Many(Plan plan, long first, long last)
     });
     var coreHours = Environment.CpuUsage.TotalTime.TotalHours; // whatever else the machine does
     Console.WriteLine($"{sum.Histories} histories, {failures.Count} failed; {sum.SimulatedHours:0.0} simulated hours, {sum.SimulatedHours / coreHours:N0} for each core hour; {sum.Faults.Values.Sum()} faults, {sum.Starts} starts, {sum.Failovers} failovers, {sum.Events} events");
+    Console.WriteLine(Exemptions.Table([sum.Exemptions]));
     Console.WriteLine($"trace {trace:x16}");
     return failures.IsEmpty ? 0 : 1;
 }

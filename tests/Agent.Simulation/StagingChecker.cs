@@ -46,6 +46,7 @@ internal sealed class StagingChecker
     private void Stages(AgentProcess process, string group)
     {
         var (node, (round, staged)) = (process.Machine.Name, _agents.GetValueOrDefault((process.Incarnation, group)));
+        process.Cluster.Exemptions.Excuse(Exemption.CoresChoice);
         if (Target(process, group) == node)
             return; // it coordinates, and has planned that itself
         if (staged >= _planned.GetValueOrDefault((group, node)))

@@ -5,13 +5,13 @@ namespace ClusterPortal.Agent.Simulation;
 /// <summary>At most one installed view for each term, the same members in it everywhere, terms that never go back, orders from its coordinator alone.</summary>
 public sealed class ViewChecker(Cluster cluster)
 {
-    private readonly Dictionary<(ulong Term, string Proposer, ulong Incarnation), (string Members, HashSet<string> Accepted)> _views = [];
-    private readonly Dictionary<ulong, string> _installed = [];
+    private readonly Dictionary<(ulong Term, string Proposer, ulong Incarnation), Proposal> _views = [];
+    private readonly Dictionary<ulong, (string Text, long Since, bool IsMajority)> _installed = [];
     // By machine, not by name: a clone has a disk of its own, and does not know what the original accepted.
     private readonly Dictionary<Machine, ulong> _accepted = [];
     private readonly Dictionary<ulong, ulong> _highest = [];
     private readonly Dictionary<ulong, View> _checked = [];
-    private bool _termsForgotten;
+    private readonly Dictionary<string, long> _forgotAt = new(StringComparer.Ordinal);
 
     public ulong HighestTerm { get; private set; }
 
@@ -23,6 +23,7 @@ public sealed class ViewChecker(Cluster cluster)
         ArgumentNullException.ThrowIfNull(process);
         ArgumentNullException.ThrowIfNull(packet);
         var machine = process.Machine;
+        cluster.Voters.Sent(process, packet);
         _highest.TryGetValue(process.Incarnation, out var before);
         if (packet.HighestTerm < before)
             throw new InvariantException($"{machine.Name} knew of term {before} and speaks of {packet.HighestTerm} (invariant 6)");
@@ -38,14 +39,13 @@ public sealed class ViewChecker(Cluster cluster)
     }
 
     /// <summary>
-    /// A machine whose disk was lost begins again. With it a term may be used a second time, by another incarnation: views are told
-    /// apart by that, so it costs nothing but this check.
+    /// A view with this machine may use a term of the time before a second time. <see cref="AttributeChecker"/> judges what it writes.
     /// </summary>
     public void Forgotten(string machine)
     {
         foreach (var known in _accepted.Keys.Where(m => m.Name == machine).ToList())
             _accepted.Remove(known);
-        _termsForgotten = true;
+        _forgotAt[machine] = cluster.Scheduler.Now;
     }
 
     private void Accepted(AgentProcess process, View view)
@@ -61,19 +61,24 @@ public sealed class ViewChecker(Cluster cluster)
         var key = (view.Id.Term, roster[view.Id.Proposer], view.Id.ProposerIncarnation);
         var members = string.Join(", ", roster.Names(view.Members));
         if (!_views.TryGetValue(key, out var known))
-            _views[key] = known = (members, new HashSet<string>(StringComparer.Ordinal));
+            _views[key] = known = new(members, new HashSet<string>(StringComparer.Ordinal), cluster.Scheduler.Now);
         if (known.Members != members)
             throw new InvariantException($"term {view.Id.Term} of {key.Item2} has the members {known.Members} and also {members} (invariant 6)");
         if (known.Accepted.Add(name) && known.Accepted.Count == view.Members.Count)
-            Installed(process, view, $"{key.Item2}/{view.Id.ProposerIncarnation:x} {members}");
+            Installed(process, view, known, $"{key.Item2}/{view.Id.ProposerIncarnation:x} {members}");
     }
 
-    private void Installed(AgentProcess process, View view, string text)
+    private void Installed(AgentProcess process, View view, Proposal proposal, string text)
     {
-        if (!process.Core.QuorumRules.All(rule => rule.Exclusive && rule.Quorate(view.Members)))
-            return;
         cluster.Trace.Write("views", $"term {view.Id.Term} of {text} is accepted by all");
-        if (!_installed.TryAdd(view.Id.Term, text) && !_termsForgotten)
-            throw new InvariantException($"term {view.Id.Term} is installed as {_installed[view.Id.Term]} and as {text} (invariant 6)");
+        // Where one vote is enough, only a majority writes records.
+        var isMajority = process.Core.QuorumRules.All(rule => 2 * rule.Votes(view.Members) > rule.Total);
+        if (_installed.TryGetValue(view.Id.Term, out var first) && !cluster.Exemptions.Excuse(Exemption.RepeatedTerm,
+            !isMajority || !first.IsMajority || proposal.Accepted.Any(member => _forgotAt.GetValueOrDefault(member, -1) >= first.Since)))
+            throw new InvariantException($"term {view.Id.Term} is installed as {first.Text} and as {text} (invariant 6)");
+        if (isMajority || !first.IsMajority)
+            _installed[view.Id.Term] = (text, proposal.Since, isMajority);
     }
+
+    private sealed record Proposal(string Members, HashSet<string> Accepted, long Since);
 }

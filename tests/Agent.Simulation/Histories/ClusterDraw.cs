@@ -43,6 +43,7 @@ internal sealed class ClusterDraw
         BearsSplits = !Exclusive && random.OneIn(2);
         Groups = plan.Guests ? [.. DrawGroups().Select((group, i) => (group.Item1, $"migrating vm guest{i + 1}"))] : DrawGroups();
         HasPrimary = plan.Drbd || (HasServices && !plan.Guests && !BearsSplits && Exclusive && random.OneIn(2));
+        UsesAttributes = Exclusive && NoQuorum == NoQuorumPolicy.Stop && random.OneIn(count <= 5 ? 2 : 8);
         if (HasPrimary)
             Groups[0] = (Groups[0].Name, "primary disk-primary, " + Groups[0].Resources);
     }
@@ -74,6 +75,8 @@ internal sealed class ClusterDraw
 
     /// <value>Of a DRBD resource, on the first nodes; 0: there is none.</value>
     public int Copies { get; }
+
+    public bool UsesAttributes { get; }
 
     public bool AllFenced { get; }
 
@@ -214,7 +217,7 @@ internal sealed class ClusterDraw
             rules.AddRange(
                 ["group disks of drbd disk", $"disks runs only on {string.Join(", ", Nodes[..Copies])}", "vip1 runs with disks"]);
         else if (HasPrimary)
-            rules.AddRange(["group disks of promotable disk", "vip1 runs with disks"]);
+            rules.AddRange([$"group disks of {(UsesAttributes ? "coordinated" : "promotable")} disk", "vip1 runs with disks"]);
         else if (HasServices && NoQuorum == NoQuorumPolicy.Stop && _random.OneIn(2))
             rules.Add($"{_random.Pick(Groups).Name} is taken over by timeout");
         if (_random.OneIn(4))

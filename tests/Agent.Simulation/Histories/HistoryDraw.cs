@@ -28,7 +28,7 @@ internal static class HistoryDraw
             tale.Say("fenced machines boot again after 1 s");
         if (cluster.Copies > 0)
             tale.Say("an operator looks after DRBD");
-        if (plan.Seed % 8 == 5 && cluster is { Exclusive: true, NoQuorum: Shared.Topology.NoQuorumPolicy.Stop })
+        if (cluster.UsesAttributes)
             tale.Say("attributes are read and written");
         while (tale.Now < plan.Length.TotalMilliseconds)
         {
@@ -41,6 +41,8 @@ internal static class HistoryDraw
             var broken = !cluster.NeedsAll && random.OneIn(2);
             Calm(tale, random, cluster, broken);
             if (!broken && random.OneIn(2))
+                TellIncident(tale, random, cluster, storm);
+            if (!broken && random.OneIn(2))
                 DisturbHosts(tale, random, cluster, storm);
             if (cluster.IsPair && random.OneIn(4))
             {
@@ -52,6 +54,16 @@ internal static class HistoryDraw
         if (new Prng(~plan.Seed) is var own && own.OneIn(3) && plan is { Guests: false, Drbd: false })
             DisturbDelivery(tale, own, cluster);
         return tale.Text();
+    }
+
+    /// <summary>One of the long stories that a storm's independent faults would hardly ever add up to.</summary>
+    private static void TellIncident(Tale tale, Prng random, ClusterDraw cluster, Storm storm)
+    {
+        if (cluster is { UsesAttributes: true, Nodes.Length: > 2, Copies: 0 } && !random.OneIn(3))
+            storm.ReturnWithOtherState();
+        else
+            storm.FailOverUnrepaired();
+        Calm(tale, random, cluster, broken: false);
     }
 
     /// <summary>It comes last and has its own random numbers, so it changes nothing of what the seed has told so far.</summary>
@@ -90,6 +102,8 @@ internal static class HistoryDraw
         tale.Say("expect everything runs where it can");
         if (cluster.Copies > 0)
             tale.Say("expect writes are acknowledged");
+        if (cluster.UsesAttributes && !broken && cluster.Removed is null)
+            tale.Say("expect attributes can be written");
         if (mayClone && !broken && random.OneIn(4) && random.Pick(cluster.Nodes) is var cloned)
         {
             tale.Say($"a clone of {cloned} boots, unless it would be a quorum by itself");

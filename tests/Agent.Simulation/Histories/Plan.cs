@@ -53,6 +53,9 @@ public sealed record Outcome(Plan Plan, ulong Hash, TimeSpan Simulated, long Eve
 
     public int LossesAccepted { get; init; }
 
+    /// <value>How often each applied, by its name.</value>
+    public IReadOnlyDictionary<string, long> Exemptions { get; init; } = new Dictionary<string, long>(StringComparer.Ordinal);
+
     /// <value>How often each thing happened, by its sentence.</value>
     public IReadOnlyDictionary<string, int> Faults { get; init; } = new Dictionary<string, int>(StringComparer.Ordinal);
 }

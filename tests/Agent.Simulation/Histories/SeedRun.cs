@@ -12,6 +12,9 @@ public static class SeedRun
     /// <summary>What went wrong with a seed; null: nothing.</summary>
     internal static string? Failure(ulong seed) => Run(new Plan(seed)).Failure;
 
+    /// <summary>For a failed run. A second quorum breaks safety, but the cluster must still settle afterwards.</summary>
+    internal static bool IsExcused(Scenario scenario) => scenario is { Expected: false, Stage.Cluster.Voters.HadSecondQuorum: true };
+
     internal static Outcome Play(Plan plan, Scenario scenario, TextWriter? log = null, bool packets = false)
     {
         ArgumentNullException.ThrowIfNull(plan);
@@ -19,6 +22,10 @@ public static class SeedRun
         try
         {
             scenario.Tell(new OperatorLog { Muted = true }, log, packets);
+        }
+        catch (InvariantException) when (IsExcused(scenario))
+        {
+            scenario.Stage!.Cluster.Exemptions.Excuse(Exemption.SecondQuorum);
         }
         catch (InvariantException broken)
         {
@@ -34,6 +41,7 @@ public static class SeedRun
                 cluster.Gates.Moves, verdict, failure)
             {
                 Faults = scenario.Happened,
+                Exemptions = cluster.Exemptions.Counts,
                 LiveMigrations = cluster.LiveMigrations,
                 PromotionsAlone = cluster.Drbd?.PromotionsAlone ?? 0,
                 LossesAccepted = cluster.Drbd?.LossesAccepted ?? 0,

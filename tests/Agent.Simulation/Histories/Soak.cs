@@ -19,6 +19,7 @@ internal sealed class Soak(SoakLedger ledger, string commit, int cores)
 
         foreach (var (fault, count) in ledger.Entries().SelectMany(entry => entry.Faults).GroupBy(fault => fault.Key, fault => fault.Value).Select(kind => (kind.Key, kind.Sum())).OrderByDescending(kind => kind.Item2))
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{count,12:N0}  {fault}"));
+        Console.WriteLine(Exemptions.Table(ledger.Entries().Select(entry => entry.Exemptions)));
         Console.WriteLine(Summary());
         return ledger.Entries().All(entry => entry.Findings.Count == 0);
     }

@@ -17,6 +17,8 @@ internal sealed record SoakEntry(string Commit, ulong First, ulong Last)
 
     public SortedDictionary<string, long> Faults { get; init; } = new(StringComparer.Ordinal);
 
+    public SortedDictionary<string, long> Exemptions { get; init; } = new(StringComparer.Ordinal);
+
     public List<SoakFinding> Findings { get; init; } = [];
 
     public long Histories => (long)(Last - First + 1);
@@ -27,6 +29,8 @@ internal sealed record SoakEntry(string Commit, ulong First, ulong Last)
         (Starts, Failovers) = (Starts + outcome.Openings, Failovers + outcome.Moves);
         foreach (var (fault, count) in outcome.Faults)
             Faults[fault] = Faults.GetValueOrDefault(fault) + count;
+        foreach (var (exemption, count) in outcome.Exemptions)
+            Exemptions[exemption] = Exemptions.GetValueOrDefault(exemption) + count;
         if (outcome.Failure is { } failure)
             Findings.Add(new SoakFinding(outcome.Plan.Seed, outcome.Verdict.ToString(), failure));
     }

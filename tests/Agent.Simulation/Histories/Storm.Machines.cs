@@ -3,8 +3,6 @@ namespace ClusterPortal.Agent.Simulation.Histories;
 /// <summary>What befalls machines and their agents.</summary>
 internal sealed partial class Storm
 {
-    private readonly HashSet<string> _forgot = [];
-
     private void PowerLoss()
     {
         var node = Anyone;
@@ -43,26 +41,21 @@ internal sealed partial class Storm
         _tale.Later(UpTo(20), $"power on {node}");
     }
 
-    /// <summary>Somebody has to remember who may still run by an older revision (docs/dev/protocol.md).</summary>
     private void LoseDisk()
     {
         var (node, boots) = (Anyone, _cluster.Fast || _cluster.HasServices || _random.OneIn(2));
         _tale.Say(boots ? $"power off {node}" : $"kill the agent on {node}");
-        if (!_oneDisk || _forgot.Count == 0 || _forgot.Contains(node))
-        {
-            _forgot.Add(node);
-            _tale.Say($"lose the disk of {node} if enough others remember the votes");
-        }
-
+        _tale.Say(_random.Pick([$"lose the disk of {node}", $"reinstall {node}", $"replace {node} by a machine from another cluster"]));
         _tale.Later(UpTo(boots ? 80 : 10), boots ? $"power on {node}" : $"start the agent on {node}");
     }
 
     private void RestoreDisk()
     {
         var (node, at) = (Anyone, UpTo(100));
-        _tale.Say($"back up the disk of {node}");
+        if (!_random.OneIn(3)) // otherwise an earlier backup
+            _tale.Say($"back up the disk of {node}");
         _tale.Later(at, $"power off {node}");
-        _tale.Later(at, $"restore the disk of {node} if votes, nodes and timing are the same");
+        _tale.Later(at, $"restore the disk of {node}, and forget an outdated state");
         _tale.Later(at + UpTo(20), $"power on {node}");
     }
 

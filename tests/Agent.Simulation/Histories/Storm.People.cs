@@ -9,9 +9,6 @@ internal sealed partial class Storm
 
     private readonly HashSet<string> _standby = [];
 
-    /// <summary>No second one is lost from now on.</summary>
-    private bool _oneDisk;
-
     private string? _maintained;
 
     private void Standby()
@@ -144,14 +141,14 @@ internal sealed partial class Storm
         EndPolicies();
     }
 
-    /// <summary>A vote alone is its own majority, also after its disk was lost: two keep theirs.</summary>
     private void ChangeVotes()
     {
         if (_cluster.Policy == QuorumPolicy.TwoNode)
             return;
         var nodes = _cluster.Nodes.Where(node => node != _cluster.Removed).ToList();
         var kept = _random.Below(nodes.Count);
-        var votes = nodes.Select((node, i) => (node, i == kept || i == (kept + 1) % nodes.Count || node == _cluster.Witness || _random.OneIn(2) ? 1 : _random.Below(4))).ToList();
+        var votes = nodes.Select((node, i) =>
+            (node, i == kept || node == _cluster.Witness || _random.OneIn(2) ? 1 : _random.Below(4))).ToList();
         _cluster.Voteless.Clear();
         _cluster.Voteless.UnionWith(votes.Where(v => v.Item2 == 0).Select(v => v.node));
         Publish(string.Join("; ", votes.Select(v => $"{v.node} has {v.Item2} votes")));
@@ -174,22 +171,19 @@ internal sealed partial class Storm
         if (BringBack())
             return;
         var gone = Anyone;
-        if (_cluster.Nodes.Count(node => node != gone && !_cluster.Voteless.Contains(node)) < 2 || gone == _cluster.Witness || _forgot.Count > 1)
+        if (_cluster.Nodes.All(node => node == gone || _cluster.Voteless.Contains(node)) || gone == _cluster.Witness || _cluster.IsPair)
             return;
-        (_cluster.Removed, _oneDisk) = (gone, true);
+        _cluster.Removed = gone;
         Publish($"remove {gone}");
-        if (!_cluster.HasServices && _cluster.NoQuorum == NoQuorumPolicy.Stop)
-            return;
-        _tale.Say($"the revision reaches {gone}");
-        _tale.Say($"power off {gone}");
+        if (_cluster.HasServices || _cluster.NoQuorum != NoQuorumPolicy.Stop)
+            _tale.Say($"retire {gone}");
     }
 
     /// <summary>To a rule by which no two halves run.</summary>
     private void ChangePolicy()
     {
-        if (!_cluster.AllFenced || !_cluster.Exclusive || _forgot.Count > 1)
+        if (!_cluster.AllFenced || !_cluster.Exclusive)
             return;
-        _oneDisk = true;
         Publish($"without quorum {_random.Pick(["stop", "freeze"])}");
     }
 }

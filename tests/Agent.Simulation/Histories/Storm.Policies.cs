@@ -50,12 +50,8 @@ internal sealed partial class Storm
         _tale.Say(_random.Pick([
             $"replace the DRBD disk of {node}", $"invalidate the copy on {node}", $"discard the copy on {node} after a split-brain",
             $"restore the snapshot of the copy on {node}", $"put the former DRBD disk of {node} back"]));
-        if (leaves == "power off" && _random.OneIn(2) && (_forgot.Count == 0 || _forgot.Contains(node)))
-        {
-            _forgot.Add(node);
-            _tale.Say($"lose the disk of {node} if enough others remember the votes");
-        }
-
+        if (leaves == "power off" && _random.OneIn(2))
+            _tale.Say($"reinstall {node}");
         if (returns.Length > 0)
             _tale.Later(UpTo(30), $"{returns} {node}");
     }

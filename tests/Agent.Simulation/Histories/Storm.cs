@@ -47,11 +47,7 @@ internal sealed partial class Storm
         if (cluster.Fast)
             _kinds.RemoveAll(new Action[] { Kill, StopAgent, Replace, Freeze, FreezeInCall, ReloadAndFreeze }.Contains);
         if (cluster.Copies > 0)
-        {
             _kinds.Remove(ChangePolicy);
-            _oneDisk = true; // a record is lost with the disks of all that have stored it
-        }
-
         if (_kinds.Contains(Foul))
             Foul();
     }

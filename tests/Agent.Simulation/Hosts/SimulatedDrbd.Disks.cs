@@ -11,6 +11,9 @@ internal sealed partial class SimulatedDrbd
     private ulong _acknowledgedIn = 1;
     private bool _givenUp;
 
+    /// <summary>The writes that had been acknowledged when the last voter lost the latest record.</summary>
+    private long _unrecorded;
+
     /// <value>An operator keeps to the guide's limits, and accepts a copy after a loss unless the recorded data exists.</value>
     public bool IsLookedAfter { get; set; }
 
@@ -54,15 +57,31 @@ internal sealed partial class SimulatedDrbd
         machine.Agent.Enqueue(new ReplicaAccepted(_disk.Name));
     }
 
+    public void RecordsLost(IReadOnlyList<ReplicaRecord> records)
+    {
+        var kept = _cluster.Machines.Where(_cluster.Voters.Votes).SelectMany(machine => machine.StoredReplicas);
+        if (records is [var lost] && !kept.Any(record => (record.Term, record.Number).CompareTo((lost.Term, lost.Number)) >= 0))
+            _unrecorded = Acknowledged;
+    }
+
+    private bool LacksWrites(Copy copy)
+    {
+        if (_cluster.Exemptions.Excuse(Exemption.LostRecord, copy.Writes < Acknowledged && Acknowledged == _unrecorded))
+            Acknowledged = copy.Writes;
+        return copy.Writes < Acknowledged;
+    }
+
     /// <summary>Nothing tells a snapshot from later data of the same generation, so docs/guides/drbd.md says to discard it.</summary>
     private Content InvalidatedIfAlike(Content restored) =>
-        restored.Generation >= _acknowledgedIn && restored.Writes < Acknowledged ? restored with { IsWhole = false } : restored;
+        _cluster.Exemptions.Excuse(Exemption.DrbdSnapshot, restored.Generation >= _acknowledgedIn && restored.Writes < Acknowledged)
+            ? restored with { IsWhole = false }
+            : restored;
 
     /// <summary>The guide's limits cover some changes of a disk before a majority has stored the latest generation.</summary>
     private void Change(Machine machine, Func<Copy, Content> content)
     {
         var copy = Of(machine)!;
-        if (IsPrimary(copy) || (IsLookedAfter && (_givenUp || !IsRecorded())))
+        if (IsPrimary(copy) || _cluster.Exemptions.Excuse(Exemption.DrbdSnapshot, IsLookedAfter && (_givenUp || !IsRecorded())))
             return;
         var (before, after) = (copy.Content, content(copy));
         _cluster.Trace.Write(machine.Name, $"DRBD DISK CHANGED to generation {after.Generation} with {after.Writes} writes");

@@ -96,7 +96,7 @@ internal sealed partial class SimulatedDrbd
             }
             else
             {
-                if (copy.Writes < Acknowledged)
+                if (LacksWrites(copy))
                     throw new InvariantException($"{copy.Machine.Name} is promoted with {copy.Writes} of {Acknowledged} writes");
                 PromotionsAlone += copy.Peers.Exists(peer => !peer.IsConnected) ? 1 : 0;
                 copy.Disk = DiskState.UpToDate;
@@ -218,7 +218,7 @@ internal sealed partial class SimulatedDrbd
     {
         if (primary.Peers.Exists(peer => peer is { Disk: PeerDisk.UpToDate, Broken: true }))
             return;
-        if (primary.Writes < Acknowledged)
+        if (LacksWrites(primary))
             throw new InvariantException($"{primary.Machine.Name} writes with {primary.Writes} of {Acknowledged} acknowledged writes");
         var generation = primary.Content.Generation;
         if (primary.Peers.Exists(p => p.Disk != PeerDisk.UpToDate && (p.Shared == generation || p.Copy.Content.Generation == generation)))

@@ -164,9 +164,10 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     {
         var other = _machine.Kernel.ByHand.Remove(service.Identity) && _machine.Kernel.Services.Contains(service.Identity) ? null
             : _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
-        if (other is not null && service is PrimaryResource { OnEveryMember: false })
+        if (other is not null && service is PrimaryResource && !_cluster.Exemptions.Excuse(Exemption.ClonedPrimary, service.OnEveryMember))
             throw new InvariantException($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
-        if (other is not null && service is { Exclusive: true, OnEveryMember: false } && !MayRunTwice(service, other))
+        if (other is not null && service is { Exclusive: true, OnEveryMember: false }
+            && !_cluster.Exemptions.Excuse(Exemption.SecondCopy, MayRunTwice(service, other)))
             throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
         _machine.Kernel.Services.Add(service.Identity);
         Hypervisor.Runs(service);

@@ -34,26 +34,6 @@ internal static class Actions
         known.Add("freeze the agent on {node} in its next kernel call", (s, a) => s.AgentOn(a[0])?.PauseInNextCall());
         known.Add("freeze the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Pause()));
         known.Add("thaw the agent on {nodes...}", (s, a) => Each(a[0], node => s.AgentOn(node)?.Resume()));
-        known.Add("lose the disk of {node}", (s, a) => s.Cluster[a[0]].LoseDisk());
-        known.Add("the disk of {node} fails", (s, a) => s.Cluster[a[0]].SetDisk(fails: true));
-        known.Add("the disk of {node} works again", (s, a) => s.Cluster[a[0]].SetDisk(fails: false));
-        known.Add("lose the disk of {node} if enough others remember the votes", (s, a) =>
-        {
-            if (!s.Cluster[a[0]].IsLastToRemember())
-                s.Cluster[a[0]].LoseDisk();
-        });
-        known.Add("back up the disk of {node}", (s, a) => s.Cluster[a[0]].BackUp());
-        known.Add("restore the disk of {node} if votes, nodes and timing are the same", (s, a) =>
-        {
-            if (s.Cluster[a[0]].BackupIsOfUse)
-                s.Cluster[a[0]].Restore();
-        });
-        known.Add("a clone of {node} boots, unless it would be a quorum by itself", (s, a) =>
-        {
-            if (s.AgentOn(a[0])?.Core is { } core && !core.QuorumRules.Any(rule => !rule.Exclusive || rule.Quorate(NodeSet.Of(core.Roster.IndexOf(a[0])))))
-                s.Cluster[a[0]].StartClone();
-        });
-        known.Add("the clone of {node} is deleted", (s, a) => s.Cluster[a[0]].EndClone());
 
         known.Add("the portal adds a key", (s, _) => s.Cluster.Keys = s.Cluster.Keys.WithAnother());
         known.Add("the portal has the new key used", (s, _) => s.Cluster.Keys = s.Cluster.Keys.SendingWithNewest());
@@ -134,6 +114,7 @@ internal static class Actions
         known.Add("{node} cannot be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Add(a[0]));
         known.Add("{node} can be fenced", (s, a) => s.Cluster.Troubles.Unfenceable.Remove(a[0]));
         known.Add("fencing takes {time...}", (s, a) => s.Cluster.Troubles.Fencing = Words.Time(a[0]));
+        known.Add("fenced machines stay off", (s, _) => s.Cluster.Troubles.RebootAfter = null);
         known.Add("fenced machines boot again after {time...}", (s, a) => s.Cluster.Troubles.RebootAfter = Words.Time(a[0]));
 
         known.Add("everything is repaired", (s, _) => s.Repair());
@@ -141,6 +122,7 @@ internal static class Actions
         known.Add("revise: {declaration...}", (s, a) => s.Revise(a[0], [.. s.Cluster.Machines.Select(machine => machine.Name)]));
         known.Add("revise on {node} alone: {declaration...}", (s, a) => s.Revise(a[1], [a[0]]));
         known.Add("the revision reaches {nodes...}", (s, a) => Each(a[0], node => s.Cluster[node].TakeRevision(s.Cluster.Revisions.Count - 1)));
+        DiskActions.AddTo(known);
         AddHostFaults(known);
         AddPairFaults(known);
         return known;

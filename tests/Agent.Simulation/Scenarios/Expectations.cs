@@ -28,7 +28,12 @@ internal static class Expectations
         known.Add("{node} is possible for {group}: {reason}", (s, a) => Same($"possible {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{node} is chosen for {group}: {reason}", (s, a) => Same($"chosen {a[2]}", Verdict(s, a[0], a[1])));
         known.Add("{group} failed {number} times on {node}", (s, a) => Same(a[1], s.Report(a[2]).Groups.First(g => g.Group == a[0]).FailCount.ToString(CultureInfo.InvariantCulture)));
-        known.Add("everything runs where it can", (s, _) => Same(null, Expectation.Unmet(s.Cluster)));
+        known.Add("everything runs where it can", (s, _) =>
+        {
+            Same(null, Expectation.Unmet(s.Cluster));
+            s.Cluster.Voters.Settled();
+        });
+        known.Add("attributes can be written", (s, _) => Same(null, s.Cluster.Attributes.Unavailable()));
         known.Add("all traffic goes where it is served", (s, _) => Same(null, s.Cluster.Delivery.Misdirected()));
         known.Add("the request of {node} is {outcome}", (s, a) => Same(a[1], s.Cluster.Attributes.OutcomeOn(a[0])));
         known.Add("writes are {acknowledged}", (s, a) =>
