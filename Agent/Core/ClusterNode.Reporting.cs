@@ -29,7 +29,7 @@ public sealed partial class ClusterNode
         Warnings =
         [
             .. _groups.Probes.Warnings(now), .. GroupStatus.Warnings(_groups.Table), .. LongLeases.Warnings(_cluster, _peers, now),
-            .. _dismissal.Warnings(), .. _formerNodes.Warnings(now),
+            .. _dismissal.Warnings(), .. _formerNodes.Warnings(now), .. _records.Warnings(now),
         ],
         Counters = _counters.Copy(),
     };

@@ -42,6 +42,8 @@ public sealed partial class ClusterNode
     private readonly Listening _listening;
     private readonly Replicas _replicas;
     private readonly Attributes _attributes;
+    private readonly PeerRecords _peerRecords;
+    private readonly Records _records;
     private readonly Departure _departure;
     private readonly Withdrawal _withdrawal;
     private readonly HeartbeatWatch _watch;
@@ -71,6 +73,7 @@ public sealed partial class ClusterNode
     public ClusterNode(NodeStart start, Instant now)
     {
         ArgumentNullException.ThrowIfNull(start);
+        (start, _clusterId) = (WithoutForeignState(start), start.Cluster);
         var stored = start.Persisted;
         (_step, _cluster, _self) = (new StepContext { Now = now }, new ClusterConfig(start, Roster), new LocalNode(start, now));
         // The roster's order is that of a packet's table of names, so nodes enter it in a fixed order.
@@ -97,11 +100,13 @@ public sealed partial class ClusterNode
         (_links, _dismissal) = (new OwnLinks(_step, _cluster, _peers), new OwnDismissal(_step, _cluster, _self, _peers, start));
         _formerNodes = new FormerNodes(_cluster, _self, _peers, _quorum);
         _listening = new Listening(_step, _cluster, _self, _quorum, _views, _links, _dismissal, _groups.Table);
-        _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, stored?.Replicas ?? []);
+        _peerRecords = new PeerRecords(_step, _cluster, stored?.PeerRecords ?? []);
+        _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
             _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening,
             () => _replicas.Entries);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
+        _records = new Records(_step, _cluster, _quorum, _views, _replicas, _attributes, stored?.RecordsUnknown ?? true);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);
         _withdrawal = new Withdrawal(_step, _cluster, _peers, _quorum, _views, _groups.Table, _departure);
         _watch = new HeartbeatWatch(_step, _cluster, _peers);
@@ -214,7 +219,7 @@ public sealed partial class ClusterNode
     private Instant NextSilenceTimer() => Instant.Min(_connectivity.NextDeath(), _watch.NextDeadline());
 
     private Attributes ComposeAttributes(AttributeRecord onDisk) => new(
-        _step, _cluster, _self, _peers, _views, _grants, new AttributeRegister(_cluster, _peers, _quorum, _views, onDisk),
+        _step, _cluster, _self, _peers, _views, _grants, new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
     private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;
@@ -278,37 +283,6 @@ public sealed partial class ClusterNode
         _step.Emit(EventKind.RevisionApplied, EventSeverity.Info, ("revision", EventField.Number(revision.Number)));
     }
 
-    private void Persisted(StatePersisted persisted)
-    {
-        _views.Persisted(persisted.TermCeiling);
-        _grants.Persisted(persisted);
-        _absent.Persisted(persisted);
-        _watchdogs.Persisted(persisted);
-        _replicas.Persisted(persisted);
-        _attributes.Persisted(persisted);
-        if (_quorum.Persisted(persisted.Votes))
-            _connectivity.Invalidate();
-    }
-
-    /// <summary>
-    /// How long after its start this node assumes that every peer holds a grant from it. That is at least initdead without stored state,
-    /// and where one vote is enough: no quorum then keeps a booting node, whose network may come up late, from taking over.
-    /// </summary>
-    private TimeSpan Quarantine(NodeStart start, QuorumRule rule)
-    {
-        var initdead = TimeSpan.FromMilliseconds(start.Topology.Timing.InitdeadMs);
-        var longest = start.Persisted?.LongestGrant
-            ?? LeaseMath.Grant(TimeSpan.FromMilliseconds(start.Topology.Timing.DeadtimeMs) + GrantMargin);
-        return initdead > longest && (!KnowsGrants(start) || OneVoteIsEnough(start, rule)) ? initdead : longest;
-    }
-
-    /// <summary>By the revision's rule, or by a stored rule that still counts.</summary>
-    private static bool OneVoteIsEnough(NodeStart start, QuorumRule declared) =>
-        !declared.Exclusive || (start.Persisted?.Votes is { } votes
-            && (votes.Agreed.Traits | (votes.Pending?.Traits ?? QuorumTraits.None)).HasFlag(QuorumTraits.AnyVote));
-
-    private static bool KnowsGrants(NodeStart start) => start.Persisted is { GrantsUnknown: false };
-
     private void SetStandby(StandbyChanged standby)
     {
         if (_self.StandbyRequested == standby.Standby || _departure.Begun)
@@ -339,7 +313,7 @@ public sealed partial class ClusterNode
         _connectivity.ComputePartition(_runningAt);
         _views.Advance(_connectivity.Partition);
         LogPartition();
-        _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest);
+        _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest, _records.ForChangeOfVoters());
         _grants.ApplyView(_views.Accepted, _acceptedBy);
         LeaveWhenExcluded();
         FollowDismissal();
@@ -373,8 +347,8 @@ public sealed partial class ClusterNode
 
         if (_absent.Update(_views.Accepted.Members))
             Persist(wanted: true); // a node was found to be fenced
-        if (_attributes.Advance(_hadLease && !_evicted && !_quorum.RunsWithoutQuorum))
-            Persist(wanted: true);
+        var attributesChanged = _attributes.Advance(_hadLease && !_evicted && !_quorum.RunsWithoutQuorum);
+        Persist(wanted: _records.Advance() || attributesChanged || _peerRecords.WriteAt <= _step.Now);
         _fixedTimerAt = Deadline();
         _evaluateAt = Instant.Min(_fixedTimerAt, NextSilenceTimer());
     }
@@ -387,30 +361,6 @@ public sealed partial class ClusterNode
         for (var i = 0; i < reports.Length; i++)
             running += reports[i].Idle ? 0 : 1;
         return running;
-    }
-
-    private void Persist(bool wanted)
-    {
-        var ceiling = _views.CeilingWanted();
-        var longest = _grants.LongestWanted();
-        var names = _grants.NamesWanted();
-        var waited = _grants.HasWaited(_views.Accepted);
-        if (_quorum.ToWrite() is null && ceiling == 0 && longest == TimeSpan.Zero && !names && !waited && !wanted)
-            return;
-        _step.Effects.Add(new PersistState(new StatePersisted(_views.CeilingRequested, _grants.Longest)
-        {
-            Grantees = _grants.Names,
-            Votes = _quorum.Record,
-            GrantsUnknown = _grants.GrantsUnknown,
-            AbsentNodes = _absent.Records,
-            Watchdogs = _watchdogs.Records,
-            Replicas = _replicas.ToStore,
-            Attributes = _attributes.ToStore,
-            Proven = _groups.Proven.Stored,
-            Removed = _removed.Stored,
-            Nodes = _removed.Nodes,
-            Dismissal = _dismissal.Stored,
-        }));
     }
 
     /// <summary>The end of the lease, unless peers may count this node as fenced.</summary>
@@ -445,7 +395,7 @@ public sealed partial class ClusterNode
     private Instant Deadline()
     {
         var next = Instant.Min(_views.NextDeadline, _coordinator.NextDeadline);
-        next = Instant.Min(next, _groups.NextDeadline);
+        next = Instant.Min(next, Instant.Min(_groups.NextDeadline, _peerRecords.WriteAt));
         next = Instant.Min(next, Instant.Min(_grants.NextExpiry(), ReleaseDeadline));
         next = Instant.Min(next, Instant.Min(_quorum.NextDeadline, _departure.NextDeadline));
         next = Instant.Min(next, Instant.Min(_withdrawal.NextDeadline, _attributes.NextDeadline));

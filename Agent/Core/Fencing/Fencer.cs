@@ -61,8 +61,8 @@ internal sealed class Fencer(
 
         foreach (var other in _byOperator)
             Fence(other, FenceReason.Operator);
-        // The best member that is not stuck does it, so a stuck coordinator is fenced too.
-        if (cluster.Best(view - stuck) != cluster.Self)
+        // A member that is not stuck does it, so a stuck coordinator is fenced too.
+        if (stuck.IsEmpty || !ActsFor(view - stuck))
             return;
         foreach (var member in stuck)
             Fence(member, FenceReason.StopFailed);
@@ -151,12 +151,16 @@ internal sealed class Fencer(
         return [.. reports];
     }
 
-    /// <summary>Every node gets an operator's request, and the best member other than the target carries it out.</summary>
+    /// <summary>Every node gets an operator's request, and one member other than the target carries it out.</summary>
     private void Requested(int other)
     {
-        if (cluster.Best(_view.Without(other)) == cluster.Self)
+        if (ActsFor(_view.Without(other)))
             _byOperator = _byOperator.With(other);
     }
+
+    /// <summary>The best one acts. While revisions differ, each may rank another first, so the first by name acts too.</summary>
+    private bool ActsFor(NodeSet members) => cluster.Best(members) == cluster.Self
+        || (!peers.AllHave(cluster.Revision, members) && cluster.Roster.Names(members)[0] == cluster.Name(cluster.Self));
 
     /// <summary>By a device or an operator. An operator's confirmation is refused for a node that is up.</summary>
     private void Confirmed(int other)

@@ -7,7 +7,7 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Core.Membership;
 
 /// <summary>
-/// Turns a partition into a view. Its best node proposes, a member accepts if the proposal equals its own partition, and the view is
+/// Turns a partition into a view. One node proposes, a member accepts if the proposal equals its own partition, and the view is
 /// installed once all have accepted. All of this is state that heartbeats repeat.
 /// </summary>
 internal sealed class ViewAgreement
@@ -20,6 +20,8 @@ internal sealed class ViewAgreement
     private readonly LocalNode _self;
     private readonly PeerTable _peers;
     private readonly Electorate _quorum;
+    private readonly Proposers _proposers;
+    private ulong _requiredTerm;
     private ulong _ceiling;
     private ulong _ceilingRequested;
     private ulong _highestSeen;
@@ -34,6 +36,7 @@ internal sealed class ViewAgreement
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ulong persistedCeiling)
     {
         (_step, _cluster, _self, _peers, _quorum) = (step, cluster, self, peers, quorum);
+        _proposers = new Proposers(step, cluster, peers);
         // Below the ceiling anything may have been accepted before the restart; a view is never resumed.
         Floor = persistedCeiling;
         _ceiling = persistedCeiling;
@@ -105,7 +108,7 @@ internal sealed class ViewAgreement
     }
 
     /// <summary>The partition needs a new view, and this node may not accept its term before the disk has a higher ceiling.</summary>
-    public bool WaitsForDisk(NodeSet partition) => !(Installed && Accepted.Members == partition) && HighestTerm(partition) >= _ceiling;
+    public bool WaitsForDisk(NodeSet partition) => !IsInstalled(partition) && HighestTerm(partition) >= _ceiling;
 
     /// <summary>This incarnation grants nothing and accepts no view any more.</summary>
     public void Resign() => (Accepted, Proposed, _resigned) = (View.None, View.None, true);
@@ -122,8 +125,19 @@ internal sealed class ViewAgreement
         return Accepted != before;
     }
 
-    /// <summary>When a refused proposal is tried again.</summary>
-    public Instant NextDeadline => _retryAt > _step.Now ? _retryAt : Instant.Never;
+    /// <summary>When a refused proposal is tried again, or this node's turn comes.</summary>
+    public Instant NextDeadline => Instant.Min(_retryAt > _step.Now ? _retryAt : Instant.Never, _proposers.TurnAt);
+
+    /// <summary>
+    /// Has an installed view with a lower term replaced. Not sooner, because a failover or a planned restart would wait for the disks
+    /// to reserve the new terms.
+    /// </summary>
+    public void RequireTerm(ulong least)
+    {
+        if (Accepted.Id.Term >= least || _requiredTerm >= least || !Installed)
+            return;
+        (_requiredTerm, Floor, _retryAt, _step.Changed) = (least, Math.Max(Floor, least), Instant.Past, true);
+    }
 
     private void AcceptBest(NodeSet partition)
     {
@@ -131,7 +145,7 @@ internal sealed class ViewAgreement
         {
             var proposed = _peers[other].Last!.Proposed;
             if (!proposed.Id.IsNone && proposed.Id.Proposer == other && proposed.Id.ProposerIncarnation == _peers[other].Last!.Incarnation
-                && proposed.Members == partition && _cluster.Best(partition) == other && Acceptable(proposed))
+                && proposed.Members == partition && Acceptable(proposed))
                 Accept(proposed);
         }
     }
@@ -157,7 +171,8 @@ internal sealed class ViewAgreement
 
     private void Propose(NodeSet partition)
     {
-        if (_cluster.Best(partition) != _cluster.Self || !_quorum.Quorate(partition))
+        var hasTurn = _proposers.TakeTurn(MayLackProposer(partition) ? partition : NodeSet.None);
+        if (!(hasTurn || _proposers.IsPreferred(partition, Accepted)) || !_quorum.Quorate(partition))
         {
             if (!Proposed.Id.IsNone && Proposed != Accepted)
                 Withdraw();
@@ -166,7 +181,7 @@ internal sealed class ViewAgreement
 
         if (!EveryoneSees(partition) || IsProposed(partition))
             return;
-        if (partition == _refusedMembers && _step.Now < _retryAt)
+        if (!hasTurn && partition == _refusedMembers && _step.Now < _retryAt)
             return;
         var term = HighestTerm(partition) + 1;
         var view = new View(new ViewId(term, _cluster.Self, _self.Incarnation), partition);
@@ -179,9 +194,16 @@ internal sealed class ViewAgreement
         Accept(view);
     }
 
+    /// <summary>Ranks may differ, and a coordinator before 0.5.0 raises its term only when a member has left its view.</summary>
+    private bool MayLackProposer(NodeSet partition) =>
+        (Accepted.Id.Term < _requiredTerm || (!_peers.AllHave(_cluster.Revision, partition) && !IsInstalled(partition)))
+        && EveryoneSees(partition) && _quorum.Quorate(partition);
+
+    private bool IsInstalled(NodeSet partition) => Accepted.Members == partition && Installed;
+
     /// <summary>This node has proposed the partition, and every member has accepted it or still may.</summary>
     private bool IsProposed(NodeSet partition) =>
-        Coordinates && Accepted.Members == partition && Accepted == Proposed && !Refused(partition);
+        Coordinates && Accepted.Members == partition && Accepted == Proposed && Accepted.Id.Term >= _requiredTerm && !Refused(partition);
 
     /// <summary>A member can no longer accept what is proposed.</summary>
     private bool Refused(NodeSet partition)

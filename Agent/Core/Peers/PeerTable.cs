@@ -20,6 +20,18 @@ internal sealed class PeerTable
     /// <summary>When the loop was last late.</summary>
     public Instant AwakeSince { get; set; } = Instant.Past;
 
+    /// <summary>Every live peer among the nodes reports this revision, so all of them rank the nodes alike.</summary>
+    public bool AllHave(long revision, NodeSet nodes)
+    {
+        foreach (var other in nodes & Up)
+        {
+            if (this[other].Last!.Revision != revision)
+                return false;
+        }
+
+        return true;
+    }
+
     /// <summary>The first live peer whose report of the group matches; -1: none.</summary>
     public int FirstReporting(string group, Func<GroupEntry, bool> matches)
     {

@@ -16,6 +16,12 @@ internal sealed class Electorate
     /// <summary>One view may agree on several changes, one after the other.</summary>
     private const int SinceBits = 16;
 
+    /// <summary>Terms for 262,000 restarts between two agreements.</summary>
+    private const int TermBits = 28;
+
+    /// <summary>Above it, a term would not fit into <see cref="VoteState.Since"/>.</summary>
+    private const long LastRevisionWithOwnTerms = 1_000_000;
+
     private readonly StepContext _step;
     private readonly ClusterConfig _cluster;
     private readonly LocalNode _self;
@@ -24,6 +30,7 @@ internal sealed class Electorate
     private VoteRecord? _writing;
     private QuorumRule _declared;
     private bool _onDisk;
+    private RecordState _records;
 
     /// <summary>
     /// When the last grant to a node that counts without the pending rule expires; never while such grants are still given.
@@ -45,8 +52,14 @@ internal sealed class Electorate
     /// <summary>What this node counts by and reports. It is on disk, unless nothing was agreed yet.</summary>
     public VoteState State { get; private set; } = VoteState.None;
 
-    /// <summary>Every member has the pending rule, and all grants given without it have expired.</summary>
-    public bool Closed => State.PendingTerm > 0 && _closedAt <= _step.Now;
+    /// <summary>Every member has the pending rule, all grants given without it have expired, and the records have been read.</summary>
+    public bool Closed => State.PendingTerm > 0 && _closedAt <= _step.Now && _records != RecordState.Unread;
+
+    /// <summary>An agreed rule is being replaced, or this node's revision asks for that.</summary>
+    public bool IsChanging => State.Since > 0 && (State.Pending ?? Change()) is not null;
+
+    /// <summary>No record is written in a lower term, so whatever a removed voter still has is older, even if all others forget.</summary>
+    public ulong LeastRecordTerm => (ulong)(Math.Clamp(State.Agreed.Revision, 1, LastRevisionWithOwnTerms) - 1) << TermBits;
 
     public Instant NextDeadline => _closedAt > _step.Now ? _closedAt : Instant.Never;
 
@@ -176,8 +189,9 @@ internal sealed class Electorate
     }
 
     /// <param name="view">The installed view; none while the accepted one is not installed.</param>
-    public void Advance(View view, bool coordinates, TimeSpan longestGrant)
+    public void Advance(View view, bool coordinates, TimeSpan longestGrant, RecordState records)
     {
+        _records = records;
         foreach (var other in _peers.Up)
         {
             var reported = _peers[other].Last!.Votes;
@@ -227,17 +241,17 @@ internal sealed class Electorate
 
     private void Coordinate(View view)
     {
-        var term = view.Id.Term;
+        var (term, isCarriedOver) = (view.Id.Term, _records == RecordState.Committed);
         if (!Everyone(view, reported => reported.Since == State.Since))
             return;
         if (State.PendingTerm == term)
         {
-            if (Closed && EveryoneClosed(view))
+            if (Closed && EveryoneClosed(view) && isCarriedOver)
                 _wanted = new VoteState(Math.Max(term << SinceBits, State.Since + 1), State.Pending!);
             return;
         }
 
-        if ((HighestPending(view) ?? Change()) is { } rule && Quorate(rule, view.Members)
+        if ((HighestPending(view) ?? (isCarriedOver ? Change() : null)) is { } rule && Quorate(rule, view.Members)
             && AllWhoLoseRightsAreMembers(rule, view.Members))
             _wanted = State with { PendingTerm = term, Pending = rule };
     }

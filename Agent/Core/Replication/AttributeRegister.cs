@@ -8,16 +8,18 @@ namespace ClusterPortal.Agent.Core.Replication;
 
 /// <summary>The record with all attributes. Only the coordinator writes it.</summary>
 internal sealed class AttributeRegister(
-    ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, AttributeRecord onDisk)
-    : QuorumRegister<AttributeRecord>(cluster, peers, quorum, views, onDisk)
+    ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, PeerRecords peerRecords, AttributeRecord onDisk)
+    : QuorumRegister<AttributeRecord>(cluster, peers, quorum, views, peerRecords, onDisk)
 {
+    public override string Name => "";
+
     public AttributeTable Table => Record.Table ?? AttributeTable.Empty;
 
     public ulong NextNumber => Read().Number + 1;
 
     public void Write(AttributeTable table) => Set(new(Term, NextNumber, table));
 
-    protected override ulong TermOf(AttributeRecord record) => record.Term;
+    protected override (ulong Term, ulong Number) PositionOf(AttributeRecord record) => (record.Term, record.Number);
 
     protected override bool IsLater(AttributeRecord record, AttributeRecord than) =>
         record.Order(than) is not 0 and var order ? order > 0 : IsWhole(record) && !IsWhole(than);

@@ -23,6 +23,9 @@ internal sealed class Attributes(
 
     public AttributeRecord? ToStore => register.Record.Term > 0 ? register.Record : null;
 
+    /// <summary>Null in a cluster that has no use for attributes.</summary>
+    public IQuorumRegister? InUse => _isUsed ? register : null;
+
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     public void Take(AttributeRequest request)
@@ -52,7 +55,7 @@ internal sealed class Attributes(
         Report(Access(hasLease, committed is not null), committed ?? _status.Table);
         var writesAt = isInView && views.Coordinates ? writer.Advance(register, isCommitted, _requests.NextWrite) : Instant.Never;
         var record = IsAnyPeerBehind() ? register.Record : register.Record with { Table = null };
-        Entry = new(record, register.IsStored, settledAt <= step.Now, _requests.NextWrite);
+        Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite);
         NextDeadline = ((Instant[])[writesAt, settledAt, _obstacleCountsAt, _requests.NextDeadline]).Where(at => at > step.Now)
             .Aggregate(Instant.Never, Instant.Min);
         return before != register.Record;

@@ -10,22 +10,39 @@ namespace ClusterPortal.Agent.Core.Replication;
 /// A record that is replicated through heartbeats. As in Paxos, a view's term is the ballot: a node writes only in an installed view,
 /// so it has first read what a majority stored in earlier ones.
 /// </summary>
-internal abstract class QuorumRegister<T>(ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, T onDisk)
+internal abstract class QuorumRegister<T>(
+    ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, PeerRecords peerRecords, T onDisk) : IQuorumRegister
     where T : class, IEquatable<T>
 {
+    private NodeSet _wentBack;
+
+    public abstract string Name { get; }
+
     public T Record { get; private set; } = onDisk;
 
     public T OnDisk { get; set; } = onDisk;
 
     public bool IsStored => Record.Equals(OnDisk);
 
-    public bool CanWrite => views.Installed && TermOf(Record) <= Term && IsMajority(views.Accepted.Members);
+    /// <summary>
+    /// What heartbeats report as stored. A restored member does not know that it must not count, so a node that does withholds its own
+    /// vote in its place.
+    /// </summary>
+    public bool Vouches => IsStored
+        && ((_wentBack & views.Accepted.Members).IsEmpty || AreEnough(Members(entry => TermOf(entry.Record) > 0) - _wentBack));
+
+    public bool IsEmpty => TermOf(Read()) == 0;
+
+    public bool IsRemembered => TermOf(OnDisk) > 0;
+
+    public bool CanWrite =>
+        views.Installed && TermOf(Record) <= Term && Term >= quorum.LeastRecordTerm && IsMajority(views.Accepted.Members);
 
     public bool IsOfThisView => TermOf(Record) == Term;
 
-    /// <summary>A node that has lost its disk has no record, and so cannot vouch that an absent voter has no later one.</summary>
-    public bool HasReadLatest => IsMajority(Members(entry => TermOf(entry.Record) > 0))
-        || quorum.Counted.TrueForAll(rule => rule.Votes(views.Accepted.Members) == rule.Total);
+    /// <summary>A node that has lost its disk, or gone back to a backup, cannot vouch that an absent voter has no later record.</summary>
+    public bool HasReadLatest =>
+        AreEnough(Members(entry => TermOf(entry.Record) > 0 && (entry.Stored || TermOf(entry.Record) == Term)) - _wentBack);
 
     /// <summary>
     /// Every member reports it, so none of them wrote another one at the same time. A majority has stored it, so later views read it.
@@ -54,12 +71,21 @@ internal abstract class QuorumRegister<T>(ClusterConfig cluster, PeerTable peers
 
     protected string Self => cluster.Name(cluster.Self);
 
-    /// <summary>A node without a record adopts only one of its own view, whose writer has read a majority.</summary>
+    /// <summary>
+    /// A node without a record adopts only one of its own view, whose writer has read a majority. Any node waits until the peer has heard
+    /// it, so that the peer sees which record it came with.
+    /// </summary>
     public void AdoptLatest()
     {
+        _wentBack = NodeSet.None;
+        var members = views.Installed ? views.Accepted.Members : NodeSet.None;
         foreach (var other in peers.Up)
         {
-            if (EntryOf(other) is { Record: var theirs } && IsLater(theirs, Record) && IsWhole(theirs)
+            if (EntryOf(other) is not var (theirs, stored))
+                continue;
+            if (peerRecords.HasGoneBack(Name, other, PositionOf(theirs), stored, members.Contains(other) && TermOf(theirs) == Term))
+                _wentBack = _wentBack.With(other);
+            if (IsLater(theirs, Record) && IsWhole(theirs) && peers[other].Last!.Up.Contains(cluster.Self)
                 && (TermOf(Record) > 0 || TermOf(theirs) == Term))
                 Set(theirs);
         }
@@ -78,8 +104,8 @@ internal abstract class QuorumRegister<T>(ClusterConfig cluster, PeerTable peers
         return latest;
     }
 
-    /// <summary>Of the view in which it was written; 0: the node has no record.</summary>
-    protected abstract ulong TermOf(T record);
+    /// <summary>The term is that of the view in which it was written; 0: the node has no record.</summary>
+    protected abstract (ulong Term, ulong Number) PositionOf(T record);
 
     protected abstract bool IsLater(T record, T than);
 
@@ -92,6 +118,12 @@ internal abstract class QuorumRegister<T>(ClusterConfig cluster, PeerTable peers
     protected virtual void Set(T record) => Record = record;
 
     private (T Record, bool Stored)? EntryOf(int other) => peers[other].Last is { } packet ? EntryIn(packet) : null;
+
+    private ulong TermOf(T record) => PositionOf(record).Term;
+
+    /// <summary>Under each rule they are a majority, or no voter is absent.</summary>
+    private bool AreEnough(NodeSet vouching) =>
+        quorum.Counted.TrueForAll(rule => 2 * rule.Votes(vouching) > rule.Total || rule.Votes(views.Accepted.Members) == rule.Total);
 
     private bool IsMajority(NodeSet nodes) =>
         quorum.Quorate(nodes) && quorum.Counted.TrueForAll(rule => 2 * rule.Votes(nodes) > rule.Total);

@@ -8,18 +8,28 @@ namespace ClusterPortal.Agent.Core.Replication;
 
 /// <summary>One disk's record. Any node with a copy may write it.</summary>
 internal sealed class ReplicaRegister(
-    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, ReplicaRecord onDisk)
-    : QuorumRegister<ReplicaRecord>(cluster, peers, quorum, views, onDisk)
+    StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, PeerRecords peerRecords,
+    ReplicaRecord onDisk)
+    : QuorumRegister<ReplicaRecord>(cluster, peers, quorum, views, peerRecords, onDisk)
 {
+    public override string Name => Record.Disk;
+
     /// <summary>When this node last wrote or adopted a record.</summary>
     public Instant ChangedAt { get; private set; } = step.Now;
 
-    public ReplicaEntry Entry => new(Record, IsStored);
+    public ReplicaEntry Entry => new(Record, Vouches || Record.Term == 0);
 
     public void Write(IReadOnlyList<string> current, ReplicaData? data) =>
         Set(new ReplicaRecord(Record.Disk, Term, Read().Number + 1, Self, current) { Data = data });
 
-    protected override ulong TermOf(ReplicaRecord record) => record.Term;
+    /// <summary>Writes the latest record again in this view. It keeps its number, so a copy's write at the same time outranks it.</summary>
+    public void Rewrite()
+    {
+        if (CanWrite && HasReadLatest && Read() is { Term: > 0 } latest && latest.Term < Term)
+            Set(latest with { Term = Term });
+    }
+
+    protected override (ulong Term, ulong Number) PositionOf(ReplicaRecord record) => (record.Term, record.Number);
 
     protected override bool IsLater(ReplicaRecord record, ReplicaRecord than) => record.IsLaterThan(than);
 

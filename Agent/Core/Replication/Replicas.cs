@@ -15,15 +15,16 @@ internal sealed class Replicas
     private readonly PeerTable _peers;
     private readonly Electorate _quorum;
     private readonly ViewAgreement _views;
+    private readonly PeerRecords _peerRecords;
     private readonly SortedDictionary<string, LocalReplica> _replicas = new(StringComparer.Ordinal);
     private IReadOnlyList<ReplicatedDisk> _disks = [];
 
     public Replicas(
-        StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views,
+        StepContext step, ClusterConfig cluster, PeerTable peers, Electorate quorum, ViewAgreement views, PeerRecords peerRecords,
         IReadOnlyList<ReplicaRecord> onDisk)
     {
         (_step, _cluster, _peers, _quorum) = (step, cluster, peers, quorum);
-        (_views, ToStore) = (views, onDisk);
+        (_views, _peerRecords, ToStore) = (views, peerRecords, onDisk);
         foreach (var record in onDisk)
             Add(record);
         ApplyRevision();
@@ -34,6 +35,9 @@ internal sealed class Replicas
 
     public IReadOnlyList<ReplicaRecord> ToStore { get; private set; }
 
+    /// <summary>Those of the topology's disks.</summary>
+    public IReadOnlyList<IQuorumRegister> InUse { get; private set; } = [];
+
     /// <summary>A removed disk's record is kept while there is room, because a rollback may bring the disk back.</summary>
     public void ApplyRevision()
     {
@@ -43,6 +47,7 @@ internal sealed class Replicas
         var removed = _replicas.Keys.Except(_disks.Select(disk => disk.Name), StringComparer.Ordinal);
         foreach (var name in removed.Take(_replicas.Count - ReplicatedDisk.Most).ToList())
             _replicas.Remove(name);
+        InUse = [.. _disks.Select(disk => _replicas[disk.Name].Register)];
         Publish();
     }
 
@@ -71,7 +76,13 @@ internal sealed class Replicas
         foreach (var replica in _replicas.Values)
             replica.Register.AdoptLatest();
         foreach (var disk in _disks)
-            _replicas[disk.Name].Advance(disk);
+        {
+            var replica = _replicas[disk.Name];
+            if (_views.Coordinates && (_quorum.IsChanging || replica.Register.Record.Term < _quorum.LeastRecordTerm))
+                replica.Register.Rewrite();
+            replica.Advance(disk);
+        }
+
         Publish();
         var records = Entries.Select(entry => entry.Record).Where(record => record.Term > 0);
         if (records.SequenceEqual(ToStore))
@@ -82,7 +93,7 @@ internal sealed class Replicas
 
     private void Add(ReplicaRecord record)
     {
-        var register = new ReplicaRegister(_step, _cluster, _peers, _quorum, _views, record);
+        var register = new ReplicaRegister(_step, _cluster, _peers, _quorum, _views, _peerRecords, record);
         _replicas[record.Disk] = new LocalReplica(_step, _cluster, _peers, _views, register);
     }
 
