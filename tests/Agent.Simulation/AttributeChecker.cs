@@ -14,6 +14,9 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     private readonly Dictionary<string, ulong> _lastRequest = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _lastOutcome = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Hosts.Kernel> _writtenOn = new(StringComparer.Ordinal);
+
+    /// <summary>Records of nodes without a vote that are later than any voter's after a loss, with the revision of their voters.</summary>
+    private readonly List<(AttributeRecord Record, long Revision)> _orphans = [];
     private ulong _requests;
 
     private IEnumerable<Dictionary<string, ulong>> Floors => _open.Values.Select(open => open.Floor).Append(_floor);
@@ -64,12 +67,15 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
         {
             foreach (var (node, number) in floor.Where(written => written.Value > 0))
             {
-                if (!voters.Exists(voter => NumberOf(node, voter.StoredAttributes!) >= number))
+                if (!voters.Exists(voter => NumberOf(node, voter.StoredAttributes!.Table!) >= number))
                     floor.Remove(node);
             }
         }
 
         cluster.Exemptions.Excuse(Exemption.LostRecord, _floor.Count < known);
+        _orphans.AddRange(cluster.Machines
+            .Where(machine => machine.StoredAttributes is { } own && voters.TrueForAll(voter => voter.StoredAttributes!.Term < own.Term))
+            .Select(machine => (machine.StoredAttributes!, machine.StoredVotes!.Agreed.Revision)));
     }
 
     /// <summary>An operator accepts the loss of what was written so far. Later writes must last.</summary>
@@ -82,6 +88,8 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     /// <summary>Writes on some node of a whole cluster. Null: that succeeds within a second and a deadtime.</summary>
     public string? Unavailable()
     {
+        if (cluster.Topology.Quorum.NoQuorum != Shared.Topology.NoQuorumPolicy.Stop)
+            return null; // validation allows no coordinated clone there
         var (writer, before) = (random.Pick(cluster.Machines.Where(machine => machine.Declared).ToList()), _requests);
         Ask(writer, AttributeScope.Permanent);
         cluster.Run(TimeSpan.FromMilliseconds(1_000 + cluster.Topology.Timing.DeadtimeMs));
@@ -101,7 +109,12 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
         {
             if (NumberOf(node, table) < floor.GetValueOrDefault(node))
                 throw new InvariantException($"{reader.Name} reads an older attribute of {node} than was acknowledged");
-            _floor[node] = Math.Max(_floor.GetValueOrDefault(node), NumberOf(node, table));
+            if (!MayBeOutranked(reader))
+                _floor[node] = Math.Max(_floor.GetValueOrDefault(node), NumberOf(node, table));
         }
     }
+
+    /// <summary>The voters have begun anew without a later revision, so their terms may be below those of the lost records.</summary>
+    private bool MayBeOutranked(Machine reader) => _orphans.Exists(orphan => orphan.Revision >= reader.StoredVotes?.Agreed.Revision
+        && orphan.Record.Term >= reader.Agent!.Core.AcceptedView.Id.Term);
 }

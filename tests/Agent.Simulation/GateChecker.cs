@@ -95,7 +95,8 @@ public sealed class GateChecker(Cluster cluster)
     private void Ended(AgentProcess process, Instant until)
     {
         var machine = process.Machine;
-        if (!Undisturbed(process, until) || !CountsPromises(process))
+        if (!Undisturbed(process, until) || !CountsPromises(process)
+            || process.Core.QuorumRules.Any(rule => rule.Traits.HasFlag(QuorumTraits.PingDecides)))
             return;
         var keepalive = TimeSpan.FromMilliseconds(machine.Topology.Timing.KeepaliveMs);
         var due = process.Lease.DueUntil(machine.Now - keepalive - TimeSpan.FromMilliseconds(50));

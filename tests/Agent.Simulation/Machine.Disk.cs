@@ -26,7 +26,7 @@ public sealed partial class Machine
 
     public IReadOnlyList<ReplicaRecord> StoredReplicas => _disk?.Replicas ?? [];
 
-    public AttributeTable? StoredAttributes => OwnState?.Attributes?.Table;
+    public AttributeRecord? StoredAttributes => OwnState?.Attributes;
 
     public VoteRecord? StoredVotes => OwnState?.Votes;
 

@@ -30,7 +30,8 @@ internal sealed partial class Storm
     {
         BringBack();
         _cluster.Voteless.Clear();
-        Then(0, $"revise: {string.Join("; ", _cluster.Nodes.Select(node => $"{node} has 1 votes"))}", "everything is repaired");
+        var votes = string.Join("; ", _cluster.Nodes.Select(node => $"{node} has 1 votes"));
+        Then(0, $"revise: without quorum stop; {votes}", "everything is repaired");
         _tale.WaitForAll();
         var nodes = _cluster.Nodes.OrderBy(node => node == _cluster.Witness ? 0 : _random.Next()).ToArray();
         var half = (nodes.Length - 1) / 2;
