@@ -53,8 +53,9 @@ internal sealed class Attributes(
         if (committed is not null)
             _requests.Committed(committed.Members.FirstOrDefault(member => member.Incarnation == self.Incarnation));
         Report(Access(hasLease, committed is not null), committed ?? _status.Table);
+        // A view's first table needs no lease, because a change of the voters waits for it also under freeze.
         // If all voters have lost their disks, a node without a vote may bring the table within initdead.
-        var mayWrite = isInView && views.Coordinates && (settledAt <= step.Now || !register.IsEmpty);
+        var mayWrite = views.Coordinates && register.CanWrite && (settledAt <= step.Now || !register.IsEmpty);
         var writesAt = mayWrite ? writer.Advance(register, isCommitted, _requests.NextWrite) : Instant.Never;
         var record = IsAnyPeerBehind() ? register.Record : register.Record with { Table = null };
         Entry = new(record, register.Vouches, settledAt <= step.Now, _requests.NextWrite);

@@ -47,7 +47,7 @@ internal sealed class Records(
             return false;
         var isNewVoter = quorum.State.Since == 0 || !quorum.State.Agreed.Nodes.Contains(cluster.Self);
         AreUnknown = !isNewVoter && !(AbsentVoters.IsEmpty && InUse.All(register => register.IsEmpty || register.IsRemembered));
-        return !AreUnknown;
+        return !AreUnknown && quorum.State.Since > 0; // the first agreement is about to be written anyway
     }
 
     /// <summary>After a deadtime, because a new view may look unread for a moment. The coordinator speaks for all where it can.</summary>

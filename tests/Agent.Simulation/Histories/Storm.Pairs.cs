@@ -6,7 +6,7 @@ internal sealed partial class Storm
     /// <summary>A node dies and is removed. It boots again with its old revision, and at last is added again.</summary>
     public void RemoveAbsentNode()
     {
-        var gone = Anyone;
+        var gone = _cluster.Voteless.SingleOrDefault() ?? Anyone; // the other needs a vote of its own
         var peer = _cluster.Nodes.Single(node => node != gone);
         var settles = _cluster.Initdead + (_cluster.LongestDeadtime * 3);
         _tale.Say($"power off {gone}");
