@@ -30,6 +30,9 @@ internal sealed record Exemption(string Name, string Limit)
 
     public static readonly Exemption RemovedIsOff = new("a removed node with services was switched off", "Switch a removed node off");
 
+    public static readonly Exemption LeftRunning = new(
+        "a clone or route that a crashed agent left was taken as stopped", "that a crashed agent has left");
+
     public static readonly Exemption ClonedPrimary = new("a cloned primary ran on several nodes", "which copy bootstraps");
 
     public static readonly Exemption DrbdSnapshot = new(

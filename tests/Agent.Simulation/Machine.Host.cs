@@ -57,6 +57,21 @@ public sealed partial class Machine
         }
     }
 
+    /// <summary>The result of an agent's stop command: null, or why the resource may still run.</summary>
+    internal string? Stop(string group, Resource resource)
+    {
+        var stays = Kernel.Services.Contains(resource.Identity) || !cluster.Troubles.HasEnded(name, resource.Name);
+        var error = resource is OcfResource && Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
+            : stays ? cluster.Troubles.Stop(name, resource.Name) : null;
+        if (error is not null)
+            return error;
+        if (resource is OcfResource { Promotable: true })
+            cluster.Drbd?.Stop(this);
+        Kernel.Services.Remove(resource.Identity);
+        Kernel.Records.Remove(group, resource);
+        return null;
+    }
+
     public void StartByHand(string resource)
     {
         cluster.Trace.Write(name, $"{resource} IS STARTED BY HAND");

@@ -91,7 +91,6 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         cluster.Trace.Write(name, $"POWER OFF");
         EndAgent();
         Kernel.Clear();
-        ForgetRuns();
         Powered = false;
     }
 
@@ -113,6 +112,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
     public void EndAgent()
     {
         Agent?.Kill();
+        _starting?.HasEnded = true;
         (Agent, _predecessor) = (null, null);
     }
 
@@ -177,5 +177,6 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         if (Promotables.Any())
             TellConditions();
         Agent?.Enqueue(new RevisionStored(Topology, revision + 1, (ulong)revision + 1));
+        _starting?.Advance();
     }
 }

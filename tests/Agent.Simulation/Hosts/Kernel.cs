@@ -47,6 +47,8 @@ public sealed class Kernel
     /// <value>The filter is lifted and the agent cannot know yet: docs/dev/protocol.md guarantees nothing for that time.</value>
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
 
+    internal StartRecords Records { get; } = new();
+
     internal SimulatedNftables Nftables => field ??= new(Filtered, Open);
 
     /// <value>Null without eBPF, and until an agent has installed the filter.</value>

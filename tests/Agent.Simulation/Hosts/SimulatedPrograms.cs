@@ -42,6 +42,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
 
     public void Launch(string group, Resource resource, Action<Sentence?> done) => After(_cluster.Speed.StartMax, began =>
     {
+        _machine.Kernel.Records.Add(group, resource);
         var error = resource is RouteResource && _machine.Link == LinkState.Missing ? "no such device"
             : resource is PrimaryResource primary && !_machine.Runs(primary.Of) ? "the clone is not running"
             : _cluster.Troubles.Start(_machine.Name, resource.Name) ?? BehaviourOf(resource)?.StartError ?? _cluster.RandomStartFailure();
@@ -73,12 +74,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         After(_cluster.Speed.StopMax, began =>
         {
             _empty.Remove(resource);
-            var stays = _machine.Kernel.Services.Contains(resource.Identity) || !_cluster.Troubles.HasEnded(_machine.Name, resource.Name);
-            var error = resource is OcfResource && _machine.Kernel.Services.Contains("primary " + resource.Name) ? "it is primary"
-                : stays ? _cluster.Troubles.Stop(_machine.Name, resource.Name) : null;
-            if (error is null && resource is OcfResource { Promotable: true })
-                _cluster.Drbd?.Stop(_machine);
-            if (error is null && _machine.Kernel.Services.Remove(resource.Identity))
+            var (ran, error) = (_machine.Kernel.Services.Contains(resource.Identity), _machine.Stop(group, resource));
+            if (error is null && ran)
                 Times.Stopped(group, resource.Name, _machine.Now - began);
             Scored(resource);
             done(Refusal(error));
@@ -112,6 +109,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
     public void Monitor(string group, Resource resource, Action<GroupFailure> failed)
     {
         var name = resource.Identity;
+        _machine.Kernel.Records.Add(group, resource);
         if (BehaviourOf(resource)?.DiesAfter is { } life && _doomed.TryAdd(name, _cluster.Scheduler.Now))
             Doom(resource, life, () => failed(new GroupFailure(group, resource.Name, Sentence.Verbatim("not running"))));
         if (resource is RouteResource && _routes.TryAdd(name, error => failed(new GroupFailure(group, resource.Name, error)))
