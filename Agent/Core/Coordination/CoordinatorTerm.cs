@@ -56,6 +56,7 @@ internal sealed class CoordinatorTerm(
         }
 
         copies.NoteRunning(group);
+        group.AwaitsOperator = group.Running.IsEmpty && proof.NeedsOperator(declared);
         return group;
     }
 }

@@ -142,6 +142,8 @@ internal sealed class GroupDecisions(
             return For(WaitReason.Reports, target);
         if (dependencies.NeededBy(group).Find(needed => !needed.Started) is { } first)
             return new Wait(WaitReason.Dependency, first.Name);
+        if (group.AwaitsOperator && proof.Missing(group.Declared) is { } unproven)
+            return unproven;
         if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared) ?? AwaitRevision(group)) is { } wait)
             return wait;
         if (dependencies.StartsFirst(group) is { } earlier)

@@ -39,6 +39,9 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
     /// <summary>The one of <see cref="Running"/> that keeps it; -1: it runs nowhere.</summary>
     public int Owner { get; set; } = -1;
 
+    /// <inheritdoc cref="GroupFacts.AwaitsOperator"/>
+    public bool AwaitsOperator { get; set; }
+
     public GroupPlan Plan { get; private set; } = null!;
 
     /// <summary>Where the plan puts it; -1: nowhere.</summary>

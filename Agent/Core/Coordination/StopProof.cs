@@ -89,6 +89,19 @@ internal sealed class StopProof(
     public bool LacksFencing(int other) => !cluster.CanBeFenced(other) && (!quorum.Exclusive
         || (other == cluster.Self ? !self.HasWatchdog : (peers[other].Last?.Watchdog ?? peers[other].Stored?.Watchdog) == TimeSpan.Zero));
 
+    /// <summary>No amount of waiting completes the proof. Unlike <see cref="Missing"/>, this requests nothing.</summary>
+    public bool NeedsOperator(Group group)
+    {
+        var outside = NeedsNodeOff(group) ? cluster.Known - View : NodeSet.None;
+        foreach (var other in outside - fencer.Off(outside, View))
+        {
+            if (LacksFencing(other) && MayRun(group, other))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Restarts a lost node whose return alone can end an outage. Not one that is away on purpose, or still sends.</summary>
     public void PowerCycle(int other)
     {
@@ -171,11 +184,9 @@ internal sealed class StopProof(
     private Wait? AwaitOff(Group group, int other)
     {
         var name = cluster.Name(other);
-        // Neither a shutdown nor the watchdog ends a copy that the agent did not start.
-        var hasCopy = peers[other].ReportOf(group.Name)?.Probe.Copies > 0 && GroupTakeover.DataOf(group) is not null;
-        if (cluster.Declared(other) is null ? !removed.MayRun(other, group) : NeverRan(group, other) || (!hasCopy && HasShutDown(other)))
+        if (!MayRun(group, other))
             return null;
-        var reset = hasCopy ? Instant.Never : ResetAt(other);
+        var reset = HasCopy(group, other) ? Instant.Never : ResetAt(other);
         if (reset <= step.Now)
             return null;
         if (cluster.Declared(other) is { Maintenance: true })
@@ -189,6 +200,14 @@ internal sealed class StopProof(
         wakeUp.By(reset);
         return new Wait(cluster.CanBeFenced(other) ? WaitReason.Fencing : WaitReason.Watchdog, name);
     }
+
+    private bool MayRun(Group group, int other) => cluster.Declared(other) is null
+        ? removed.MayRun(other, group)
+        : !NeverRan(group, other) && (HasCopy(group, other) || !HasShutDown(other));
+
+    /// <summary>Neither a shutdown nor the watchdog ends a copy that the agent did not start.</summary>
+    private bool HasCopy(Group group, int other) =>
+        peers[other].ReportOf(group.Name)?.Probe.Copies > 0 && GroupTakeover.DataOf(group) is not null;
 
     /// <summary>Its role rules the group out, and its last report agrees.</summary>
     private bool NeverRan(Group group, int other) =>

@@ -106,6 +106,7 @@ internal sealed class ViewPlanner(
             Owner = Array.IndexOf(indexes, group.Owner),
             OwnerIsRetry = group.Owner >= 0 && group.History.IsRetry(group.Owner, members.ReportOf(group.Owner, group.Name).FailCount),
             StopsElsewhere = group.PossibleOwners != group.Running,
+            AwaitsOperator = group.AwaitsOperator,
             BarredByCopies = barredByCopies,
             Candidates = candidates,
             Best = group.History.Best,

@@ -65,7 +65,7 @@ internal static class Obstacles
         var broken = constraint.Kind switch
         {
             ConstraintKind.With => target != node,
-            ConstraintKind.Apart => target == node,
+            ConstraintKind.Apart => target == node && !other.AwaitsOperator,
             _ => target < 0 && targets.ContainsKey(constraint.Group),
         };
         return broken ? KindOf(constraint.Kind) : null;

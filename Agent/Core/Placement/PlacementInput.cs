@@ -70,6 +70,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>Besides the owner, another node is stopping it or is blocked.</value>
     public bool StopsElsewhere { get; init; }
 
+    /// <value>It cannot start before an operator confirms that a lost node is off, so no group gives way to it yet.</value>
+    public bool AwaitsOperator { get; init; }
+
     /// <value>The best node of the last plan, and since when it has been that. It follows from the other facts.</value>
     public (int Node, Instant Since) Best { get; init; } = (-1, Instant.Past);
 
@@ -99,6 +102,6 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
         ReferenceEquals(Declared, other.Declared) && Failback == other.Failback && Owner == other.Owner && Running == other.Running
             && MoveTarget == other.MoveTarget
         && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
-        && BarredByCopies == other.BarredByCopies && NotServing == other.NotServing
+        && BarredByCopies == other.BarredByCopies && NotServing == other.NotServing && AwaitsOperator == other.AwaitsOperator
         && Candidates.SequenceEqual(other.Candidates);
 }
