@@ -91,7 +91,12 @@ public static class Expectation
         ? null
         : Members(cluster, Allowed(cluster, clone, cliques.Aggregate((one, other) => one & other)))
             .Where(machine => SomeoneCan(cluster, clone, NodeSet.Of(machine.Index)) && !cluster.Owners(clone.Name).Contains(machine.Name))
+            .Where(machine => !HasFailed(machine, clone) || cluster.Owners(clone.Name).Count == 0)
             .Select(machine => $"{clone.Name} does not run on {machine.Name}").FirstOrDefault();
+
+    /// <summary>A start has failed since the last cleanup. While other copies run, that rules the node out.</summary>
+    private static bool HasFailed(Machine machine, Group clone) => machine.Agent!.StateOf(clone.Name) == Shared.Contracts.GroupState.Failed
+        && machine.Agent.Core.Report(machine.Now).Groups.Any(group => group.Group == clone.Name && group.FailCount > 0);
 
     /// <summary>The nodes on which maintenance, the group's list of nodes and the places of other groups let it start.</summary>
     private static NodeSet Allowed(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique)

@@ -38,7 +38,8 @@ internal sealed class VoterHistory(Cluster cluster)
         if (_seen.TryGetValue(process.Machine, out var seen) && seen == (packet.Votes, packet.Accepted))
             return;
         _seen[process.Machine] = (packet.Votes, packet.Accepted);
-        if (process.Machine.StoredVotes is { Since: > 0, Agreed: var agreed } && agreed.Revision > (_agreed?.Revision ?? 0))
+        if (process.Machine.StoredVotes is { Agreed: var agreed } votes
+            && (_agreed is null ? votes.PendingTerm > 0 : votes.Since > 0 && agreed.Revision > _agreed.Revision))
             _agreed = agreed;
         if (_forgetful.Count == 0 || Knows(process.Machine))
             return;

@@ -10,7 +10,7 @@ internal static class PlantedFaults
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         .. FailureDetection(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
-        .. Replicas(), .. Attributes(), .. Pairs(), .. FastPaths(), .. LargeGroups(),
+        .. Replicas(), .. Attributes(), .. Pairs(), .. FastPaths(), .. LargeGroups(), .. ReturningNodeFaults.All,
     ];
 
     private static IEnumerable<PlantedFault> FailureDetection() =>
@@ -65,11 +65,7 @@ internal static class PlantedFaults
                 "(!FAULT && !_quorum.Quorate(partition)))\n        {")),
         new("Any view is accepted, not only the partition that a node sees itself", "Membership/ViewAgreement.cs",
             "&& proposed.Members == partition &&", "&& (FAULT || proposed.Members == partition) &&"),
-        new("Every node proposes views, and whoever proposes is accepted",
-            new Edit("Membership/ViewAgreement.cs", "&& _cluster.Best(partition) == other &&",
-                "&& (FAULT || _cluster.Best(partition) == other) &&"),
-            new Edit("Membership/ViewAgreement.cs", "if (_cluster.Best(partition) != _cluster.Self ||",
-                "if ((!FAULT && _cluster.Best(partition) != _cluster.Self) ||")),
+        new("Every node proposes views", "Membership/ViewAgreement.cs", "if (!(hasTurn ||", "if (!(FAULT || hasTurn ||"),
         new("The term is forgotten: an older view is accepted after a newer one", "Membership/ViewAgreement.cs",
             "view.Id.Term > Floor", "(FAULT || view.Id.Term > Floor)"),
         new("The term is forgotten by a restart", "Membership/ViewAgreement.cs",
@@ -194,13 +190,13 @@ internal static class PlantedFaults
     [
         new("A restart forgets the node's grants", "Quorum/LeaseGrants.cs",
             "_quarantine = self.Started + quarantine;", "_quarantine = FAULT ? self.Started : self.Started + quarantine;"),
-        new("A node without its disk waits only for the current length of a grant", "ClusterNode.cs",
+        new("A node without its disk waits only for the current length of a grant", "ClusterNode.Storage.cs",
             "return initdead > longest &&", "return !FAULT && initdead > longest &&"),
         new("A node without its disk ignores how long grants once were", "Quorum/LeaseGrants.cs",
             "        if (GrantsUnknown)\n            _quarantine", "        if (GrantsUnknown && !FAULT)\n            _quarantine"),
-        new("A node without its disk starts twice, and trusts what the first start stored", "ClusterNode.cs",
+        new("A node without its disk starts twice, and trusts what the first start stored", "ClusterNode.Storage.cs",
             "GrantsUnknown = _grants.GrantsUnknown,", "GrantsUnknown = !FAULT && _grants.GrantsUnknown,"),
-        new("A node forgets its grants to one that is removed", "ClusterNode.cs",
+        new("A node forgets its grants to one that is removed", "ClusterNode.Storage.cs",
             "Grantees = _grants.Names,", "Grantees = FAULT ? [] : _grants.Names,"),
         new("A node without its disk ignores nodes that its revision does not name", "ClusterNode.Receiving.cs",
             "i < packet.UnknownNodes.Length", "!FAULT && i < packet.UnknownNodes.Length"),
@@ -263,7 +259,7 @@ internal static class PlantedFaults
         new("A group returns to a node on which it failed too often", "Placement/Obstacles.cs",
             "Add(failures >=", "Add(!FAULT && failures >="),
         new("Groups that must run apart share a node", "Placement/Obstacles.cs",
-            "ConstraintKind.Apart => target == node,", "ConstraintKind.Apart => !FAULT && target == node,"),
+            "ConstraintKind.Apart => target == node", "ConstraintKind.Apart => !FAULT && target == node"),
         new("Groups that must run together do not", "Placement/Obstacles.cs",
             "ConstraintKind.With => target != node,", "ConstraintKind.With => !FAULT && target != node,"),
         new("A group is stopped before its better place may start it", "Coordination/GroupDecisions.cs",

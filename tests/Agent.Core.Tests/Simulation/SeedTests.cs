@@ -59,6 +59,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"Simulated: {outcomes.Count:N0} histories, {outcomes.Sum(o => o.Simulated.TotalHours):N0} hours, "
                 + $"{outcomes.Sum(o => o.Faults.Values.Sum()):N0} faults, {outcomes.Sum(o => o.Moves):N0} failovers"));
+        output.WriteLine(Exemptions.Table(outcomes.Select(o => o.Exemptions)));
         Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
         Assert.True(outcomes.Sum(o => o.Moves) > outcomes.Count, "hardly anything ever moved: the faults prove nothing");
     }

@@ -12,7 +12,7 @@ internal sealed partial class SimulatedDrbd
     private bool _givenUp;
 
     /// <summary>The writes that had been acknowledged when the last voter lost the latest record.</summary>
-    private long _unrecorded;
+    private long? _unrecorded;
 
     /// <value>An operator keeps to the guide's limits, and accepts a copy after a loss unless the recorded data exists.</value>
     public bool IsLookedAfter { get; set; }
@@ -105,6 +105,10 @@ internal sealed partial class SimulatedDrbd
     /// <summary>A loss that no agent reports, or that is none, stays unanswered, and the run then fails for want of service.</summary>
     private void AnswerLoss()
     {
+        // Without a record the agents report no loss, and DRBD needs a first primary, as for a new resource.
+        if (_cluster.Exemptions.Excuse(Exemption.LostRecord, IsLookedAfter && Acknowledged == _unrecorded && _copies.TrueForAll(copy =>
+            copy is { Up: true, Disk: DiskState.Unusable, Machine.Agent.Replica: { Record.Term: 0, Obstacle: ReplicaObstacle.None } })))
+            Accept(_copies.MaxBy(copy => copy.Content.Rank)!.Machine);
         if (!IsLookedAfter || !_copies.TrueForAll(copy => copy.Up && copy.Machine.Agent?.Replica?.Record.Data?.Lost == true))
             return;
         if (!_givenUp && _copies.Exists(copy => copy.Content.IsWhole && copy.Content.Generation == LatestRecorded(copy)))
