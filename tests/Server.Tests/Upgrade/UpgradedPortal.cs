@@ -40,6 +40,7 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
         foreach (var name in (string[])["sealing.key", "audit.head"])
             File.Copy(Release.PathOf(name), Path.Combine(Folder, name));
         await LoadAsync();
+        var started = DateTimeOffset.UtcNow;
         _portal = Start("--urls", "http://127.0.0.1:0", "--UnixSocket", $"{Folder}/socket", "--Metrics:Token", ScrapeToken);
         await UntilAsync(() => Task.FromResult(_log.Any(line => line.Contains("Application started", StringComparison.Ordinal))));
         var listening = _log.First(line => line.Contains("Now listening on: http://127.0.0.1:", StringComparison.Ordinal));
@@ -47,7 +48,12 @@ public abstract class UpgradedPortal(Release release) : IAsyncLifetime
         using var admin = With(Release.Token("admin"));
         await UntilAsync(async () => (await admin.GetAsync("/readyz")).IsSuccessStatusCode);
         foreach (var (path, _) in Release.Json("answers.json"))
+        {
             Answers[path] = JsonNode.Parse(await admin.GetStringAsync(path));
+            // On a slow machine, the running portal has logged events of its own by now.
+            if (Answers[path] is JsonObject page && page["events"] is JsonArray events)
+                events.RemoveAll(logged => (DateTimeOffset)logged!["at"]! >= started);
+        }
     }
 
     public virtual async Task DisposeAsync()
