@@ -71,8 +71,9 @@ public sealed class ViewChecker(Cluster cluster)
     private void Installed(AgentProcess process, View view, Proposal proposal, string text)
     {
         cluster.Trace.Write("views", $"term {view.Id.Term} of {text} is accepted by all");
-        // Where one vote is enough, only a majority writes records.
-        var isMajority = process.Core.QuorumRules.All(rule => 2 * rule.Votes(view.Members) > rule.Total);
+        // Where one vote is enough, views need not share a node.
+        var isMajority = process.Core.QuorumRules.All(rule => !rule.Traits.HasFlag(QuorumTraits.AnyVote))
+            || 2 * view.Members.Count > cluster.Machines.Count;
         if (_installed.TryGetValue(view.Id.Term, out var first) && !cluster.Exemptions.Excuse(Exemption.RepeatedTerm,
             !isMajority || !first.IsMajority || proposal.Accepted.Any(member => _forgotAt.GetValueOrDefault(member, -1) >= first.Since)))
             throw new InvariantException($"term {view.Id.Term} is installed as {first.Text} and as {text} (invariant 6)");

@@ -55,8 +55,8 @@ internal sealed class Electorate
     /// <summary>Every member has the pending rule, all grants given without it have expired, and the records have been read.</summary>
     public bool Closed => State.PendingTerm > 0 && _closedAt <= _step.Now && _records != RecordState.Unread;
 
-    /// <summary>An agreed rule is being replaced, or this node's revision asks for that.</summary>
-    public bool IsChanging => State.Since > 0 && (State.Pending ?? Change()) is not null;
+    /// <summary>The rule is being replaced, or this node's revision asks for that.</summary>
+    public bool IsChanging => State.Since > 0 ? (State.Pending ?? Change()) is not null : State.Pending?.Equals(State.Agreed) == false;
 
     /// <summary>No record is written in a lower term, so whatever a removed voter still has is older, even if all others forget.</summary>
     public ulong LeastRecordTerm => (ulong)(Math.Clamp(State.Agreed.Revision, 1, LastRevisionWithOwnTerms) - 1) << TermBits;

@@ -45,8 +45,8 @@ internal sealed class Records(
             views.RequireTerm(quorum.LeastRecordTerm);
         if (!AreUnknown || !views.Installed)
             return false;
-        var isNewVoter = quorum.State.Since == 0 || !quorum.State.Agreed.Nodes.Contains(cluster.Self);
-        AreUnknown = !isNewVoter && !(AbsentVoters.IsEmpty && InUse.All(register => register.IsEmpty || register.IsRemembered));
+        AreUnknown = quorum.State.Agreed.Nodes.Contains(cluster.Self)
+            && !(AbsentVoters.IsEmpty && InUse.All(register => register.IsEmpty || register.IsRemembered));
         return !AreUnknown && quorum.State.Since > 0; // the first agreement is about to be written anyway
     }
 
