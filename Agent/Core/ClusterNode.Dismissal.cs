@@ -9,6 +9,9 @@ public sealed partial class ClusterNode
     /// <summary>It was removed or revoked, so it runs nothing.</summary>
     public bool Dismissed => _self.Dismissed;
 
+    /// <summary>A removed node votes until a view has agreed on the new voters. The driver keeps the paths to it for that long.</summary>
+    public bool IsVoter(string node) => Roster.IndexOf(node) is >= 0 and var index && _quorum.Voters.Contains(index);
+
     /// <summary>False: the driver also passes this heartbeat to <see cref="Answer"/>.</summary>
     public bool Counts(Heartbeat packet)
     {
@@ -28,7 +31,7 @@ public sealed partial class ClusterNode
         var serves = _groups.Table.Running > 0;
         foreach (var other in _peers.Up)
             serves |= RunningAt(other) > 0;
-        return _formerNodes.Answer(head, keyRetired, path, serves, now);
+        return _formerNodes.Answer(head, keyRetired, path, serves, RevisionHash, now);
     }
 
     private void FollowDismissal()

@@ -16,6 +16,21 @@ public sealed partial class ClusterNode
         Any,
     }
 
+    /// <summary>
+    /// The driver may drop this peer's heartbeats for a moment: it is down, no lease depends on it, and it cannot run anything alone.
+    /// Not once another member hears it, because the next view could then leave this node out.
+    /// </summary>
+    public bool CanWaitFor(int peer)
+    {
+        foreach (var other in _peers.Up)
+        {
+            if (other == peer || (_hadLease && _peers[other].Last!.Up.Contains(peer)))
+                return false;
+        }
+
+        return _quorum.Exclusive && (!_hadLease || _quorum.Quorate(_peers.Up.With(_cluster.Self)));
+    }
+
     /// <summary>Most packets repeat the previous one. They only renew the lease, which saves most of a node's work.</summary>
     private Consequence Receive(PacketReceived received)
     {

@@ -269,7 +269,7 @@ public sealed partial class ClusterNode
             return;
         }
 
-        RevisionHash = revision.Hash;
+        (RevisionHash, _dismissal.Removed) = (revision.Hash, revision.Removed);
         _removed.ApplyRevision(revision.Topology);
         _cluster.SetTopology(revision.Topology, revision.Number);
         _quorum.ApplyRevision(new QuorumRule(revision.Topology, Roster, revision.Number));

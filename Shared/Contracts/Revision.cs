@@ -28,6 +28,10 @@ public sealed record RevisionEnvelope
     /// <value>It is on trial: its holder does not hand it to other members, for whom the portal decides when their turn is. Not signed: it says nothing about the revision.</value>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnTrial { get; init; }
+
+    /// <value>Only without a portal. Not signed, because every member has the signing key. Agents up to 0.4.0 drop it.</value>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RevisionLineage? Lineage { get; init; }
 }
 
 /// <summary>Heartbeat keys, apart from revisions. Never part of an export, an answer or a log.</summary>

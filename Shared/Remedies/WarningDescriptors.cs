@@ -111,10 +111,10 @@ public static class WarningDescriptors
             $"Repair the disk of the state directory, remount it read-write, or free some space."),
         new(NodeWarning.StandbyNotStored, Warning, WholeNode,
             $"Repair the disk of the state directory before the agent restarts. The agent keeps trying to store the change."),
+        new(NodeWarning.RevisionReplaced, Critical, FirstWord,
+            $"Its edit may be lost. Print it with export --revision on that node, then apply the topology that you want."),
 
         // The agent has set the file aside and works without it.
-        new(NodeWarning.RevisionReplaced, Warning, FirstWord,
-            $"Its edit may be lost. Print it with export --revision on that node, then apply the topology that you want."),
         new(NodeWarning.StateDamaged, Info, FirstWord, $"Check the node's disk. The portal sends the topology and the keys again."),
     }.ToDictionary(descriptor => descriptor.Code, StringComparer.Ordinal);
 

@@ -57,6 +57,7 @@ public sealed partial class AgentProcess
         _stops = new PlannedStops(machine.Name, _groups, new SimulatedResets(this, AwaitResets), _gate, _addresses, ThenRelease);
         Decisions = new DecisionChecker(this);
         _pump = Pump;
+        Follow(start.Topology);
         Enqueue(new FilterChanged(_filter.IsComplete));
         ArmTimer();
     }
@@ -250,7 +251,11 @@ public sealed partial class AgentProcess
                 if (input is not Tick)
                     _cluster.Trace.Write(_machine.Name, $"        {input}");
                 if (input is RevisionStored revision)
+                {
                     _gate.Install(revision.Topology, _machine.Name);
+                    Follow(revision.Topology);
+                }
+
                 if (input is RevisionStored && _cluster.Troubles.MissingInterface is not null)
                     _cluster.Scheduler.After(Moment * 100, () => Guarded(LookAtHost));
                 if (input is CleanupRequested cleanup)
@@ -266,9 +271,12 @@ public sealed partial class AgentProcess
     {
         if (_reader is null || _reader.Roster.Count != Core.Roster.Count)
             _reader = _cluster.Network.ReaderFor(Core.Roster);
-        if (TakeExclusion(packet, path, _reader) || !_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
+        if (Exchange(packet, path, _reader) || TakeExclusion(packet, path, _reader)
+            || !_machine.Keys.Holds(packet.Key) || packet.Read(_reader) is not { } heartbeat)
             return;
         _keys.Received(heartbeat.Sender, packet.Key, _machine.Now);
+        if (_exchange?.Awaits(Core.Roster[heartbeat.Sender], _machine.Now) == true && Core.CanWaitFor(heartbeat.Sender))
+            return;
         if (_machine.Outdated)
             heartbeat = FirstVersion(heartbeat);
         if (_machine.SkipsReplicaData)
@@ -391,7 +399,7 @@ public sealed partial class AgentProcess
     {
         for (var to = 0; to < _cluster.Machines.Count; to++)
         {
-            for (var path = 0; to != _machine.Index && path < _cluster.Paths; path++)
+            for (var path = 0; SendsTo(to) && path < _cluster.Paths; path++)
                 _cluster.Network.Send(_machine.Index, to, path, datagram);
         }
     }

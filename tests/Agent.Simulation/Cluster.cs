@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>Machines on a network, all on one seed: the same seed and the same calls give the same history.</summary>
-public sealed class Cluster
+public sealed partial class Cluster
 {
     private readonly Prng _random;
     private readonly List<ClusterTopology> _revisions;
@@ -54,7 +54,7 @@ public sealed class Cluster
 
     public IReadOnlyList<ClusterTopology> Revisions => _revisions;
 
-    public ClusterTopology Topology => _revisions[^1];
+    public ClusterTopology Topology => _revisions[Current];
 
     public int Paths { get; }
 
@@ -173,14 +173,15 @@ public sealed class Cluster
     public int AddRevision(ClusterTopology topology)
     {
         _revisions.Add(EnabledResources.Of(topology));
-        return _revisions.Count - 1;
+        _numbers.Add(_numbers.Max() + 1);
+        return Current = _revisions.Count - 1;
     }
 
     public static void HandedOver(AgentProcess process, IReadOnlyList<string> notStopped)
     {
         ArgumentNullException.ThrowIfNull(process);
         // By the revision that it has read: a newer one may still wait behind the request to stop.
-        var topology = process.Cluster.Revisions[(int)process.Core.Revision - 1];
+        var topology = process.Topology;
         var maintained = topology.Nodes.Any(node => node.Name == process.Machine.Name && node.Maintenance);
         var unmanaged = process.Cluster.Revisions.SelectMany(revision => revision.Groups) // an edit of such a group waits
             .Where(group => topology.Groups.Any(now => now.Name == group.Name && now.Unmanaged == true))

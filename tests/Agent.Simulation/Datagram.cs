@@ -17,6 +17,9 @@ public sealed class Datagram(byte[] bytes, uint key)
     /// <value>The number of the key that it is sealed with.</value>
     public uint Key => key;
 
+    /// <value>The machine that gets a reply, if the bytes do not name it.</value>
+    public int From { get; init; } = -1;
+
     /// <summary>Null: the sender is unknown to this reader.</summary>
     /// <exception cref="InvariantException">What one node encodes another must be able to read.</exception>
     public Heartbeat? Read(HeartbeatReader reader)

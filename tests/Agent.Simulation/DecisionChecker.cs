@@ -78,7 +78,7 @@ internal sealed class DecisionChecker(AgentProcess process)
 
     /// <summary>A clone starts without orders. It still names the last one from before it became a clone.</summary>
     private bool IsClone(string group) =>
-        process.Cluster.Revisions[(int)process.Core.Revision - 1].Groups.Any(declared => declared.Name == group && declared.OnEveryMember);
+        process.Topology.Groups.Any(declared => declared.Name == group && declared.OnEveryMember);
 
     private void Orders(Heartbeat packet)
     {

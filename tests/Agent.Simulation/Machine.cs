@@ -152,8 +152,9 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         Name = name,
         Incarnation = cluster.HostRandom.Next(),
         Topology = Topology,
-        Revision = _revision + 1,
-        RevisionHash = (ulong)_revision + 1,
+        Revision = cluster.NumberOf(_revision),
+        RevisionHash = cluster.HashOf(_revision),
+        Removed = Envelope?.Lineage?.Removed ?? [],
         Persisted = _disk,
         Standby = Standby,
         Watchdog = WatchdogTimeout,
@@ -161,7 +162,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         Boot = _boot,
     };
 
-    /// <summary>The newest revision arrives from the portal.</summary>
+    /// <summary>A revision arrives from the portal or a member.</summary>
     public void TakeRevision(int revision)
     {
         if (_predecessor is not null)
@@ -170,13 +171,14 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
             return;
         }
 
-        if (revision <= _revision)
+        var number = cluster.NumberOf(revision);
+        if (number <= cluster.NumberOf(_revision))
             return;
         _revision = revision;
-        cluster.Trace.Write(name, $"takes revision {revision + 1}");
+        cluster.Trace.Write(name, $"takes revision {number}");
         if (Promotables.Any())
             TellConditions();
-        Agent?.Enqueue(new RevisionStored(Topology, revision + 1, (ulong)revision + 1));
+        Agent?.Enqueue(new RevisionStored(Topology, number, cluster.HashOf(revision)) { Removed = Envelope?.Lineage?.Removed ?? [] });
         _starting?.Advance();
     }
 }

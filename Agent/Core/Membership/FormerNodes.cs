@@ -30,11 +30,11 @@ internal sealed class FormerNodes(ClusterConfig cluster, LocalNode self, PeerTab
             || quorum.Exclusive || quorum.MayNeedVoteOf(sender));
 
     /// <summary>At most twice a keepalive for each sender and path; null: none is due.</summary>
-    public ExclusionNotice? Answer(HeartbeatHead head, bool keyRetired, int path, bool serves, Instant now)
+    public ExclusionNotice? Answer(HeartbeatHead head, bool keyRetired, int path, bool serves, ulong revisionHash, Instant now)
     {
         var sender = cluster.Roster.IndexOf(head.Sender);
         var isNode = sender >= 0 && Counts(sender, head.Incarnation, head.Revision);
-        if (isNode ? !keyRetired || !MayRunAlone(sender, head) : head.Revision == cluster.Revision)
+        if (isNode ? !keyRetired || !MayRunAlone(sender, head) : (head.Revision, head.RevisionHash) == (cluster.Revision, revisionHash))
             return null;
         if (_answered.TryGetValue((head.Sender, path), out var last) ? now < last.At + cluster.HalfKeepalive : !MakeRoom(now))
             return null;

@@ -25,8 +25,12 @@ internal sealed class OwnDismissal
     {
         (_step, _cluster, _self, _peers, _boot) = (step, cluster, self, peers, start.Boot);
         _wasAccepted = start.Handover is not null;
+        Removed = start.Removed;
         Set(Stored = start.Persisted?.Dismissal);
     }
+
+    /// <summary>Their numbers may be from another history, so their notices remove nobody.</summary>
+    public IReadOnlyList<string> Removed { get; set; }
 
     /// <summary>As last written, or being written.</summary>
     public Dismissal? Stored { get; private set; }
@@ -42,7 +46,7 @@ internal sealed class OwnDismissal
             return;
         if (notice.Serves)
             Rival = (notice.By, _step.Now + (_cluster.Deadtime * 2));
-        if (!notice.KeyRetired && notice.Revision > _cluster.Revision)
+        if (!notice.KeyRetired && notice.Revision > _cluster.Revision && !Removed.Contains(notice.By, StringComparer.Ordinal))
             Raise(new Dismissal(DismissalReason.Removed, notice.By, notice.Revision));
         else if (notice.KeyRetired && (notice.Serves || !serves) && !IsUp(notice.By))
             Raise(new Dismissal(DismissalReason.KeyRetired, notice.By, 0));

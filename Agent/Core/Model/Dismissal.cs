@@ -25,7 +25,7 @@ public sealed record PortalRevoked(long RemovedIn) : NodeInput;
 public sealed record PortalAccepted : NodeInput;
 
 /// <summary>As much of a heartbeat as can be read without knowing its sender.</summary>
-public sealed record HeartbeatHead(string Sender, ulong Incarnation, ulong Sequence, long Revision);
+public sealed record HeartbeatHead(string Sender, ulong Incarnation, ulong Sequence, long Revision, ulong RevisionHash);
 
 /// <summary>A member's answer to a heartbeat that it does not count. It echoes that heartbeat, so a replay has no effect.</summary>
 /// <param name="To">The heartbeat's sender.</param>

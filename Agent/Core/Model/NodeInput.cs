@@ -17,7 +17,11 @@ public sealed record Tick : NodeInput
 public sealed record PacketReceived(Heartbeat Packet, int Path) : NodeInput;
 
 /// <summary>A newer revision, verified and on disk.</summary>
-public sealed record RevisionStored(ClusterTopology Topology, long Number, ulong Hash) : NodeInput;
+public sealed record RevisionStored(ClusterTopology Topology, long Number, ulong Hash) : NodeInput
+{
+    /// <value>Without a portal: the nodes that this revision's history has removed.</value>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+}
 
 /// <summary>
 /// The result of <see cref="ChangeGroup"/> or <see cref="StopGroup"/>: Started, Stopped, Failed (the start failed, and everything is

@@ -23,6 +23,9 @@ public sealed record NodeStart
 
     public required ulong RevisionHash { get; init; }
 
+    /// <inheritdoc cref="RevisionStored.Removed"/>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+
     /// <value>Null if there was none or it could not be read. Then initdead stands for the longest grant.</value>
     public StatePersisted? Persisted { get; init; }
 

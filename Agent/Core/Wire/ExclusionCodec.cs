@@ -24,7 +24,8 @@ public static class ExclusionCodec
             reader.Name();
         reader.Byte();
         var (incarnation, sequence, revision) = (reader.Fixed(), reader.Number(), (long)reader.Number(long.MaxValue));
-        return reader.Refusal is null && nodes > 0 ? new(Encoding.UTF8.GetString(sender), incarnation, sequence, revision) : null;
+        var hash = reader.Fixed();
+        return reader.Refusal is null && nodes > 0 ? new(Encoding.UTF8.GetString(sender), incarnation, sequence, revision, hash) : null;
     }
 
     public static byte[] Encode(ExclusionNotice notice)

@@ -323,7 +323,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Persist = _coreState.Persist,
         DiskFails = () => _diskWatch.Fails,
         PortalIsAway = parts.PortalIsAway,
-        RevisionReceived = parcel => _revisions.TakeFromMember(parcel),
+        RevisionReceived = (parcel, sender) => _revisions.TakeFromMember(parcel, sender),
         Relayed = TakeRelayed,
         Directing = _director.Directing,
         Serving = _delivery.Serve,

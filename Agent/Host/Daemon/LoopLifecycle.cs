@@ -62,6 +62,7 @@ internal sealed class LoopLifecycle(
             Topology = topology,
             Revision = revision.Number,
             RevisionHash = AgentMemory.ShortHash(revision.Hash),
+            Removed = revision.Lineage?.Removed ?? [],
             Persisted = memory.Core,
             Standby = memory.Standby || adoption is { Owners.Count: > 0 },
             Handover = handover,
@@ -93,7 +94,10 @@ internal sealed class LoopLifecycle(
             return false;
         FollowAddresses(topology);
         conditions.Follow(topology, []);
-        loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash)));
+        loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash))
+        {
+            Removed = revision.Lineage?.Removed ?? [],
+        });
         _watch?.Follow(topology);
         return true;
     }

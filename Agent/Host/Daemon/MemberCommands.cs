@@ -33,8 +33,10 @@ internal sealed class MemberCommands(AgentMemory memory, RevisionFollower revisi
             if (command.Revision is not { } next || (command.Target is { } expected && memory.Revision?.Hash != expected))
                 return new(new CommandResult(Ok: false, "another change came first. Look at export, then try again."));
             revisions.ApplyRevision(next);
-            return new(memory.Revision?.Hash == next.Hash ? new CommandResult(Ok: true)
-                : new CommandResult(Ok: false, "it has refused the revision. Its log says why."));
+            if (memory.Revision?.Hash != next.Hash)
+                return new(new CommandResult(Ok: false, "it has refused the revision. Its log says why."));
+            memory.LostEdits.Settle(next);
+            return new(new CommandResult(Ok: true));
         }
     }
 

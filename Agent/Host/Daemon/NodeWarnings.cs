@@ -35,8 +35,7 @@ internal sealed class NodeWarnings(
             warnings.Add(NodeWarning.NoRevision);
         else if (memory.Topology.Nodes.All(n => n.Name != memory.Identity.Node))
             warnings.Add(NodeWarning.NotInTopology);
-        if (memory.Replaced > 0)
-            warnings.Add(NodeWarning.Of(NodeWarning.RevisionReplaced, $"{memory.Replaced}"));
+        warnings.AddRange(memory.LostEdits.Warnings);
         if (loop.Current is { } current)
         {
             warnings.AddRange(current.PathWarnings);

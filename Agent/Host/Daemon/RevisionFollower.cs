@@ -35,13 +35,15 @@ internal sealed partial class RevisionFollower(
         }
     }
 
-    public void ApplyRevision(RevisionEnvelope revision)
+    public void ApplyRevision(RevisionEnvelope revision) => Apply(revision, sender: null);
+
+    private void Apply(RevisionEnvelope revision, string? sender)
     {
         lock (_lock)
         {
             if (_givenUp)
                 return;
-            if (memory.Accept(revision))
+            if (sender is null ? memory.Accept(revision) : memory.Accept(revision, sender))
                 Follow();
             else if (memory.Confirm(revision))
                 OfferRevision();
@@ -57,14 +59,14 @@ internal sealed partial class RevisionFollower(
     }
 
     // One at a time: members send it again and again, and a disk may hang.
-    public void TakeFromMember(ReadOnlyMemory<byte> parcel)
+    public void TakeFromMember(ReadOnlyMemory<byte> parcel, string sender)
     {
         if (Interlocked.Exchange(ref _taking, 1) != 0)
             return;
         disk.Post(() =>
         {
-            if (memory.Keys is { } keys && RevisionParcel.Unpack(parcel.Span, keys) is { } revision)
-                ApplyRevision(revision);
+            if (memory.Keys is { } keys && ParcelPacking.Unpack(parcel.Span, keys) is { } revision)
+                Apply(revision, sender);
             Volatile.Write(ref _taking, 0);
         });
     }
@@ -147,9 +149,9 @@ internal sealed partial class RevisionFollower(
     private void OfferRevision()
     {
         if (loop.Current is { } current && memory is { Revision: { } revision, Keys: { } keys }
-            && (revision.OnTrial ? RevisionParcel.Kept(revision) : RevisionParcel.Pack(revision, keys)) is { } parcel)
+            && (revision.OnTrial ? ParcelPacking.Kept(revision) : ParcelPacking.Pack(revision, keys)) is { } parcel)
         {
-            current.Post(parcel);
+            current.Post(parcel with { IsStandalone = memory.IsStandalone });
         }
     }
 

@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
@@ -26,14 +26,15 @@ internal sealed class HeartbeatTraffic
     private readonly byte[] _send = new byte[PacketGate.BufferLength];
     private int _path;
     private int _taken;
+    private bool _isReplying;
 
     public HeartbeatTraffic(string node, PathSet paths, PacketGate packets, AgentCounters counters,
-        Func<bool> portalIsAway, Action<ReadOnlyMemory<byte>> revisionReceived)
+        Func<bool> portalIsAway, Action<ReadOnlyMemory<byte>, string> revisionReceived)
     {
         _paths = paths;
         _packets = packets;
         _counters = counters;
-        Revisions = new RevisionExchange(node, portalIsAway, SendOn, revisionReceived);
+        Revisions = new RevisionExchange(node, portalIsAway, SendForRevisions, revisionReceived);
     }
 
     public RevisionExchange Revisions { get; }
@@ -94,7 +95,10 @@ internal sealed class HeartbeatTraffic
                     _paths.Lost(_path, $"the line was hung up");
                 if (length is Reception.Gone or Reception.Nothing)
                     break;
-                if (Open(length, roster) is not { } opened)
+                _isReplying = true;
+                var opened = Open(length, roster);
+                _isReplying = false;
+                if (opened is null)
                     continue;
                 (packet, path) = (opened, _path);
                 return true;
@@ -123,6 +127,8 @@ internal sealed class HeartbeatTraffic
         var now = LeaseClock.Now;
         if (_packets.Stranger is { } stranger && Answer?.Invoke(stranger.Head, stranger.KeyRetired, _path) is { } answer)
             _paths.Ready(_path)?.Answer(_send.AsSpan(0, _packets.SealForStranger(answer, _path, _send)));
+        if (_packets.Stranger is { KeyRetired: false, Head: var head } && _paths.Ready(_path) is UdpPath)
+            Revisions.HeardStranger(head, _path, now);
         if (ExclusionCodec.Decode(other) is { } notice)
             Excluded?.Invoke(notice);
         else if (!other.IsEmpty && !Revisions.Take(other, _path, now) && !TakeRelayed(other, now))
@@ -135,7 +141,8 @@ internal sealed class HeartbeatTraffic
             return null;
         }
 
-        Revisions.Heard(roster[packet.Sender], packet.Revision, packet.RevisionHash, _path, now);
+        if (_paths.Ready(_path) is UdpPath) // a serial line carries no revisions
+            Revisions.Heard(roster[packet.Sender], packet.Revision, packet.RevisionHash, _path, now);
         return packet;
     }
 
@@ -146,9 +153,22 @@ internal sealed class HeartbeatTraffic
         if (Relayed?.Invoke(message, now) is not { } reply)
             return true;
         Send(reply);
-        if (_paths.Ready(_path) is UdpPath { SenderIsNoPeer: true } path) // a host that is about to join
-            path.Answer(_send.AsSpan(0, _packets.Seal(_path, copy: 0, _send)));
+        CopyToOutsider();
         return true;
+    }
+
+    private void SendForRevisions(int path, ReadOnlySpan<byte> body)
+    {
+        SendOn(path, body);
+        if (_isReplying)
+            CopyToOutsider();
+    }
+
+    /// <summary>A unicast path reaches neither a host that is about to join nor a former node, so they get their own copy.</summary>
+    private void CopyToOutsider()
+    {
+        if (_packets.HasKeys && _paths.Ready(_path) is UdpPath { SenderIsNoPeer: true } path)
+            path.Answer(_send.AsSpan(0, _packets.Seal(_path, copy: 0, _send)));
     }
 
     private void SendOn(int path, ReadOnlySpan<byte> body)

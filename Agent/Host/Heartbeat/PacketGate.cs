@@ -1,8 +1,8 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;

@@ -123,7 +123,7 @@ public sealed partial class PathSet(string node, EventLoopWaiter waiter, AgentCo
     public void SendOn(int index, PacketGate gate, byte[] buffer)
     {
         ArgumentNullException.ThrowIfNull(gate);
-        for (var copy = 0; copy < gate.Copies && _entries[index].Path is UdpPath path; copy++)
+        for (var copy = 0; copy < gate.Copies && index < Count && _entries[index].Path is UdpPath path; copy++)
             path.Send(buffer.AsSpan(0, gate.Seal(index, copy, buffer)));
     }
 

@@ -67,7 +67,7 @@ internal sealed class RelayOnlyPaths(
         var (counters, gate, nobody) = (new AgentCounters(), newGate(), new Roster());
         gate.Use(keys);
         using var paths = new PathSet(node, waiter, counters, log);
-        var traffic = new HeartbeatTraffic(node, paths, gate, counters, portalIsAway: () => false, _ => { }) { Relayed = relayed };
+        var traffic = new HeartbeatTraffic(node, paths, gate, counters, portalIsAway: () => false, (_, _) => { }) { Relayed = relayed };
         while (!_isClosed)
         {
             if (Interlocked.Exchange(ref _newer, null) is { } topology)

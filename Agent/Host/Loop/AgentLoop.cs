@@ -3,9 +3,9 @@ using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
@@ -31,6 +31,7 @@ public sealed partial class AgentLoop : IDisposable
     private readonly EventLoopWaiter _waiter = new();
     private readonly LoopInbox _inbox;
     private readonly PathSet _paths;
+    private readonly PathMembers _pathMembers;
     private readonly HeartbeatTraffic _traffic;
     private readonly GroupRunner _groups;
     private readonly SocketResets _resets;
@@ -54,7 +55,6 @@ public sealed partial class AgentLoop : IDisposable
     private bool _filterIsComplete;
     private volatile bool _withdrawn;
     private Instant _farewellUntil;
-    private Instant _keepsPathsUntil = Instant.Never;
     private bool _ending;
 
     public AgentLoop(LoopParts parts, NodeStart start)
@@ -68,6 +68,7 @@ public sealed partial class AgentLoop : IDisposable
         _log = parts.Loggers.CreateLogger<AgentLoop>();
         _inbox = new LoopInbox(_waiter);
         _paths = new PathSet(start.Name, _waiter, parts.Counters, parts.Loggers.CreateLogger<PathSet>());
+        _pathMembers = new PathMembers(start.Name, node => _node.IsVoter(node), _paths.Apply);
         _traffic = new HeartbeatTraffic(start.Name, _paths, parts.Packets, parts.Counters, parts.PortalIsAway, parts.RevisionReceived)
         {
             Relayed = parts.Relayed,
@@ -262,7 +263,11 @@ public sealed partial class AgentLoop : IDisposable
     {
         _traffic.Begin();
         while (_traffic.TryReceive(_node.Roster, out var packet, out var path))
-            Step(new PacketReceived(packet, path), LeaseClock.Now); // read after the packet: a promise counts from no earlier than its receipt
+        {
+            var now = LeaseClock.Now; // read after the packet: a promise counts from no earlier than its receipt
+            if (!_traffic.Revisions.Awaits(_node.Roster[packet.Sender], now) || !_node.CanWaitFor(packet.Sender))
+                Step(new PacketReceived(packet, path), now);
+        }
     }
 
     // Answers that are there at once (a group without slow resources) are inputs of the same turn.
@@ -304,11 +309,7 @@ public sealed partial class AgentLoop : IDisposable
     private void Follow()
     {
         _parts.Gate.Install(_topology, _start.Name, _own?.Addresses);
-        // A removed node keeps its paths for a while: the others wait for its report that its services have stopped.
-        var removed = _topology.Nodes.All(n => n.Name != _start.Name);
-        _keepsPathsUntil = removed ? LeaseClock.Now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) : Instant.Never;
-        if (!removed)
-            _paths.Apply(_topology, LeaseClock.Now);
+        _pathMembers.Follow(_topology, LeaseClock.Now);
     }
 
     private void FollowNewVips(NewVips vips)
@@ -317,19 +318,6 @@ public sealed partial class AgentLoop : IDisposable
             vips.ServedByPeers(_node.VipsOfPeers());
         if (vips.Own is var own && ReferenceEquals(own.Topology, _topology) && own != _own && !own.Addresses.SetEquals(_own!.Addresses))
             _parts.Gate.Install(_topology, _start.Name, (_own = own).Addresses);
-    }
-
-    private void LeavePathsOnceStopped(NodeReport report, Instant now)
-    {
-        if (report.Groups.Any(group => !group.State.IsIdle()))
-        {
-            _keepsPathsUntil = now + TimeSpan.FromMilliseconds(_topology.Timing.DeadtimeMs) + ReportInterval;
-        }
-        else if (now >= _keepsPathsUntil)
-        {
-            _keepsPathsUntil = Instant.Never;
-            _paths.Apply(_topology, now);
-        }
     }
 
     private void Report(Instant now)
@@ -348,8 +336,7 @@ public sealed partial class AgentLoop : IDisposable
         _reportAt = now + ReportInterval;
         var report = _node.Report(now);
         _parts.Board.Publish(report with { Addresses = _addresses.At(now, _topology) });
-        if (_keepsPathsUntil != Instant.Never)
-            LeavePathsOnceStopped(report, now);
+        _pathMembers.Review(runsGroups: report.Groups.Any(group => !group.State.IsIdle()), now);
         _allocatedByReports += GC.GetAllocatedBytesForCurrentThread() - before;
     }
 

@@ -52,7 +52,7 @@ public sealed record LoopParts
     public required Func<bool> PortalIsAway { get; init; }
 
     /// <value>Takes a parcel from another member, on the loop's thread, to look into it elsewhere.</value>
-    public required Action<ReadOnlyMemory<byte>> RevisionReceived { get; init; }
+    public required Action<ReadOnlyMemory<byte>, string> RevisionReceived { get; init; }
 
     /// <value>See <see cref="HeartbeatTraffic.Relayed"/>.</value>
     internal Func<RelayMessage, Instant, RelayMessage?>? Relayed { get; init; }

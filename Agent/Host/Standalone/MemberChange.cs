@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
@@ -20,19 +21,6 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
 
     public bool IsDryRun { get; init; }
 
-    /// <summary>
-    /// The number of a revision that some member does not get now. Each side of a split has its own first member, and so its own numbers.
-    /// They are at least 2 apart, so the lower side accepts the higher revision although that is no successor of its own.
-    /// </summary>
-    /// <param name="position">Of the first member that gets it, among all nodes.</param>
-    public static long NumberApart(long highest, int position, int nodes)
-    {
-        var number = highest + 3; // an interrupted change may have left the next number on the other side
-        while (number % (2 * nodes) != 2 * position)
-            number++;
-        return number;
-    }
-
     /// <returns>The revision in force afterwards.</returns>
     public RevisionEnvelope Apply(ClusterTopology draft)
     {
@@ -51,6 +39,9 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         if (Obstacle(draft, present, absent, agree) is { } obstacle)
             throw new AgentException("Nothing was changed. " + obstacle);
         var outlook = Plan(draft, present);
+        var edit = new MemberEdit(
+            held.Revision, held.Topology, present.ConvertAll(m => m.Name), present.ConvertAll(m => m.Report.Membership));
+        WarnOfLosses(edit, present);
         if (IsDryRun)
             return held.Revision;
         if (Allowance.Exceeding(Allow ?? Allowance.Interruption, outlook.Impacts).Count > 0
@@ -60,17 +51,32 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
             throw new AgentException($"Nothing was changed. To accept this plan, give --allow {needed}.");
         }
 
-        return Commit(draft, present, names, isUnanimous: agree && absent.Count == 0);
+        return Commit(draft, present, names, edit, agree);
+    }
+
+    private void WarnOfLosses(MemberEdit edit, List<Member> present)
+    {
+        if (!edit.HasQuorum)
+        {
+            output.WriteLine("This edit is provisional, because the members that answer are no majority. It spreads when the others "
+                + "return, unless an edit of theirs wins. status then names what was lost.");
+        }
+
+        foreach (var member in present.DistinctBy(member => member.Revision.Hash, StringComparer.Ordinal))
+        {
+            if (LostEdit.Of(member.Revision, held.Revision, []) is { } lost)
+                output.WriteLine($"warning: This replaces revision {lost.Number} on {member.Name}, from the other side of a split.");
+        }
     }
 
     /// <summary>A removed node closes its paths, so it can neither decide nor confirm.</summary>
-    private RevisionEnvelope Commit(ClusterTopology draft, List<Member> present, List<string> names, bool isUnanimous)
+    private RevisionEnvelope Commit(ClusterTopology draft, List<Member> present, List<string> names, MemberEdit edit, bool agree)
     {
         var staying = present.Select(member => member.Name).Where(name => draft.Nodes.Any(node => node.Name == name)).ToList();
         if (staying.Count == 0)
             throw new AgentException("Nothing was changed. The topology keeps none of the members that answer.");
-        var next = held.SignNext(isUnanimous && staying[0] == names[0] ? held.Revision.Number + 1
-            : NumberApart(held.Revision.Number, names.IndexOf(staying[0]), names.Count), draft);
+        var lineage = edit.Next(draft, agree);
+        var next = held.SignNext(lineage.EditedAs, draft) with { Lineage = lineage };
         var late = Store(next, present.FindAll(m => staying.Contains(m.Name)), present.FindAll(m => !staying.Contains(m.Name)));
         var stored = staying.Except(late, StringComparer.Ordinal);
         output.WriteLine($"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it.");
@@ -82,7 +88,7 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
     }
 
     /// <summary>
-    /// An agent with the new revision sends nothing to a removed node's address, so this process passes the revision there itself.
+    /// Agents send to a removed node only while it votes, and up to 0.4.0 not at all, so this process passes the revision there itself.
     /// Otherwise the removed half of a pair would take the other for dead, and start its VIPs.
     /// </summary>
     private List<string> Store(RevisionEnvelope next, List<Member> staying, List<Member> leaving)

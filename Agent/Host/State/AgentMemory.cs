@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -26,6 +28,7 @@ public sealed class AgentMemory
         _state = state;
         Identity = identity;
         _events = events;
+        LostEdits = new LostEdits(state.Standalone);
         Load();
     }
 
@@ -49,8 +52,7 @@ public sealed class AgentMemory
     /// <summary>The members sign revisions themselves. An adoption ends that at once, before this process restarts.</summary>
     public bool IsStandalone => Identity.Portal is null && _state.Standalone.HasKey;
 
-    /// <summary>See <see cref="StandaloneState.ReadReplaced"/>; 0: none.</summary>
-    public long Replaced { get; private set; }
+    public LostEdits LostEdits { get; }
 
     public bool Standby { get; private set; }
 
@@ -74,7 +76,7 @@ public sealed class AgentMemory
             Keys = _state.ReadKeyRing();
             RetiredKeys = _state.ReadRetiredKeys() ?? [];
             Standby = _state.ReadStandby();
-            Replaced = _state.Standalone.ReadReplaced() ?? 0;
+            LostEdits.Load();
             if (_state.ReadRevision() is { } revision)
                 Take(revision, onDisk: true);
             _state.Secrets.Resume(_declared);
@@ -96,6 +98,25 @@ public sealed class AgentMemory
     {
         lock (_lock)
             return Take(revision, onDisk: false);
+    }
+
+    /// <summary>For a revision that was fetched from a peer. True: it is held from now on, or the held one has a new number.</summary>
+    public bool Accept(RevisionEnvelope offered, string sender)
+    {
+        lock (_lock)
+        {
+            if (!IsStandalone || Revision is not { } held || RevisionAcceptance.Judge(offered, held: null, Identity).Topology is null)
+                return Take(offered, onDisk: false);
+            try
+            {
+                return RevisionOrder.Choose(held, offered, Identity.Node, sender) is { } choice
+                    && Take(choice.IsRenumbered ? _state.Standalone.SignAgain(choice.Next) : choice.Next, onDisk: false, choice);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or CryptographicException)
+            {
+                return Refuse(offered, $"{e.Message}"); // the signing key is damaged, so another member has to sign
+            }
+        }
     }
 
     /// <summary>True: it is the one held, and no longer on trial.</summary>
@@ -216,9 +237,9 @@ public sealed class AgentMemory
         Dismissal = core.DismissedAgent == Identity.AgentId ? core.Dismissal : null,
     };
 
-    private bool Take(RevisionEnvelope revision, bool onDisk)
+    private bool Take(RevisionEnvelope revision, bool onDisk, RevisionChoice? choice = null)
     {
-        var judged = RevisionAcceptance.Judge(revision, Revision, onDisk ? Identity.SignerOf(revision) : Identity);
+        var judged = RevisionAcceptance.Judge(revision, choice is null ? Revision : null, onDisk ? Identity.SignerOf(revision) : Identity);
         var refusal = judged.Refusal;
         if (refusal is null && judged.Topology is null)
             return false; // the one that is held
@@ -236,16 +257,23 @@ public sealed class AgentMemory
         }
 
         if (refusal is not null)
+            return Refuse(revision, refusal);
+        if (!onDisk && Revision is { } held && IsStandalone)
         {
-            _events.Emit(EventKind.RevisionRefused, EventSeverity.Error,
-                ("revision", revision.Number.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(refusal)));
-            return false;
+            LostEdits.Note(choice?.Displaced ?? held, revision);
+            if (held.Hash != revision.Hash)
+                _state.Standalone.Keep(held);
         }
 
-        if (!onDisk && Revision is { } held && IsStandalone)
-            Replaced = _state.Standalone.Keep(held, revision) ?? 0;
         (Revision, _declared) = (revision, judged.Topology);
         Topology = EnabledResources.Of(LocalInterfaces.On(judged.Topology!, Identity.Node));
         return true;
+    }
+
+    private bool Refuse(RevisionEnvelope revision, Sentence reason)
+    {
+        _events.Emit(EventKind.RevisionRefused, EventSeverity.Error,
+            ("revision", revision.Number.ToString(CultureInfo.InvariantCulture)), ("reason", Sentence.Text(reason)));
+        return false;
     }
 }

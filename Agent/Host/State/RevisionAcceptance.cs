@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -26,23 +27,12 @@ public readonly record struct RevisionAcceptance(ClusterTopology? Topology, Sent
                 return Refuse($"the portal's key in identity.json cannot be used; enrol again");
         }
 
-        if (held is not null && Lineage(offered, held) is { } objection)
-            return objection;
+        if ((offered.Number, offered.Hash) == (held?.Number, held?.Hash))
+            return default;
+        if (held is not null && RevisionOrder.Objection(offered, held) is { } objection)
+            return Refuse(objection);
         var parsed = CanonicalJson.Parse(offered.Document);
         return parsed.Topology is { } topology ? new(topology, null) : Refuse($"its document cannot be read: {parsed.Problems[0].Message}");
-    }
-
-    private static RevisionAcceptance? Lineage(RevisionEnvelope offered, RevisionEnvelope held)
-    {
-        if (offered.Number == held.Number)
-            return offered.Hash == held.Hash
-                ? new(null, null)
-                : Refuse($"the agent has a different revision {held.Number}, from another history");
-        if (offered.Number < held.Number)
-            return Refuse($"the agent already has the newer revision {held.Number}");
-        return offered.Number == held.Number + 1 && offered.PreviousHash != held.Hash
-            ? Refuse($"it is not a successor of the agent's revision {held.Number}")
-            : null;
     }
 
     private static RevisionAcceptance Refuse(Sentence reason) => new(null, reason);

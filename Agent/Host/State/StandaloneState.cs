@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.State;
 
@@ -9,13 +11,13 @@ public sealed class StandaloneState(string folder)
 {
     public const int KeptRevisions = 20;
 
+    public string Folder => folder;
+
     public string SecretFile => Path.Combine(folder, "join-secret");
 
     public bool HasKey => File.Exists(KeyFile);
 
     private string KeyFile => Path.Combine(folder, "signing.key");
-
-    private string ReplacedFile => Path.Combine(folder, "replaced");
 
     /// <summary>PKCS #8.</summary>
     public byte[] ReadKey() => AtomicFile.Read(KeyFile);
@@ -37,47 +39,41 @@ public sealed class StandaloneState(string folder)
     public IReadOnlyList<long> Numbers() => !Directory.Exists(folder) ? [] : [.. Directory.EnumerateFiles(folder, "*.json")
         .Select(file => Number(Path.GetFileNameWithoutExtension(file))).OfType<long>().Order()];
 
-    public RevisionEnvelope? Find(long number) => AtomicFile.ReadJson(FileOf(number), ContractJson.Default.RevisionEnvelope).Value;
+    /// <summary>One that this node has held, or else one that a removed node has lost.</summary>
+    public RevisionEnvelope? Find(long number) => Read(FileOf(number)) ?? Read(LostFileOf(number));
 
-    /// <summary>The revision whose edit the current one may lack, because both sides of a split were edited; null: none.</summary>
-    public long? ReadReplaced()
+    /// <summary>The revisions that this node has held, newest first.</summary>
+    public IEnumerable<RevisionEnvelope> Earlier() => Numbers().Reverse().Select(n => Read(FileOf(n))).OfType<RevisionEnvelope>();
+
+    public string LostFileOf(long number) => Path.Combine(folder, FormattableString.Invariant($"lost-{number}.json"));
+
+    /// <summary>For a revision that has got another number.</summary>
+    public RevisionEnvelope SignAgain(RevisionEnvelope revision)
     {
-        try
-        {
-            return Number(AtomicFile.ReadText(ReplacedFile));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
-        {
-            return null;
-        }
+        ArgumentNullException.ThrowIfNull(revision);
+        using var key = ECDsa.Create();
+        key.ImportPkcs8PrivateKey(ReadKey(), out _);
+        var signed = RevisionSigning.Sign(revision.ClusterId, revision.Number, revision.PreviousHash, revision.Document, key);
+        return revision with { Signature = signed.Signature };
     }
 
-    /// <summary>Keeps the revision that the next one replaces, for a rollback.</summary>
-    /// <returns>See <see cref="ReadReplaced"/>.</returns>
-    public long? Keep(RevisionEnvelope held, RevisionEnvelope next)
+    /// <summary>Keeps a revision that another has replaced, for a rollback.</summary>
+    public void Keep(RevisionEnvelope held)
     {
         ArgumentNullException.ThrowIfNull(held);
-        ArgumentNullException.ThrowIfNull(next);
-        var isForked = next.PreviousHash != held.Hash;
         try
         {
-            // A revision that every member got, which has no gap before its number, is part of every later one.
-            isForked &= next.PreviousHash == held.PreviousHash || (Numbers() is [.., var last] && last < held.Number - 1);
             AtomicFile.WriteJson(FileOf(held.Number), held, ContractJson.Default.RevisionEnvelope);
             foreach (var old in Numbers().SkipLast(KeptRevisions))
                 File.Delete(FileOf(old));
-            if (isForked)
-                AtomicFile.Write(ReplacedFile, System.Text.Encoding.ASCII.GetBytes(FormattableString.Invariant($"{held.Number}")));
-            else
-                File.Delete(ReplacedFile);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // A full disk must not keep the node on an old revision. The other members have the history too.
         }
-
-        return isForked ? held.Number : null;
     }
+
+    private static RevisionEnvelope? Read(string file) => AtomicFile.ReadJson(file, ContractJson.Default.RevisionEnvelope).Value;
 
     private static long? Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 

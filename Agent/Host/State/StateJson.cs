@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;
@@ -9,6 +10,7 @@ namespace ClusterPortal.Agent.Host.State;
 [JsonSerializable(typeof(AgentIdentity))]
 [JsonSerializable(typeof(CoreState))]
 [JsonSerializable(typeof(HeartbeatKey[]))]
+[JsonSerializable(typeof(LostEdit[]))]
 [JsonSerializable(typeof(StoredSecrets))]
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class StateJson : JsonSerializerContext;

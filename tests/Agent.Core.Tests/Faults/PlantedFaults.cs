@@ -10,7 +10,7 @@ internal static class PlantedFaults
     public static readonly IReadOnlyList<PlantedFault> All =
     [
         .. FailureDetection(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
-        .. Replicas(), .. Attributes(), .. Pairs(), .. FastPaths(), .. LargeGroups(), .. ReturningNodeFaults.All,
+        .. Replicas(), .. Attributes(), .. Pairs(), .. Edits(), .. FastPaths(), .. LargeGroups(), .. ReturningNodeFaults.All,
     ];
 
     private static IEnumerable<PlantedFault> FailureDetection() =>
@@ -51,6 +51,23 @@ internal static class PlantedFaults
             "Set(Stored = start.Persisted?.Dismissal);", "Set(Stored = FAULT ? null : start.Persisted?.Dismissal);"),
         new("A node that is added again does not wait for a peer that lacks the revision", "Membership/OwnDismissal.cs",
             "if (notice.Serves)", "if (!FAULT && notice.Serves)"),
+    ];
+
+    private static IEnumerable<PlantedFault> Edits() =>
+    [
+        new("The higher number wins over an edit that had quorum", "Revisions/RevisionOrder.cs",
+            "(lineage.QuorateIn,", "(FAULT ? 0 : lineage.QuorateIn,"),
+        new("A node gets quorum for its edits by removing the majority", "Revisions/MemberEdit.cs",
+            "|| reports.Any(", "|| FAULT || reports.Any("),
+        new("The history of a replaced node takes the cluster back", "Revisions/RevisionOrder.cs",
+            " lineage.RemovalIn,", " FAULT ? 0 : lineage.RemovalIn,"),
+        new("A replaced node with a higher number is never dismissed", "Revisions/RevisionExchange.cs",
+            "if (_held is not { IsStandalone: true })", "if (FAULT || _held is not { IsStandalone: true })"),
+        new("A replaced node dismisses its successor", "Membership/OwnDismissal.cs",
+            "!Removed.Contains(notice.By, StringComparer.Ordinal)", "(FAULT || !Removed.Contains(notice.By, StringComparer.Ordinal))"),
+        new("A returning node coordinates by an edit that is about to lose", "Revisions/RevisionExchange.cs",
+            "=> now < _awaitedUntil", "=> !FAULT && now < _awaitedUntil"),
+        new("An edit is lost in silence", "Revisions/LostEdit.cs", "if (!MayHaveForked(", "if (FAULT || !MayHaveForked("),
     ];
 
     private static IEnumerable<PlantedFault> Views() =>

@@ -16,6 +16,10 @@ public sealed class ScenarioTests
     internal static IEnumerable<(string Name, string Text)> Stories() =>
         Directory.EnumerateFiles(Folder, "*.txt", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(file => (Path.GetRelativePath(Folder, file), File.ReadAllText(file)));
 
+    /// <summary>For tests that look at a cluster, or repair it, through its portal.</summary>
+    internal static IEnumerable<(string Name, string Text)> WithPortal() =>
+        Stories().Where(story => !story.Text.Contains("\nthere is no portal\n", StringComparison.Ordinal));
+
     internal static string Text(string file) => File.ReadAllText(Path.Combine(Folder, file));
 
     [Theory]

@@ -14,8 +14,10 @@ public sealed class ScenarioViewTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    public static TheoryData<string> WithPortal() => [.. ScenarioTests.WithPortal().Select(story => story.Name)];
+
     [Theory]
-    [MemberData(nameof(ScenarioTests.Files), MemberType = typeof(ScenarioTests))]
+    [MemberData(nameof(WithPortal))]
     public void The_view_agrees_with_the_hosts(string file)
     {
         var player = new Player(ScenarioTests.Text(file));

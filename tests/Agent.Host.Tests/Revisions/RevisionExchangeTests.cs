@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Revisions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -19,8 +20,10 @@ public sealed class RevisionExchangeTests : IDisposable
 
     public RevisionExchangeTests()
     {
-        _ahead = new RevisionExchange("a", () => true, (_, body) => _wire.Enqueue((true, body.ToArray())), _ => Assert.Fail("nobody is ahead of a"));
-        _behind = new RevisionExchange("b", () => _portalIsAway, (_, body) => _wire.Enqueue((false, body.ToArray())), parcel => _received = parcel);
+        _ahead = new RevisionExchange("a", () => true, (_, body) => _wire.Enqueue((true, body.ToArray())),
+            (_, _) => Assert.Fail("nobody is ahead of a"));
+        _behind = new RevisionExchange("b", () => _portalIsAway, (_, body) => _wire.Enqueue((false, body.ToArray())),
+            (parcel, _) => _received = parcel);
     }
 
     public void Dispose() => _samples.Dispose();
@@ -32,14 +35,14 @@ public sealed class RevisionExchangeTests : IDisposable
     public void A_revision_arrives_whole_whatever_is_lost(int lossPercent)
     {
         var revision = _samples.Revision(7, topology: Large());
-        var parcel = RevisionParcel.Pack(revision, _keys)!;
+        var parcel = ParcelPacking.Pack(revision, _keys)!;
         Assert.True(parcel.Bytes.Length > 20 * RevisionMessage.PieceLength);
         _ahead.Hold(parcel);
 
         Play(parcel, TimeSpan.FromMinutes(5), lossPercent);
 
         Assert.NotNull(_received);
-        Assert.Equal(revision, RevisionParcel.Unpack(_received.Value.Span, _keys));
+        Assert.Equal(revision, ParcelPacking.Unpack(_received.Value.Span, _keys));
         if (lossPercent == 0)
             Assert.InRange(_sent, 20, 30 + (parcel.Bytes.Length / 900)); // pieces and a question for each eight
     }
@@ -47,7 +50,7 @@ public sealed class RevisionExchangeTests : IDisposable
     [Fact]
     public void Nobody_asks_while_the_portal_is_there()
     {
-        var parcel = RevisionParcel.Pack(_samples.Revision(7), _keys)!;
+        var parcel = ParcelPacking.Pack(_samples.Revision(7), _keys)!;
         _ahead.Hold(parcel);
         _portalIsAway = false;
         Play(parcel, TimeSpan.FromMinutes(1), lossPercent: 0);
@@ -57,7 +60,7 @@ public sealed class RevisionExchangeTests : IDisposable
     [Fact]
     public void Who_holds_the_same_or_a_newer_one_asks_for_none()
     {
-        var parcel = RevisionParcel.Pack(_samples.Revision(7), _keys)!;
+        var parcel = ParcelPacking.Pack(_samples.Revision(7), _keys)!;
         _ahead.Hold(parcel);
         _behind.Hold(parcel with { Number = 8 });
         Play(parcel, TimeSpan.FromMinutes(1), lossPercent: 0);
@@ -67,11 +70,11 @@ public sealed class RevisionExchangeTests : IDisposable
     [Fact]
     public void A_parcel_of_another_ring_or_with_a_flipped_bit_is_none()
     {
-        var bytes = RevisionParcel.Pack(_samples.Revision(), _keys)!.Bytes.ToArray();
-        Assert.Null(RevisionParcel.Unpack(bytes, Samples.Keys()));
+        var bytes = ParcelPacking.Pack(_samples.Revision(), _keys)!.Bytes.ToArray();
+        Assert.Null(ParcelPacking.Unpack(bytes, Samples.Keys()));
         bytes[^1] ^= 1;
-        Assert.Null(RevisionParcel.Unpack(bytes, _keys));
-        Assert.Null(RevisionParcel.Unpack([], _keys));
+        Assert.Null(ParcelPacking.Unpack(bytes, _keys));
+        Assert.Null(ParcelPacking.Unpack([], _keys));
     }
 
     // A heartbeat every half second, a millisecond for each turn of the wire.

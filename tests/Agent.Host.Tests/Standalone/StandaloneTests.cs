@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Conditions;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
@@ -34,9 +35,9 @@ public sealed class StandaloneTests
             for (var edit = 0; edit < 5; edit++)
             {
                 if (random.Next(2) == 0)
-                    left = MemberChange.NumberApart(left, 0, nodes);
+                    left = MemberEdit.NumberApart(left, 0, nodes);
                 else
-                    right = MemberChange.NumberApart(right, other, nodes);
+                    right = MemberEdit.NumberApart(right, other, nodes);
                 Assert.True(Math.Abs(left - right) >= 2, $"seed {seed}: {left} and {right}");
             }
         }

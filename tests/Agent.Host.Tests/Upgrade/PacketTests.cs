@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Heartbeat;
@@ -57,7 +58,7 @@ public abstract class PacketTests(Release release)
         }
 
         Assert.NotEqual(0, questions);
-        Assert.Equal(release.Revision, RevisionParcel.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
+        Assert.Equal(release.Revision, ParcelPacking.Unpack([.. pieces.Values.SelectMany(piece => piece)], _ring));
     }
 
     [Fact]

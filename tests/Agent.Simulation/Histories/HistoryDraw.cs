@@ -53,6 +53,7 @@ internal static class HistoryDraw
 
         if (new Prng(~plan.Seed) is var own && own.OneIn(3) && plan is { Guests: false, Drbd: false })
             DisturbDelivery(tale, own, cluster);
+        ForkDraw.Append(tale, plan);
         return tale.Text();
     }
 

@@ -15,6 +15,7 @@ internal static class Actions
     private static Vocabulary<Stage> Known()
     {
         var known = new Vocabulary<Stage>();
+        MemberEdits.AddActions(known);
         known.Add("after {time...}", (s, a) => s.Run(Words.Time(a[0])));
         known.Add("start", (s, _) => s.Start());
         known.Add("power on {nodes...}", (s, a) => s.PowerOn(Words.List(a[0])));

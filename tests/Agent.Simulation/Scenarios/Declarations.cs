@@ -36,6 +36,14 @@ internal sealed class Declarations
     /// <inheritdoc cref="Cluster.OneInterface"/>
     public bool OneInterface { get; private set; }
 
+    /// <param name="changes">Declarations, separated by semicolons.</param>
+    public static Declarations Of(string changes, ClusterTopology? before = null)
+    {
+        var declared = before is null ? new Declarations() : new Declarations { Topology = before };
+        return changes.Split("; ").FirstOrDefault(change => !declared.Take(change)) is { } unknown
+            ? throw new FormatException($"\"{unknown}\" declares nothing") : declared;
+    }
+
     public bool Take(string line) => Sentences.Say(this, line) is not null;
 
     private static Vocabulary<Declarations> Known()

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Simulation.Scenarios;
 
 /// <summary>The cluster of a scenario while it is played.</summary>
-internal sealed class Stage
+internal sealed partial class Stage
 {
     private readonly Declarations _declared;
     private readonly OperatorLog _log;
@@ -14,7 +14,7 @@ internal sealed class Stage
 
     public Stage(Declarations declared, OperatorLog log, TextWriter? trace, bool packets)
     {
-        (_declared, _log) = (declared, log);
+        (_declared, _log, _trace) = (declared, log, trace);
         Cluster = new Cluster(declared.Topology, declared.Seed ?? 1, trace, declared.Topology.Paths.Count)
         {
             Listener = log.Muted ? null : (node, said) => log.Hear(Cluster!.Elapsed, node, said),

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Revisions;
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

@@ -1,7 +1,7 @@
 using System.Text;
 using ClusterPortal.Agent.Core.Model;
 
-namespace ClusterPortal.Agent.Host.Revisions;
+namespace ClusterPortal.Agent.Core.Revisions;
 
 /// <summary>Sends a body on one path to whoever hears it there.</summary>
 public delegate void BodySender(int path, ReadOnlySpan<byte> body);
@@ -12,8 +12,8 @@ public delegate void BodySender(int path, ReadOnlySpan<byte> body);
 /// </summary>
 /// <param name="node">This node's name.</param>
 /// <param name="portalIsAway">While it is there, it decides who gets which revision when.</param>
-/// <param name="received">A whole parcel, not yet looked into.</param>
-public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodySender send, Action<ReadOnlyMemory<byte>> received)
+/// <param name="received">A whole parcel, not yet looked into, and the node that sent it.</param>
+public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodySender send, Action<ReadOnlyMemory<byte>, string> received)
 {
     /// <summary>Pieces sent for one question.</summary>
     private const int Burst = 8;
@@ -24,10 +24,16 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     /// <summary>How long a node stays behind before it asks: the portal may be a moment away only.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan LongestDecision = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(200);
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes(node);
     private readonly byte[] _body = new byte[RevisionMessage.LongestBody];
+
+    /// <summary>Without a portal, by peer and revision: one that is refused must not hold up the others.</summary>
+    private readonly Dictionary<(string Peer, long Number), Instant> _askAgainAt = [];
+    private readonly Dictionary<string, Instant> _awaitedUntil = new(StringComparer.Ordinal);
     private RevisionParcel? _held;
     private Instant _waitUntil = Instant.Never;
     private Request? _request;
@@ -39,6 +45,8 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     public void Hold(RevisionParcel parcel)
     {
         _held = parcel;
+        _askAgainAt.Clear();
+        _awaitedUntil.Clear();
         _waitUntil = Instant.Never;
         _request = null;
     }
@@ -46,28 +54,51 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     /// <summary>A member's heartbeat tells which revision it holds.</summary>
     public void Heard(string peer, long number, ulong hash, int path, Instant now)
     {
-        if (_request is not null || number <= (_held?.Number ?? 0))
+        if (_held is { IsStandalone: true } held ? IsDue(held, peer, number, hash, now) : IsDue(number, now))
+            Ask(_request = new Request(peer, number, hash, path), now);
+    }
+
+    /// <summary>
+    /// Without a portal: it is still open whether the peer's revision or this node's wins. In a common view, the loser could coordinate.
+    /// </summary>
+    public bool Awaits(string peer, Instant now) => now < _awaitedUntil.GetValueOrDefault(peer, Instant.Past);
+
+    /// <summary>
+    /// A heartbeat that the core does not count. Without a portal, only the sender's revision shows whether it was added or replaced.
+    /// Only a reply reaches it on a unicast path, so each of its heartbeats repeats the question.
+    /// </summary>
+    public void HeardStranger(HeartbeatHead head, int path, Instant now)
+    {
+        ArgumentNullException.ThrowIfNull(head);
+        if (_held is not { IsStandalone: true })
             return;
-        if (_waitUntil == Instant.Never || !portalIsAway())
-            _waitUntil = now + Patience;
-        if (now < _waitUntil)
-            return;
-        _request = new Request(peer, number, hash, path) { AskAt = now };
-        Work(now);
+        if (_request is { } request && (request.Peer, request.Path) == (head.Sender, path))
+            SendQuestion(request);
+        else
+            Heard(head.Sender, head.Revision, head.RevisionHash, path, now);
     }
 
     /// <summary>Asks, or asks again.</summary>
     public void Work(Instant now)
     {
-        if (_request is not { } request || now < request.AskAt)
-            return;
+        if (_request is { } request && now >= request.AskAt)
+            Ask(request, now);
+    }
+
+    private void Ask(Request request, Instant now)
+    {
         if (request.Questions++ == MostQuestions)
         {
-            GiveUp(now);
+            GiveUp(request, now);
             return;
         }
 
         request.AskAt = now + AnswerWait;
+        SendQuestion(request);
+    }
+
+    private void SendQuestion(Request request)
+    {
         request.BurstEnd = request.Got + (Burst * RevisionMessage.PieceLength);
         send(request.Path, _body.AsSpan(0, RevisionMessage.Question(request.Peer, request.Number, request.Hash, request.Got).Write(_body)));
     }
@@ -111,20 +142,41 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
         request.Questions = 0;
         if (request.Got == request.Bytes.Length)
         {
-            GiveUp(now); // until it is held; one that is refused is asked for again only after a while
-            received(request.Bytes);
+            GiveUp(request, now); // until it is held; one that is refused is asked for again only after a while
+            received(request.Bytes, request.Peer);
         }
         else if (request.Got >= request.BurstEnd)
         {
-            request.AskAt = now;
-            Work(now);
+            Ask(request, now);
         }
     }
 
-    private void GiveUp(Instant now)
+    private bool IsDue(RevisionParcel held, string peer, long number, ulong hash, Instant now)
+    {
+        if (number < held.Number || (number, hash) == (held.Number, held.Hash))
+            return false;
+        if (hash == held.Hash)
+            _awaitedUntil.Remove(peer);
+        else
+            _awaitedUntil.TryAdd(peer, now + LongestDecision);
+        if (_request?.Peer == peer && _request.Number < number)
+            _request = null; // it answers only for its newest revision
+        return _request is null && now >= _askAgainAt.GetValueOrDefault((peer, number), Instant.Past);
+    }
+
+    private bool IsDue(long number, Instant now)
+    {
+        if (_request is not null || number <= (_held?.Number ?? 0))
+            return false;
+        if (_waitUntil == Instant.Never || !portalIsAway())
+            _waitUntil = now + Patience;
+        return now >= _waitUntil;
+    }
+
+    private void GiveUp(Request request, Instant now)
     {
         _request = null;
-        _waitUntil = now + Patience;
+        _waitUntil = _askAgainAt[(request.Peer, request.Number)] = now + Patience;
     }
 
     private sealed class Request(string peer, long number, ulong hash, int path)

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace ClusterPortal.Agent.Host.Revisions;
+namespace ClusterPortal.Agent.Core.Revisions;
 
 /// <summary>
 /// What members say about revisions, sealed like heartbeats and told from them by the body's first byte (docs/dev/wire.md):

@@ -1,18 +1,12 @@
+using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Revisions;
 
-/// <summary>
-/// A signed revision as members hand it on: encrypted, for it may hold passwords.
-/// Whoever gets it judges it as if it came from the portal.
-/// </summary>
-/// <param name="Hash">The first eight bytes of the revision's hash, as heartbeats carry it.</param>
-public sealed record RevisionParcel(long Number, ulong Hash, ReadOnlyMemory<byte> Bytes)
+/// <summary>Encrypts a revision for other members, because it may hold passwords.</summary>
+public static class ParcelPacking
 {
-    /// <summary>Compressed. Ten thousand real servers take about 300 kB.</summary>
-    public const int Longest = 4 * 1024 * 1024;
-
     private static readonly ParcelSeal Seal = new("clusterportal revision", longest: 64 * 1024 * 1024);
 
     /// <summary>For a revision that is held and not handed on.</summary>
