@@ -23,6 +23,8 @@ internal sealed class DecisionChecker(AgentProcess process)
     /// <summary>After each step, with what it wants done.</summary>
     public void Stepped(List<Effect> effects)
     {
+        if (effects.FindLast(effect => effect is SendHeartbeat) is SendHeartbeat sent)
+            process.Cluster.Voters.Sent(process, sent.Packet);
         foreach (var effect in effects)
         {
             if (effect is ChangeGroup { Change: GroupChange.Acquire start, Group: var group })

@@ -12,7 +12,8 @@ public static class Expectation
     {
         ArgumentNullException.ThrowIfNull(cluster);
         var cliques = QuorateCliques(cluster);
-        return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled)
+        var isFrozen = cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze; // everything stays as it is
+        return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled && !isFrozen)
             .Select(group => group.OnEveryMember ? MissingCopy(cluster, group, cliques)
                 : Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group))
             .FirstOrDefault(unmet => unmet is not null);
@@ -68,8 +69,6 @@ public static class Expectation
         var owners = cluster.Owners(group.Name);
         if (owners.Count > 1)
             return $"{group.Name} runs on {string.Join(" and ", owners)}";
-        if (cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze)
-            return null;
         if (cliques.Count == 0)
         {
             // Nobody can agree on a new view then; who was in the last one may go on while a quorum hears it and supports it.

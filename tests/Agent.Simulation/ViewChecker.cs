@@ -23,7 +23,6 @@ public sealed class ViewChecker(Cluster cluster)
         ArgumentNullException.ThrowIfNull(process);
         ArgumentNullException.ThrowIfNull(packet);
         var machine = process.Machine;
-        cluster.Voters.Sent(process, packet);
         _highest.TryGetValue(process.Incarnation, out var before);
         if (packet.HighestTerm < before)
             throw new InvariantException($"{machine.Name} knew of term {before} and speaks of {packet.HighestTerm} (invariant 6)");

@@ -14,6 +14,11 @@ internal sealed partial class Storm
         {
             _tale.Say($"publish: {string.Join("; ", nodes.Select(_cluster.DrawPriority))}");
             Then(0, [.. nodes.Where(_ => _random.OneIn(2)).Select(node => $"the revision reaches {node}")]);
+            if (_random.OneIn(3) && _random.Pick(nodes) is var rebooted) // it then knows no other revision than its own
+            {
+                Then(UpTo(20), $"power off {rebooted}", $"power on {rebooted}");
+                _tale.Wait(Settles + 10_000);
+            }
         }
 
         Then(UpTo(20), "fenced machines stay off", $"power off {_random.Pick(nodes)}");
