@@ -34,6 +34,16 @@ public sealed partial class ClusterNode
         return _formerNodes.Answer(head, keyRetired, path, serves, RevisionHash, now);
     }
 
+    /// <summary>A node that was admitted just now may have started groups on its own vote while its heartbeats did not count.</summary>
+    private void AwaitAdmitted()
+    {
+        foreach (var other in _cluster.Nodes - _peers.Up)
+        {
+            if (_formerNodes.IsCalling(_cluster.Name(other), _step.Now))
+                _grants.Inherit(other, Instant.Max(_grants.GrantedUntil(other), _step.Now + _cluster.Deadtime));
+        }
+    }
+
     private void FollowDismissal()
     {
         if (_dismissal.Update())

@@ -113,10 +113,7 @@ public sealed partial class ClusterNode
         _polls = new Polls(_step, _cluster, _peers);
         _promptGrants = new PromptGrants(_step, _cluster, _peers, _quorum, _grants);
         (_runningAt, _acceptedBy) = (RunningAt, _views.AcceptedBy);
-        _groups.Revisions.Apply();
-        _groups.Proven.Restore(stored?.Proven ?? []);
-        _groups.Inherited.AdoptRunning(start);
-        _groups.Inherited.AdoptUnknown(start.Unstopped);
+        RestoreGroups(start);
         _mayRunLeaselessUntil = now + quarantine + _cluster.Initdead;
         _nextKeepalive = now;
         NextDeadline = now;
@@ -222,6 +219,14 @@ public sealed partial class ClusterNode
         _step, _cluster, _self, _peers, _views, _grants, new AttributeRegister(_cluster, _peers, _quorum, _views, _peerRecords, onDisk),
         new AttributeWriter(_step, _cluster, _self, _boot, _peers, _views, new CloneSequencer(_step, _coordinator.Forecasts.Of)));
 
+    private void RestoreGroups(NodeStart start)
+    {
+        _groups.Revisions.Apply();
+        _groups.Proven.Restore(start.Persisted?.Proven ?? []);
+        _groups.Inherited.AdoptRunning(start);
+        _groups.Inherited.AdoptUnknown(start.Unstopped);
+    }
+
     private void EvaluateNow() => _evaluateAt = _fixedTimerAt = _step.Now;
 
     private void Take(NodeInput input)
@@ -272,7 +277,10 @@ public sealed partial class ClusterNode
         (RevisionHash, _dismissal.Removed) = (revision.Hash, revision.Removed);
         _removed.ApplyRevision(revision.Topology);
         _cluster.SetTopology(revision.Topology, revision.Number);
-        _quorum.ApplyRevision(new QuorumRule(revision.Topology, Roster, revision.Number));
+        var rule = new QuorumRule(revision.Topology, Roster, revision.Number);
+        _quorum.ApplyRevision(rule);
+        if (!rule.Exclusive)
+            AwaitAdmitted();
         _connectivity.Invalidate();
         _groups.Revisions.Apply();
         _coordinator.ApplyRevision();

@@ -52,8 +52,12 @@ internal sealed class FormerNodes(ClusterConfig cluster, LocalNode self, PeerTab
 
         // Unless another machine has taken its name, and the former one still sends.
         bool IsBack(string node) => cluster.Roster.IndexOf(node) is >= 0 and var other && peers.Up.Contains(other)
-            && !_answered.Any(caller => caller.Key.Node == node && now < caller.Value.At + cluster.Deadtime);
+            && !IsCalling(node, now);
     }
+
+    /// <summary>A heartbeat of it has been answered within deadtime.</summary>
+    public bool IsCalling(string node, Instant now) =>
+        _answered.Any(caller => caller.Key.Node == node && now < caller.Value.At + cluster.Deadtime);
 
     /// <summary>During a rotation, a member also sends copies with a key that this node has retired already.</summary>
     private bool MayRunAlone(int sender, HeartbeatHead head) => !quorum.Exclusive && head.Incarnation != self.Incarnation

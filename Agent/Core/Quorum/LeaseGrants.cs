@@ -96,7 +96,7 @@ internal sealed class LeaseGrants
                 _self.Started + (packet.LongestGrant > TimeSpan.Zero ? packet.LongestGrant : LeaseMath.Grant(packet.Lease)));
     }
 
-    /// <summary>A grant that the previous process gave.</summary>
+    /// <summary>A grant that the previous process gave, or a lease that rests on the node's own vote.</summary>
     public void Inherit(int other, Instant until) => _given[other] = Grants.None with { Earlier = until };
 
     public void Persisted(StatePersisted state)
