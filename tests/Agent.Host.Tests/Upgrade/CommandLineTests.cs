@@ -32,4 +32,6 @@ public abstract class CommandLineTests(Release release)
     public sealed class SecondRelease() : SinceSecond(Release.Second);
 
     public sealed class ThirdRelease() : SinceSecond(Release.Third);
+
+    public sealed class FourthRelease() : SinceSecond(Release.Fourth);
 }

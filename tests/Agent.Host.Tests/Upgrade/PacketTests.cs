@@ -137,4 +137,10 @@ public abstract class PacketTests(Release release)
 
     /// <summary>Its recording has a relayed command, but not the answer.</summary>
     public sealed class ThirdRelease() : SinceSecond(Release.Third);
+
+    public sealed class FourthRelease() : SinceSecond(Release.Fourth)
+    {
+        [Fact]
+        public void The_answer_to_a_relayed_command_opens() => AssertAnswerOpens();
+    }
 }

@@ -49,9 +49,23 @@ public static class PacketText
             .. p.Groups.Where(g => g.Probe != default).Select(g => Word("probe", g.Group, g.Probe.State, g.Probe.Round, g.Probe.Copies)),
             .. p.Groups.Where(g => g.Restarting).Select(g => Word("restarting", g.Group)),
             .. p.Replicas.Select(r => Word("replica", Text(r.Record), r.Stored)),
+            .. p.Replicas.Select(r => r.Record.Data).OfType<ReplicaData>()
+                .Select(d => Word("replica-data", string.Join('+', d.Generations), d.Since, d.Lost, d.Provisional)),
+            .. p.Watchdogs.Select(w => Word("absent-watchdog", w.Node, w.Timeout.Ticks)),
+            .. p.Groups.Where(g => g.StagesOn is not null).Select(g => Word("staging", g.Group, g.StagesOn.GetValueOrDefault())),
+            .. p.Groups.Where(g => g.Proven != 0 || g.ResumesUnedited).Select(g => Word("edit", g.Group, g.Proven, g.ResumesUnedited)),
+            .. p.Attributes is { } attributes ? Words(attributes) : [],
         ];
         return string.Join(' ', words);
     }
+
+    private static string[] Words(AttributeEntry a) =>
+    [
+        Word("attributes", a.Record.Term, a.Record.Number, a.Stored, a.Settled),
+        .. a.Record.Table?.Members.Select(m => Word("table-member", m.Node, m.Boot, m.Since, m.Incarnation, m.Applied, m.Refused)) ?? [],
+        .. a.Record.Table?.Values.Select(v => Word("attribute", Text(v))) ?? [],
+        .. a.Write is { Change: { } change } ? [Word("write", a.Write.Id, Text(change))] : (string[])[],
+    ];
 
     private static string Word(string name, params object[] values) => name + "=" + Join(values);
 
@@ -63,6 +77,8 @@ public static class PacketText
     private static string Text(View view) => Join(view.Id.Term, view.Id.Proposer, view.Id.ProposerIncarnation, Text(view.Members));
 
     private static string Text(ReplicaRecord r) => Join(r.Disk, r.Term, r.Number, r.Writer, string.Join('+', r.Current));
+
+    private static string Text(AttributeValue v) => Join((int)v.Key.Scope, v.Key.Node, v.Key.Name, v.Value ?? "none", v.IsPrivate);
 
     private static string Text(QuorumRule? rule) => rule is null
         ? "none"

@@ -14,6 +14,8 @@ public sealed record Release(string Commit)
 
     public static Release Third { get; } = new("b75e2ce4");
 
+    public static Release Fourth { get; } = new("0e4fe492");
+
     public Guid Cluster => (Guid)Json("state/a/identity.json")["clusterId"]!;
 
     public RevisionEnvelope Revision =>

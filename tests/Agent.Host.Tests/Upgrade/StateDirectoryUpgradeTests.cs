@@ -135,7 +135,7 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
         public void The_record_of_started_resources_is_read_whole()
         {
             var group = Assert.Single(new StartedResources(Recorded.PathOf("started")).Read());
-            var file = Path.GetFileName(Assert.Single(Directory.GetFiles(Recorded.PathOf("started"))));
+            var file = Path.GetFileName(Assert.Single(Directory.GetFiles(Recorded.PathOf("started"), "*.json")));
             AssertWhole("started/" + file, JsonSerializer.Serialize(group, ContractJson.Default.Group));
         }
 
@@ -158,7 +158,7 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
     public sealed class SecondRelease() : SinceSecond(Release.Second);
 
-    public sealed class ThirdRelease() : SinceSecond(Release.Third)
+    public abstract class SinceThird(Release recorded) : SinceSecond(recorded)
     {
         [Fact]
         public void The_accepted_vips_are_read() => Assert.Equal(["10.88.0.50"], StateDirectory.Open(_folder["a"]).ReadAcceptedVips()!);
@@ -205,5 +205,32 @@ public abstract class StateDirectoryUpgradeTests(Release release) : IAsyncLifeti
 
         private bool WaitsForC(string state) => Status(state).Deserialize(ContractJson.Default.NodeReport)?.Placement
             .Any(placement => placement is { Group: "service", WaitingOn: "c" }) ?? false;
+    }
+
+    public sealed class ThirdRelease() : SinceThird(Release.Third);
+
+    public sealed class FourthRelease() : SinceThird(Release.Fourth)
+    {
+        [RootFact]
+        public void A_cluster_without_a_portal_keeps_its_attributes_its_history_and_its_join_secret()
+        {
+            using var cluster = new AgentCluster(hosts: 3);
+            foreach (var host in (int[])[1, 2])
+            {
+                Recorded.CopyState("standalone-" + AgentCluster.NameOf(host), cluster.StateOf(host));
+                cluster.Start(host);
+            }
+
+            cluster.Until(() => cluster.Owner is not null && cluster.TryReport(2) is { Membership.MayRun: true }, "there is no cluster");
+            Assert.Equal("a", cluster.Command(2, "attribute leader").Trim());
+            cluster.Command(2, "attribute leader --set b");
+            cluster.Command(3, $"join < {Recorded.PathOf("state/standalone-c/standalone/join-secret")}");
+            cluster.Start(3);
+            cluster.WaitForStatus(3, "a position=42");
+            Assert.Contains("edited", cluster.Command(3, "export"));
+            // On a busy machine, a new agent answers the first question too late.
+            cluster.Until(() => cluster.Command(2, "rollback 1 --allow stop", exitCode: null).Contains("is on a, b"), "rollback fails");
+            Assert.DoesNotContain("edited", cluster.Command(2, "export"));
+        }
     }
 }

@@ -8,10 +8,11 @@ PORTAL  the folder written in the release's source by: dotnet publish Server -c 
 OUTPUT  a new folder beside this script, named after the release's commit
 
 Three agents enrol at the portal and run in network namespaces, with the addresses of Namespaces/Lab.cs. Needs fence-agents,
-Pacemaker's Stateful agent and gcc.
+the OCF agents Stateful and Dummy, and gcc.
   state/          the state directories of a (holds the VIP) and b (standby). The portal stopped first: events are undelivered.
                   lost-*: a and b after c died with an armed watchdog, a service and one of two replicated copies.
-                  removed-*: the same after c was removed from the topology.
+                  removed-*: the same after c was removed from the topology. Both have attributes.
+                  standalone-*: a cluster without a portal, after init, join, an apply and a write of each kind of attribute.
   started/        what a had recorded under /run about the resources that it started
   packets.jsonl   one datagram of each kind that they sent, with the release's own reading of it; keys.json opens them
   serial.hex      one frame from a serial path
@@ -190,7 +191,7 @@ def disturb():
     until(lambda: settled() and runs("b"))
     keep_keys()
     for target in ["c"], []:
-        ask(status("a")["membership"]["coordinator"], "move", "vip", *target)
+        ask(status("a")["membership"]["coordinator"], "move", "vip", *target, "--no-wait")
         until(lambda: runs("c" if target else "b"))
     run("ip", "link", "set", "b1-port", "nomaster")
     until(lambda: runs("a"))
@@ -218,7 +219,7 @@ def disturb():
     revise(topology(groups=jobs, fenceDevices=power))
     until(lambda: runs("c", "stuck"))
     may_stop.unlink()
-    ask("c", "standby")  # the stop fails, so c asks to be fenced
+    ask("c", "standby", "--no-wait")  # the stop fails, so c asks to be fenced
     until(lambda: " node-fenced " in (work / "log").read_text())
     agents["c"].kill()
     agents["c"].wait()
@@ -240,7 +241,7 @@ def record_state(server):
     (work / "c/standby").unlink()
     start_agent("c")  # gets the revision from the others
     until(lambda: settled(revision=status("a")["revisionNumber"]))
-    ask("b", "standby")
+    ask("b", "standby", "--no-wait")
     until(lambda: runs("a") and not runs("b"))
     time.sleep(3)
     stop(agents["c"])  # the others remember that it shut down
@@ -269,11 +270,26 @@ def show_drbd(node, state):
     (work / f"{node}.drbd").write_text(f"version: 8.4.11 (api:1/proto:86-101)\n 0: {state} C r-----\n")
 
 
+def coordinated():
+    copy = {"kind": "ocf", "name": "copy", "provider": "heartbeat", "type": "Dummy", "clone": True, "promotable": True,
+            "coordinated": True, "notifyTimeoutMs": 0, "parameters": {"state": "/run/recorded-copy"}}
+    return {"name": "copies", "resources": [copy], "preferences": [{"node": "b", "score": -1}]}
+
+
+def write_attributes():
+    until(lambda: runs("a", "copies"))
+    ask("b", "attribute", "leader", "--set", "a")
+    ask("b", "attribute", "position", "--node", "a", "--set", "42")
+    ask("b", "attribute", "seen", "--node", "b", "--until-reboot", "--set", "yes")
+
+
 def record_loss():
     start_server()
     run("gcc", "-shared", "-fPIC", "-o", work / "devices.so", "-x", "c", "-", input=DEVICES)
     (work / "drbdadm").write_text("#!/bin/sh\necho 0\n")  # the minor number
-    (work / "drbdadm").chmod(0o755)
+    (work / "drbdsetup").write_text("#!/bin/sh\necho F00DF00DF00DF00C:0000000000000000:00000000000000A0:00000000000000B0:1:1\n")  # get-gi
+    for program in "drbdadm", "drbdsetup":
+        (work / program).chmod(0o755)
     (work / "watchdog").touch()
     (work / "c.conf").write_text(f"watchdog = {work}/watchdog\nwatchdog-seconds = 3600\n")  # nothing may move before the end
     for node in "ac":
@@ -289,8 +305,9 @@ def record_loss():
     database = {"name": "database", "constraints": [{"kind": "with", "group": "disks"}], "preferences": [{"node": "a", "score": 1000}],
                 "resources": [{"kind": "primary", "name": "disk-primary", "of": "disk"}]}
     disks = {"name": "disks", "resources": [disk], "preferences": [{"node": "b", "score": -1}]}
-    document = topology(groups=[service, disks, database])
+    document = topology(groups=[service, disks, database, coordinated()])
     revise(document)
+    write_attributes()
     until(lambda: runs("c", "service") and runs("a", "database") and core("b").get("replicas", [{}])[0].get("current") == ["a", "c"])
     agents["c"].kill()
     show_drbd("a", "cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown")
@@ -304,6 +321,33 @@ def record_loss():
     for node in "ab":
         keep_state(node, "removed-" + node, "events", "*.spare")
         (out / f"status-removed-{node}.json").write_text(ask(node, "status", "--json"))
+
+
+def record_standalone():
+    for node in NODES:
+        agents[node].kill()
+        agents[node].wait()
+        shutil.rmtree(started(node), ignore_errors=True)
+        shutil.rmtree(work / node)
+        (work / f"{node}.conf").unlink(missing_ok=True)
+        run("ip", "-n", f"{work.name}-{node}", "address", "flush", "to", "10.88.0.50")
+    document, file = topology(groups=[coordinated()], virtualServices=[]), work / "topology.json"
+    document["groups"][0] = {"name": "vip", "resources": [{"kind": "ip", "name": "ip", "address": "10.88.0.50"}]}
+    file.write_text(json.dumps(document))
+    for node in NODES:
+        words, secret = (["init", "-f", file], "") if node == "a" else (["join"], (work / "a/standalone/join-secret").read_text())
+        run("ip", "netns", "exec", f"{work.name}-{node}", *agent, *words, "--node", node, "--state-dir", work / node, input=secret)
+        start_agent(node)
+        until(lambda: status(node))
+    until(lambda: settled() and runs("a"))
+    file.write_text(json.dumps({**document, "description": "edited"}))
+    ask("a", "apply", "-f", file)
+    write_attributes()
+    for node in NODES:
+        agents[node].kill()
+    for node in NODES:
+        agents[node].wait()
+        keep_state(node, "standalone-" + node, "events", "*.spare")
 
 
 def read_with_release(bodies):
@@ -372,6 +416,7 @@ def record():
     source = "".join(f.read_text() for f in binaries.parents[2].rglob("*.cs"))
     names = re.findall(r'(?:GetEnvironmentVariable\(|Mark = )"([A-Z_]+)"', source)
     (out / "environment.txt").write_text("".join(name + "\n" for name in sorted(set(names))))
+    record_standalone()  # last, because its packets belong to another cluster
 
 
 assert not run("ip", "link", "show", "up").strip(), "run this under unshare --net --uts"
@@ -387,4 +432,5 @@ finally:
     for node in agents:
         shutil.rmtree(started(node), ignore_errors=True)
     Path("/dev/shm", work.name).unlink(missing_ok=True)
+    Path("/run/recorded-copy").unlink(missing_ok=True)
     shutil.rmtree(work)
