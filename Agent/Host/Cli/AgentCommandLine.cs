@@ -48,6 +48,7 @@ public static class AgentCommandLine
         new TakeOverCommands(time).HandBack(),
         EnrollCommand.Build(),
         AdoptCommand.Build(time),
+        ForgetStateCommand.Build(),
         ControlCommands.Status(),
         new MoveCommands(time).Standby(),
         ControlCommands.Online(),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Portal;
 
@@ -22,9 +23,15 @@ internal static class EnrollCommand
         {
             await options.JoinAsync(parsed, async (state, portal, token) =>
             {
+                var former = state.ReadIdentity();
                 var identity = await Enrolment.EnrollAsync(state, portal, token,
                     parsed.GetRequiredValue(node), parsed.GetRequiredValue(kind), parsed.GetValue(replace), cancellationToken);
                 Console.WriteLine($"Enrolled as {identity.Node} of cluster {identity.Cluster}.");
+                if (former is not null && !identity.IsSameNode(former) && ControlServer.Answers(state.ControlSocket))
+                {
+                    Console.WriteLine($"The agent still runs as {former.Node} of cluster {former.Cluster}, and may store that state "
+                        + "again. Stop it, run \"clusterportal-agent forget-state\", and start it.");
+                }
             });
             return ExitCodes.Ok;
         });

@@ -80,6 +80,7 @@ internal static partial class RunCommand
         StartupPages.Release(); // before memory is locked, and before the rehearsal maps what a failover needs
         var state = StateDirectory.Open(directory);
         var identity = state.ReadIdentity() ?? throw AgentStart.NotEnrolled(state);
+        using var inUse = state.LockForAgent();
         using var loggers = AgentLogging.Create(time, state.Secrets);
         var log = loggers.CreateLogger("ClusterPortal.Agent.Host");
         LogStarting(log, AgentVersion.Text, identity.Node); // the first line is slow: not while the place changes hands

@@ -13,7 +13,6 @@ public static class Enrolment
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Writes key, key ring and, last of all, the identity: a half-done enrolment leaves none.</summary>
     /// <exception cref="AgentException">The portal refused or could not be reached; the state directory is as it was.</exception>
     public static Task<AgentIdentity> EnrollAsync(StateDirectory state, PortalAddress portal,
         string token, string node, string kind, CancellationToken cancellationToken) =>
@@ -47,12 +46,13 @@ public static class Enrolment
             Portal = portal.Text,
             PortalKey = answer.PortalKey,
         };
-        state.WriteKey(key);
-        state.WriteKeyRing(answer.Keys);
-        state.WriteFingerprint(portal.Trust.Fingerprint);
-        state.WriteCa(portal.Trust.CaToKeep);
-        state.WriteIdentity(identity);
-        state.Standalone.Erase();
+        state.Install(identity, () =>
+        {
+            state.WriteKey(key);
+            state.WriteKeyRing(answer.Keys);
+            state.WriteFingerprint(portal.Trust.Fingerprint);
+            state.WriteCa(portal.Trust.CaToKeep);
+        });
         return identity;
     }
 

@@ -66,26 +66,27 @@ internal sealed class JoinSecret(byte[] signingKey, KeyRing keys, RevisionEnvelo
         return RevisionSigning.Sign(revision.ClusterId, number, revision.Hash, CanonicalJson.Write(topology), key);
     }
 
-    /// <summary>Writes the identity last, so that an interrupted command leaves none.</summary>
     public void Install(StateDirectory state, string node, bool standby = false)
     {
         using ECDsa own = ECDsa.Create(ECCurve.NamedCurves.nistP256), signer = ECDsa.Create();
         signer.ImportPkcs8PrivateKey(signingKey, out _);
-        state.Leave(keepsVotes: state.ReadIdentity()?.ClusterId == revision.ClusterId);
-        state.Standalone.WriteKey(signingKey);
-        AtomicFile.Write(state.Standalone.SecretFile, Encoding.ASCII.GetBytes(Write()));
-        if (standby)
-            state.WriteStandby(standby: true);
-        state.WriteKey(own);
-        state.WriteKeyRing(keys);
-        state.WriteRevision(revision);
-        state.WriteIdentity(new AgentIdentity
+        var identity = new AgentIdentity
         {
             AgentId = Guid.NewGuid(),
             ClusterId = revision.ClusterId,
             Cluster = Topology.Name,
             Node = node,
             PortalKey = Convert.ToBase64String(signer.ExportSubjectPublicKeyInfo()),
+        };
+        state.Install(identity, () =>
+        {
+            state.Standalone.WriteKey(signingKey);
+            AtomicFile.Write(state.Standalone.SecretFile, Encoding.ASCII.GetBytes(Write()));
+            if (standby)
+                state.WriteStandby(standby: true);
+            state.WriteKey(own);
+            state.WriteKeyRing(keys);
+            state.WriteRevision(revision);
         });
     }
 

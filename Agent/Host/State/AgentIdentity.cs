@@ -29,6 +29,8 @@ public sealed record AgentIdentity
     /// <value>After an adoption: the lost portal's key. It is good only for the revision that is already on disk.</value>
     public string? FormerPortalKey { get; init; }
 
+    public bool IsSameNode(AgentIdentity? other) => (ClusterId, Node) == (other?.ClusterId, other?.Node);
+
     /// <summary>The identity by which to judge a revision from this node's own disk.</summary>
     public AgentIdentity SignerOf(RevisionEnvelope stored) =>
         FormerPortalKey is { } former && RevisionSigning.Verify(stored, former) == RevisionVerdict.Valid

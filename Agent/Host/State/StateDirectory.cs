@@ -10,7 +10,7 @@ namespace ClusterPortal.Agent.Host.State;
 /// The agent's folder (mode 0700) and the files in it. Reading never fails for what a file holds; damage is collected in
 /// <see cref="Damage"/> and said, and the agent starts as if the file were absent: it then claims nothing.
 /// </summary>
-public sealed class StateDirectory
+public sealed partial class StateDirectory
 {
     public const string DefaultPath = "/var/lib/clusterportal-agent";
 
@@ -21,7 +21,7 @@ public sealed class StateDirectory
     private StateDirectory(string path)
     {
         Path = path;
-        Secrets = new KnownSecrets(In("secrets.json"), TimeProvider.System);
+        Secrets = new KnownSecrets(SecretsFile, TimeProvider.System);
     }
 
     public string Path { get; }
@@ -60,6 +60,11 @@ public sealed class StateDirectory
     private string RecordsFile => In("records-started");
 
     private string CoreFile => In("core.json");
+
+    /// <value>Shows that an agent has run here, where only the forgotten <see cref="CoreFile"/> did.</value>
+    private string ForgottenFile => In("state-forgotten");
+
+    private string SecretsFile => In("secrets.json");
 
     private string FingerprintFile => In("portal.fingerprint");
 
@@ -118,14 +123,6 @@ public sealed class StateDirectory
         Reserve(); // the disk may be full by the agent's first start
     }
 
-    /// <summary>Before a new identity is written. Another cluster's votes and accepted VIPs must not count in the next one.</summary>
-    public void Leave(bool keepsVotes)
-    {
-        foreach (var file in keepsVotes ? [IdentityFile] : (string[])[IdentityFile, CoreFile, RecordsFile, VipsFile, WorkedTestsFile])
-            File.Delete(file);
-        Standalone.Erase();
-    }
-
     public void WriteKeyRing(KeyRing keys) => ReservedFile.WriteJson(KeyRingFile, keys, ContractJson.Default.KeyRing);
 
     public void WriteRevision(RevisionEnvelope revision) =>
@@ -144,10 +141,10 @@ public sealed class StateDirectory
     public void CheckWritable() => ReservedFile.CheckWritable(CoreFile);
 
     /// <summary>An agent has run here, but not yet one that records which resources it starts.</summary>
-    public bool PredatesStartRecords() => File.Exists(CoreFile) && !File.Exists(RecordsFile);
+    public bool PredatesStartRecords() => HasBeenOnline() && !File.Exists(RecordsFile);
 
     /// <summary>An agent of any version has taken part in the cluster from here.</summary>
-    public bool HasBeenOnline() => File.Exists(CoreFile) || File.Exists(RecordsFile);
+    public bool HasBeenOnline() => File.Exists(CoreFile) || File.Exists(RecordsFile) || File.Exists(ForgottenFile);
 
     public void NoteStartRecords()
     {

@@ -63,6 +63,13 @@ internal static class ReservedFile
         }
     }
 
+    /// <summary>With every copy that a write may have left beside it. The caller flushes the folder.</summary>
+    public static void Delete(string path)
+    {
+        foreach (var file in (string[])[SpareOf(path), SpareOf(path) + "2", path + ".new", path])
+            File.Delete(file);
+    }
+
     /// <summary>Finds a read-only or shut-down file system without writing to it.</summary>
     /// <exception cref="IOException">The next write would fail.</exception>
     public static void CheckWritable(string path) => Open(SpareOf(path), FileMode.OpenOrCreate).Dispose();
