@@ -129,8 +129,9 @@ internal static class ProblemRemedies
 
     public static Sentence ResetVotes(string nodes) =>
         $"If the removed nodes are off for good, run \"systemctl stop clusterportal-agent\" and "
-        + $"\"rm /var/lib/clusterportal-agent/core.json\" on all of {nodes}, and only then \"systemctl start clusterportal-agent\". "
-        + $"If they may still run, that causes split-brain: roll the removal back, and remove one voter at a time.";
+        + $"\"clusterportal-agent forget-state\" on all of {nodes}, and only then \"systemctl start clusterportal-agent\". "
+        + $"That gives up the attributes and DRBD records. "
+        + $"If the removed nodes may still run, it causes split-brain: roll the removal back, and remove one voter at a time.";
 
     public static Sentence SeeGuide(string code) => $"See {code} in the troubleshooting guide.";
 

@@ -17,7 +17,7 @@ internal static class WarningRules
         let warning = alike.Take(MostDetails)
             .Aggregate((all, next) => Sentence.Text($"{KeyedText.OrLegacy(all)}; {NodeWarning.DetailOf(next)}"))
         select new Finding(descriptor.Code, Severity(descriptor, report), SubjectKind.Node, report.Node,
-            $"{report.Node} warns: {KeyedText.OrLegacy(warning)}", WarningDescriptors.RemedyOf(warning, view.Status.Topology))
+            Message(report.Node, warning), WarningDescriptors.RemedyOf(warning, view.Status.Topology))
         {
             Item = alike.Key.Item,
             Data = [("warning", warning)],
@@ -29,6 +29,14 @@ internal static class WarningRules
                 _ => null,
             },
         };
+
+    /// <summary>Most warnings explain themselves, but this one only names nodes.</summary>
+    private static Sentence Message(string node, string warning) => NodeWarning.CodeOf(warning) switch
+    {
+        NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the other "
+            + $"nodes may lack the latest attributes or DRBD records."),
+        _ => $"{node} warns: {KeyedText.OrLegacy(warning)}",
+    };
 
     /// <summary>An agent gives the reason for no-ip-vs as a warning of forwarding.</summary>
     private static ProblemSeverity Severity(WarningDescriptor descriptor, NodeReport report) =>

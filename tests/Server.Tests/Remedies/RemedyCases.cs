@@ -26,6 +26,10 @@ internal static class RemedyCases
     private const string RetiredKey = $"{Pair} | power off host1 | after 5 s | the portal adds a key | the portal has the new key used"
         + " | the portal retires the old keys | the keys reach host2 | power on host1";
 
+    private const string LastToRemember = $"{Web} | host1 writes a permanent attribute | after 1 s | power off host3 | after 5 s"
+        + " | host1 writes a permanent attribute | after 1 s | power off host1, host2 | lose the disk of host2 | power on host2, host3"
+        + " | after 40 s | revise on host2 alone: remove host1 | the revision reaches host3";
+
     private const string Run = "(?:Run|Command): (.*) => $1";
     private const string Enrol = "'(clusterportal create .*?)' => $1";
 
@@ -127,6 +131,12 @@ internal static class RemedyCases
             "Make (host.) available => clusterportal online $1"),
         new(NodeWarning.Dismissed, "retired key", RetiredKey, "enrol it again => the keys reach host1"),
         new(NodeWarning.FormerNode, "retired key", RetiredKey, "Stop or uninstall the agent => stop the agent on host1"),
+        new(NodeWarning.RecordsUnconfirmed, "back", LastToRemember,
+            "Roll the change back, start the absent nodes, and repeat => roll back | power on host1 | the revision reaches host1"
+            + " | after 15 s | revise: remove host1 | after 15 s | power off host1 | host2 reads the attributes | after 1 s"),
+        new(NodeWarning.RecordsUnconfirmed, "gone for good", LastToRemember,
+            "off for good, run '(.*?)' and '(.*?)' on all remaining nodes, and only then '(.*?)' => host2 runs $1 | host3 runs $1"
+            + " | after 10 s | host2 runs $2 | host3 runs $2 | host2 runs $3 | host3 runs $3 | after 15 s"),
         new(NodeWarning.UnorderedCopy, "by hand", $"{Service} | app is started by hand on host2 | after 60 s",
             "stop the other => app ends on host2"),
         new(NodeWarning.CopyAdopted, "by hand",

@@ -67,7 +67,8 @@ internal sealed class TroubledCluster
             case ["clusterportal", "delete", "agent", var node]: Revoke(node); break;
             case ["clusterportal", .. var words]: Act(RequestOf(words)); break;
             case [var node, "runs", "systemctl", var verb, "clusterportal-agent"]: _player.Do($"{verb} the agent on {node}"); break;
-            case [var node, "runs", "rm", var file] when file == Agent.Host.State.StateDirectory.DefaultPath + "/core.json":
+            case [var node, "runs", "clusterportal-agent", "forget-state"]:
+                Assert.Null(Cluster[node].Agent);
                 Cluster[node].LoseDisk();
                 break;
             case [var node, "loses", "the", "portal"]: _unreachable.Add(node); break;
