@@ -74,7 +74,10 @@ soak_tests() { # project
     "python3-etcd|Patroni's client for etcd|test -d /usr/lib/python3/dist-packages/etcd" \
     "patroni|elects the leader that a VIP follows|have patroni" "etcd-server|holds Patroni's state|have etcd" \
     "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
-  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT; fi
+  if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then
+    publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT
+    publish_old_agent 0e4fe492 CLUSTERPORTAL_FOURTH_AGENT
+  fi
   run_suite "$@"
   [ $# -gt 0 ] || soak_routed
 }
