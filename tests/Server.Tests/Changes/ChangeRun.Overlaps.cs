@@ -163,7 +163,8 @@ internal sealed partial class ChangeRun
             Groups = [.. revision.Groups.Where(group => _consented.SelectMany(outlook => outlook.Caveats)
                 .Any(caveat => caveat.StartsWith($"{group.Name} may restart", StringComparison.Ordinal)))],
         }));
-        Require(new Guarantees(impacts, _clients) { MayRestart = [.. warned], Fenced = _fenced }.NothingUnannounced());
+        Require(new Guarantees(impacts, _clients) { MayRestart = [.. warned], Fenced = _fenced, Exemptions = _exemptions }
+            .NothingUnannounced());
         Require(_clients.Where(client => hasEnded && client.Node is null
                 && !impacts.Exists(impact => client.IsSubjectOf(impact) && impact.Effect == ImpactEffect.Stop))
             .Select(client => $"stopped without consent: {client}"));

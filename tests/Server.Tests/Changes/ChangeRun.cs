@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
-using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
@@ -25,15 +24,16 @@ internal sealed partial class ChangeRun
     private readonly Edits _edits;
     private readonly Cluster _cluster;
     private readonly SimulatedPortal _portal;
+    private readonly ExemptionCounts _exemptions;
     private readonly List<string> _story = [];
     private readonly List<ClusterTopology> _good = [];
     private readonly List<string> _fenced = [];
     private List<Client> _clients = [];
     private IReadOnlyList<string> _caveats = [];
 
-    private ChangeRun(ulong seed, Mutant mutant, TextWriter? log, bool isBasic)
+    private ChangeRun(ulong seed, Mutant mutant, TextWriter? log, bool isBasic, ExemptionCounts exemptions)
     {
-        _random = new(seed);
+        (_random, _exemptions) = (new(seed), exemptions);
         _edits = new(_random.Fork()) { UsesAllFields = !isBasic };
         var topology = isBasic ? _edits.Cluster(nodes: _random.OneIn(4) ? 5 : 3) : _edits.GrownCluster();
         _cluster = new(topology, seed, log, paths: 1);
@@ -50,9 +50,10 @@ internal sealed partial class ChangeRun
 
     /// <summary>The story up to the first broken guarantee; null if all held.</summary>
     /// <param name="isBasic">Only the basic edits, and no standing fault. A new field does not change the story of such a seed.</param>
-    public static string? Failure(ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false)
+    public static string? Failure(
+        ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false, ExemptionCounts? exemptions = null)
     {
-        var run = new ChangeRun(seed, mutant, log, isBasic);
+        var run = new ChangeRun(seed, mutant, log, isBasic, exemptions ?? new());
         try
         {
             run.Play();
@@ -80,9 +81,7 @@ internal sealed partial class ChangeRun
     private void Hear(string node, EmitEvent said)
     {
         _portal.HasNews = true;
-        // Where one vote is a quorum, more than two nodes fence an absent one again after each initdead, whatever the operator does.
-        if (said.Kind == EventKind.NodeFenced && !(_portal.Topology.Nodes.Count > 2 && KnownOff.Expires(_portal.Topology)
-            && _portal.Events.Exists(e => e.Kind == said.Kind && e.Data["target"] == said.Data["target"])))
+        if (said.Kind == EventKind.NodeFenced && !IsFencedAgain(said.Data["target"]))
             _fenced.Add(said.Data["target"]);
         var id = _portal.Events.Count + 1;
         if (said.Kind is EventKind.NodeFenced or EventKind.NodeUp)
@@ -124,7 +123,8 @@ internal sealed partial class ChangeRun
         var (isStaged, before) = (_random.OneIn(2), _portal.Topology);
         var (plan, guarantees) = Begin(edit.What + (isStaged ? ", staged" : ""), edit.Draft, action: null);
         var (harm, began) = (Make(edit.Draft, isStaged), _cluster.Elapsed);
-        _fenced.RemoveAll(node => harm is not null && Warns($"{node} would be fenced in a rollback"));
+        _fenced.RemoveAll(node => harm is not null
+            && _exemptions.Excuses(Exemption.FencedInRollback, Warns($"{node} would be fenced in a rollback")));
         Require(guarantees.NothingUnannounced());
         if (harm is null)
         {
@@ -133,32 +133,27 @@ internal sealed partial class ChangeRun
             return;
         }
 
-        Require(AllServed(Restorable(), began));
+        Require(AllServed(_clients, began, Unrestorable()));
         var unfit = Unfit();
         Begin("the same at once", edit.Draft, action: null);
         Make(edit.Draft, isStaged: false);
-        if (ClientsOf(edit.Draft).TrueForAll(client => client is { Node: not null, UsesFallback: false }) && Unfit() <= unfit)
+        if (ClientsOf(edit.Draft).TrueForAll(client => client is { Node: not null, UsesFallback: false })
+            && !_exemptions.Excuses(Exemption.LostStandby, Unfit().Except(unfit).Any(lost => Names(harm, lost.Group))))
             throw new InvariantException($"rolled back ({harm}), although a plain apply serves everything and loses no standby");
     }
-
-    private int Unfit() => _cluster.Machines.Where(m => m.Powered).Sum(m => m.Conditions.Count(group => group.Value.RulesOut));
-
-    private bool Warns(string beginning) => _caveats.Any(caveat => caveat.StartsWith(beginning, StringComparison.Ordinal));
-
-    private List<Client> Restorable() => _clients.FindAll(client => !Warns($"{client.Group} would stay stopped"));
 
     /// <summary>A rollout does not keep a mistake, and a rollback ends it without interrupting more than its own plan says.</summary>
     private void Mistype(Edit typo)
     {
         var (isStaged, good, view) = (!_random.OneIn(3), _portal.Topology, ClusterView.Of(_portal.Status()));
         if (typo.Group is null || view.OwnerOf(typo.Group) is not { } owner || view.ReportOf(owner)!.Membership.Maintenance
-            || view.Problems.Any(p => p.Severity == ProblemSeverity.Critical)
-            || (typo.Mistake == Mistake.DeadServers && !view.Services.Any(s => s.Declared.Group == typo.Group)))
+            || (typo.Mistake == Mistake.DeadServers && !view.Services.Any(s => s.Declared.Group == typo.Group))
+            || _exemptions.Excuses(Exemption.TroubledGroup, HasCriticalProblem(view, typo.Group)))
             return;
         var hasStandby =
             view.Reports.Any(r => r.Node != owner && good.Nodes.Any(n => n.Name == r.Node && n.Roles.Contains(NodeRole.Director)));
         var (_, guarantees) = Begin(typo.What + (isStaged ? ", staged" : ""), typo.Draft, action: null);
-        var served = Restorable();
+        var (served, unrestorable) = (_clients, Unrestorable());
         if (isStaged && Make(typo.Draft, isStaged) is null)
             throw new InvariantException("the rollout kept the mistake");
         if (!isStaged)
@@ -179,7 +174,7 @@ internal sealed partial class ChangeRun
         });
         if (!isStaged)
             RollBack(good, typo);
-        Require(AllServed(ClientsOf(good).Where(client => served.Exists(was => was.Key == client.Key)), _cluster.Elapsed));
+        Require(AllServed(ClientsOf(good).Where(client => served.Exists(was => was.Key == client.Key)), _cluster.Elapsed, unrestorable));
     }
 
     private static bool IsFit(NodeReport report, ClusterTopology topology, string group) =>
@@ -229,7 +224,7 @@ internal sealed partial class ChangeRun
         if (waits && error is null)
             Require(_clients.Where(c => moved.Exists(i => i.Subject == c.Subject && !c.IsOn(i.To))).Select(c => $"done, but {c}"));
         if (error is not null && moved.Count > 0 && plan.All(i => i.Effect != ImpactEffect.Stop)
-            && _portal.Topology.Groups.All(g => g.Unmanaged != true))
+            && !_exemptions.Excuses(Exemption.Unmanaged, WaitsForUnmanaged(action)))
             throw new InvariantException($"the action failed against its plan: {error}");
         Settle();
         Require(guarantees.NothingUnannounced().Concat(guarantees.PlanHappened(slackMs: 0)));
@@ -249,15 +244,16 @@ internal sealed partial class ChangeRun
     private void Fault()
     {
         var (topology, machine) = (_portal.Topology, _cluster[_random.Pick(_portal.Topology.Nodes).Name]);
-        if (topology.Groups.Any(g => g.Unmanaged == true) || !BearsLoss(topology))
+        if (!DrawsLossIn(topology) || !BearsLoss(topology, machine))
             return;
         var edit = _edits.Valid(topology);
         var isDuring = _random.OneIn(2) && IsAccepted(edit.Draft) && edit.Draft.Nodes.SequenceEqual(topology.Nodes)
-            && edit.Draft.Groups.All(g => g.Unmanaged != true) && BearsLoss(edit.Draft);
+            && DrawsLossIn(edit.Draft) && BearsLoss(edit.Draft, machine);
         var (plan, _) =
             Begin($"{machine.Name} loses power" + (isDuring ? $" during: {edit.What}" : ""), isDuring ? edit.Draft : topology, null);
         var served = _clients.Where(client => !plan.Any(i => i.Subject == client.Subject && i.Effect == ImpactEffect.Stop)).ToList();
-        var elsewhere = Bystanders.Of(_clients, topology.Groups.Concat(isDuring ? edit.Draft.Groups : []),
+        List<Group> groups = [.. topology.Groups, .. isDuring ? edit.Draft.Groups : []];
+        var elsewhere = Bystanders.Of(_clients, groups,
             _clients.Where(client => !_cluster.Machines.Any(other => other != machine && client.IsOn(other.Name))).Select(c => c.Group)
                 .Concat(topology.Groups.Select(g => g.Name)
                     .Where(g => ClusterView.Of(_portal.Status()).Group(g)!.Owners.SequenceEqual([machine.Name]))));
@@ -267,7 +263,7 @@ internal sealed partial class ChangeRun
         _cluster.Run(TimeSpan.FromSeconds(15));
         Settle();
         Require(new Guarantees(plan, elsewhere) { Fenced = _fenced.FindAll(node => node != machine.Name) }.NothingUnannounced());
-        if (!isDuring && edit.Draft.Nodes.SequenceEqual(topology.Nodes) && edit.Draft.Groups.All(g => g.Unmanaged != true))
+        if (!isDuring && edit.Draft.Nodes.SequenceEqual(topology.Nodes) && DrawsLossIn(edit.Draft))
         {
             Change(edit);
             served = [];
@@ -277,15 +273,17 @@ internal sealed partial class ChangeRun
         _portal.PowerOn(machine);
         _cluster.Run(TimeSpan.FromSeconds(5));
         Settle();
-        Require(AllServed(served, _cluster.Elapsed));
+        var held = TiedToUnmanaged(groups);
+        served.RemoveAll(client => client.Node is null && _exemptions.Excuses(Exemption.Unmanaged, held.Contains(client.Group)));
+        Require(AllServed(served, _cluster.Elapsed, unrestorable: []));
     }
 
-    private bool BearsLoss(ClusterTopology topology) => topology.Quorum.Policy == QuorumPolicy.Ping
-        ? ClusterView.Of(_portal.Status()).Reports.All(report => report.Pings.All(ping => ping.Reachable))
-        : topology.Nodes.Count(n => n.Votes > 0) >= 3 || topology.Quorum.Policy == QuorumPolicy.TwoNode;
+    /// <summary>Basic runs have no power loss beside an unmanaged group, so that the pinned seeds keep their stories.</summary>
+    private bool DrawsLossIn(ClusterTopology topology) => _edits.UsesAllFields || topology.Groups.All(g => g.Unmanaged != true);
 
     private bool IsAccepted(ClusterTopology draft) => CanonicalJson.Write(draft) != CanonicalJson.Write(_portal.Topology)
-        && Voters.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null && _portal.Checks?.WouldHideFault(draft) != true;
+        && Voters.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null
+        && !_exemptions.Excuses(Exemption.HiddenFault, _portal.Checks?.WouldHideFault(draft) == true);
 
     private (IReadOnlyList<Impact> Plan, Guarantees Guarantees) Begin(string what, ClusterTopology draft, OperationRequest? action)
     {
@@ -300,7 +298,8 @@ internal sealed partial class ChangeRun
         _cluster.Trace.Write("operator", $"{_story[^1]}");
         var warned = _portal.Topology.Groups.Where(g => Warns($"{g.Name} may restart"));
         _fenced.Clear();
-        return (plan, new(plan, _clients) { Fenced = _fenced, MayRestart = ClientsOf(_portal.Topology with { Groups = [.. warned] }) });
+        var mayRestart = ClientsOf(_portal.Topology with { Groups = [.. warned] });
+        return (plan, new(plan, _clients) { Fenced = _fenced, MayRestart = mayRestart, Exemptions = _exemptions });
     }
 
     /// <summary>Returns why it was rolled back; null if it was not.</summary>
@@ -315,8 +314,10 @@ internal sealed partial class ChangeRun
         return harm;
     }
 
-    private static IEnumerable<string> AllServed(IEnumerable<Client> clients, TimeSpan since) =>
-        clients.Where(client => client.Node is null || client.LastGap > since.Ticks).Where(client => !client.IsOnFaultyDirector())
+    private IEnumerable<string> AllServed(IEnumerable<Client> clients, TimeSpan since, List<string> unrestorable) =>
+        clients.Where(client => client.Node is null || client.LastGap > since.Ticks)
+            .Where(client => !_exemptions.Excuses(Exemption.StaysStopped, unrestorable.Contains(client.Group)))
+            .Where(client => !_exemptions.Excuses(Exemption.FaultyDirector, client.IsOnFaultyDirector()))
             .Select(client => $"not served in the end: {client}");
 
     private void Settle()

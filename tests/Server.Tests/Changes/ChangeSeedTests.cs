@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Server.Tests.Manual;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Changes;
@@ -14,11 +15,24 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     /// <summary>Seeds that have caught a mutant. The search tries them first.</summary>
     private static readonly int[] Catching = [1, 2, 4, 13, 74];
 
+    private readonly ExemptionCounts _exemptions = new();
+
     public static TheoryData<string> Mutants => [.. Mutant.All.Keys];
 
     [Fact]
-    public void No_change_of_a_few_seeds_causes_an_outage_that_was_not_announced() =>
-        Assert.All(Enumerable.Range(1, Few), seed => Assert.Null(ChangeRun.Failure((ulong)seed, Mutant.None)));
+    public void No_change_of_a_few_seeds_causes_an_outage_that_was_not_announced()
+    {
+        Assert.All(Enumerable.Range(1, Few), seed => Assert.Null(ChangeRun.Failure((ulong)seed, Mutant.None, exemptions: _exemptions)));
+        output.WriteLine($"{_exemptions}");
+    }
+
+    [Fact]
+    public void Every_exemption_is_a_stated_limit()
+    {
+        var limits = new ManualPage("docs/limits.md").Text.Replace("\n  ", " ", StringComparison.Ordinal).Split("\n## ")
+            .Single(section => section.StartsWith("Plans and placement", StringComparison.Ordinal));
+        Assert.All(Exemption.All, exemption => Assert.Contains(exemption.Limit, limits, StringComparison.Ordinal));
+    }
 
     [Fact]
     [Trait("Suite", "extended")]
@@ -36,11 +50,13 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
             .Select(Play).OfType<string>().ToList();
 
         output.WriteLine(log?.ToString() ?? $"{last - first + 1} seeds, {failures.Count} failed");
+        output.WriteLine($"{_exemptions}");
+        results?.WriteLine($"{_exemptions}");
         Assert.True(failures.Count == 0, $"{failures.Count} seeds fail:\n{string.Join('\n', failures.Take(40))}");
 
         string? Play(int seed)
         {
-            var failure = ChangeRun.Failure((ulong)seed, Mutant.None, log);
+            var failure = ChangeRun.Failure((ulong)seed, Mutant.None, log, exemptions: _exemptions);
             results?.WriteLine(failure ?? $"# seed {seed} passes");
             return failure;
         }

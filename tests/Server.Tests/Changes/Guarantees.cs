@@ -17,11 +17,13 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     /// <value>The clients of groups that a caveat names.</value>
     public IReadOnlyList<Client> MayRestart { get; init; } = [];
 
+    public ExemptionCounts Exemptions { get; init; } = new();
+
     /// <value>The nodes that the cluster has fenced during the step.</value>
     public IReadOnlyList<string> Fenced { get; init; } = [];
 
     public IEnumerable<string> NothingUnannounced() => clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null)
-        .Where(client => client.Node is null || MayRestart.All(warned => warned.Key != client.Key))
+        .Where(client => client.Node is null || !Exemptions.Excuses(Exemption.Restarts, MayRestart.Any(warned => warned.Key == client.Key)))
         .Select(client => $"not announced: {client}")
         .Concat(Fenced.Where(node => !plan.Any(i => i.Effect == ImpactEffect.Fence && i.Subject == node))
             .Select(node => $"not announced: {node} is fenced"));
