@@ -66,7 +66,8 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
         foreach (var member in All.Without(cluster.Self))
         {
             var revision = RevisionOf(member);
-            if (member == target && revision <= cluster.Revision && !cluster.History.Same(revision, cluster.Revision, group.Name))
+            // After a restart this node knows no earlier revision. The order's hash then decides, as it does for a later one.
+            if (member == target && cluster.History.Knows(revision) && !cluster.History.Same(revision, cluster.Revision, group.Name))
                 return new Wait(WaitReason.Revision, cluster.Name(member));
             if (HeldBy(member).Conflict(group))
                 return new Wait(revision > cluster.Revision ? WaitReason.Revision : WaitReason.StopElsewhere, cluster.Name(member));

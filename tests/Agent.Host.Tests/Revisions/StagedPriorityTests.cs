@@ -5,7 +5,10 @@ namespace ClusterPortal.Agent.Host.Tests.Revisions;
 
 public sealed class StagedPriorityTests
 {
-    /// <summary>The portal has gone after the first stage, and peers do not pass a staged revision on.</summary>
+    /// <summary>
+    /// The portal has gone after the first stage, and peers do not pass a staged revision on. b has restarted since, so it does not know
+    /// the revision of c.
+    /// </summary>
     [RootFact]
     public void The_vip_fails_over_while_each_survivor_ranks_the_other_first()
     {
