@@ -260,6 +260,13 @@ public interface IAnnouncer
 
     /// <summary>The same for many within one wait. The host's own interfaces are never among the answers.</summary>
     ILookup<IPAddress, PhysicalAddress> WhoHas(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait);
+
+    /// <summary>
+    /// The same for addresses that are in use. The answer to an IPv6 probe goes to all nodes and draws their traffic (RFC 4861),
+    /// so this asks from the link-local address, if there is one. It also finds another host that has a virtual MAC of this one.
+    /// </summary>
+    ILookup<IPAddress, PhysicalAddress> LookUp(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait) =>
+        WhoHas(interfaceName, addresses, wait);
 }
 
 /// <summary>The kernel said no.</summary>

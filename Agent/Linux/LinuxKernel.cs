@@ -25,7 +25,7 @@ public sealed class LinuxKernel : IKernel
         Routes = new LinuxRoutes(_route, links);
         _gate = new LinuxGate();
         _ipvs = new LinuxIpvs();
-        _announcer = new LinuxAnnouncer(links, Settings);
+        _announcer = new LinuxAnnouncer(links, Addresses, Settings);
         Tunnels = new LinuxTunnels(_route, links);
     }
 

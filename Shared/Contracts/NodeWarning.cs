@@ -50,6 +50,12 @@ public static class NodeWarning
     /// <summary>Added by the portal (the address of the machine that it keeps, that of the one that it refuses)</summary>
     public const string Cloned = "cloned";
 
+    /// <summary>(peer, and the VIP for which it answers) It is alive, but heartbeats do not pass.</summary>
+    public const string PeerUnheard = "peer-unheard";
+
+    /// <summary>(peer) Heartbeats of another cluster come from its address.</summary>
+    public const string OtherCluster = "other-cluster";
+
     /// <summary>(path: why)</summary>
     public const string PathUnusable = "path-unusable";
 

@@ -27,7 +27,8 @@ internal static class ProblemRemedies
 
     public static Sentence CheckInterface(string node) => $"Check the interface and the warnings of {node}.";
 
-    public static Sentence CheckNode(string node) => $"Check that {node} and its agent are running. The node rejoins by itself.";
+    public static Sentence CheckNode(string node) =>
+        $"Check that {node} and its agent are running, and that no firewall or changed address stops its heartbeats.";
 
     public static Sentence CheckObserver(string nodes) => $"Check the firewalls, routes and switch ports between {nodes} and the VIP.";
 

@@ -49,7 +49,14 @@ public static class WarningDescriptors
         new(NodeWarning.GracefulRestart, Warning, WholeDetail, $"Turn graceful restart off for that BGP session."),
         new(NodeWarning.DuplicateAddress, Critical, BeforeColon,
             $"Find the host by the MAC address in the warning and remove the VIP there. If it is a real server for direct routing, "
-            + $"set \"net.ipv4.conf.all.arp_ignore=1\" and \"net.ipv4.conf.all.arp_announce=2\" on it."),
+            + $"set \"net.ipv4.conf.all.arp_ignore=1\" and \"net.ipv4.conf.all.arp_announce=2\" on it. If it is a lost node, restore "
+            + $"the heartbeats instead."),
+        new(NodeWarning.PeerUnheard, Critical, FirstWord,
+            $"Open the heartbeats' UDP port (694 by default) in the firewall of both nodes. Check that both agents run, and that "
+            + $"each node has the address that the topology gives it."),
+        new(NodeWarning.OtherCluster, Critical, FirstWord,
+            $"Keep the cluster that serves the VIPs. On the other node, stop the agent and run \"clusterportal-agent join --replace\" "
+            + $"with that cluster's secret. With a portal, enrol the node again."),
         new(NodeWarning.ForeignAddress, Warning, WholeDetail,
             $"If the host needs the address, remove the VIP from the topology. Otherwise remove the address with \"ip address "
             + $"delete\", and from the host's network configuration."),

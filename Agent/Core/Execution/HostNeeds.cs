@@ -18,7 +18,7 @@ public sealed class HostNeeds(Func<IReadOnlyList<IpResource>, IReadOnlyList<Addr
     /// <value>By the name of a group with a director: what a failback to this node should wait for, or null.</value>
     public Func<string, Sentence?> DirectorWaitsFor { get; init; } = _ => null;
 
-    /// <value>A new VIP of the group that must not be started, or not yet; null: none.</value>
+    /// <value>A VIP of the group that must not be started, or not yet; null: none.</value>
     public Func<Group, VipObstacle?> NewVip { get; init; } = _ => null;
 
     /// <summary>At most one report for each group: the first thing that it lacks, or lacked a moment ago.</summary>

@@ -45,6 +45,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly VipFilterControl _gate;
     private readonly DuplicateWatch _duplicates;
     private readonly NewVips _newVips;
+    private readonly PairEvidence _pair;
     private readonly VipDelivery _delivery;
     private readonly ProgramRunner _programs;
     private readonly LeftOverPrograms _leftOvers;
@@ -76,7 +77,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _diskWatch = new DiskWatch(state, Memory, _coreState, _disk);
         _keeper = new AddressKeeper(kernel, _lease, Events, loggers.CreateLogger<AddressKeeper>());
         _inheritance = new Inheritance(new KernelFilter(kernel.Gate, loggers.CreateLogger<KernelFilter>()), kernel, _keeper);
-        _gate = new VipFilterControl(_inheritance, _lease, Events);
+        (_gate, _pair) = (new VipFilterControl(_inheritance, _lease, Events), ComposePair(parts));
         (_duplicates, _newVips, _delivery) = (ComposeDuplicateWatch(parts), ComposeNewVips(parts), ComposeDelivery(parts));
         _director = new Director(node, kernel, parts.InMemoryTable, new TableMemory(state.TableFile),
             new DirectorMemory(state.DirectorFile), Events, _board.Changed, loggers)
@@ -167,6 +168,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _unserved.Dispose();
         _replicas.Dispose();
         _newVips.Dispose();
+        _pair.Dispose();
         _delivery.Dispose();
         _conditions.Dispose();
         _hooks.Dispose();
@@ -216,12 +218,16 @@ internal sealed class AgentDaemon : IAsyncDisposable
         return vips;
     }
 
+    private PairEvidence ComposePair(DaemonParts parts) =>
+        new(parts, Memory, _keeper, _board, () => _loop?.Current, () => _conditions?.LookSoon());
+
     private VipDelivery ComposeDelivery(DaemonParts parts) =>
         new(parts, _keeper, _lease, Events, _board, () => _conditions?.LookSoon());
 
     private DuplicateWatch ComposeDuplicateWatch(DaemonParts parts) =>
         new(parts.Kernel, _keeper, _lease, Events, parts.Loggers.CreateLogger<DuplicateWatch>())
         {
+            Split = _pair.SharedVips,
             CanBeProbed = vip => _delivery.CanBeProbed(vip),
             Networks = new VipNetworks(parts.Kernel, () => _keeper.Held,
                 () => Memory.Topology is { } topology ? VipFilterControl.VipsOf(topology, parts.Identity.Node) : []),
@@ -236,7 +242,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var needs = new HostNeeds(vips => ServiceAddresses.ResolveAll(vips, parts.Kernel), () => _director.Unusable)
         {
             DirectorWaitsFor = _director.FailbackWaitsFor,
-            NewVip = _newVips.ObstacleTo,
+            NewVip = group => _pair.LoneStart.ObstacleTo(group, _newVips.Accepted) ?? _newVips.ObstacleTo(group),
         };
         return new ConditionWatch(parts.Identity.Node, parts.Kernel, needs, Events, parts.Time, PostToLoop)
         {
@@ -256,6 +262,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
             Disk = _diskWatch,
             Replicas = _replicas,
             NewVips = _newVips,
+            Pair = _pair,
         },
         parts.Time);
 
@@ -317,6 +324,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Keeper = _keeper,
         Inheritance = _inheritance,
         NewVips = _newVips,
+        OtherClusters = _pair.OtherClusters,
         Programs = _programs,
         Fencing = _fencing.Runner,
         Lease = _lease,

@@ -22,9 +22,11 @@ internal sealed class NodeWarnings(
 
     public required NewVips NewVips { get; init; }
 
+    public required PairEvidence Pair { get; init; }
+
     public List<string> Collect()
     {
-        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings, .. NewVips.Warnings, .. Replicas.Warnings];
+        List<string> warnings = [.. director.Warnings, .. duplicates.Warnings, .. Pair.Warnings(NewVips.InUse), .. Replicas.Warnings];
         if (!gate.Supported)
             warnings.Add(NodeWarning.NoGate);
         if (gate.Trouble is { } trouble)

@@ -48,6 +48,8 @@ internal sealed class HeartbeatTraffic
     /// <value>Takes another node's answer to a heartbeat of this one.</value>
     public Action<ExclusionNotice>? Excluded { get; init; }
 
+    public OtherClusters? OtherClusters { get; init; }
+
     public Drill Drill { get; set; } = Drill.None;
 
     /// <summary>When <see cref="Work"/> is due.</summary>
@@ -125,6 +127,8 @@ internal sealed class HeartbeatTraffic
         }
 
         var now = LeaseClock.Now;
+        if (_packets.OfOtherCluster && _paths.Ready(_path) is UdpPath { Sender: { } peer })
+            OtherClusters?.Heard(peer, now);
         if (_packets.Stranger is { } stranger && Answer?.Invoke(stranger.Head, stranger.KeyRetired, _path) is { } answer)
             _paths.Ready(_path)?.Answer(_send.AsSpan(0, _packets.SealForStranger(answer, _path, _send)));
         if (_packets.Stranger is { KeyRetired: false, Head: var head } && _paths.Ready(_path) is UdpPath)

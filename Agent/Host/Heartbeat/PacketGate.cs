@@ -119,15 +119,19 @@ public sealed class PacketGate(Guid cluster, HybridClock clock, AgentCounters co
     /// <value>The datagram that was opened last was an authentic piece.</value>
     public bool OpenedPiece { get; private set; }
 
+    /// <value>The datagram that was opened last names another cluster.</value>
+    public bool OfOtherCluster { get; private set; }
+
     /// <summary>Null when it is refused, and counted, or no heartbeat, or a piece of one that is not complete yet.</summary>
     /// <param name="other">The body, when it is one that members exchange beside heartbeats.</param>
     /// <param name="path">The index of the path that brought it.</param>
     public Packet? Open(ReadOnlySpan<byte> datagram, Roster roster, out ReadOnlySpan<byte> other, int path = 0)
     {
         other = default;
-        (OpenedPiece, Stranger) = (false, null);
+        (OpenedPiece, OfOtherCluster, Stranger) = (false, false, null);
         if (!PacketSeal.Open(datagram, cluster, _keys, out var opened, out var refusal))
         {
+            OfOtherCluster = refusal == PacketSeal.OtherCluster;
             TryRetiredKeys(datagram);
             return Refuse(refusal);
         }

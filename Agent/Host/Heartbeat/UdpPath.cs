@@ -23,6 +23,7 @@ public sealed class UdpPath : IOpenPath
     private readonly SocketAddress _from;
     private readonly bool _isUnicast;
     private bool _enlarged;
+    private List<string> _peers = [];
 
     private UdpPath(Socket socket, IReadOnlyList<IPEndPoint> targets, bool isUnicast)
     {
@@ -39,6 +40,9 @@ public sealed class UdpPath : IOpenPath
 
     /// <value>The last datagram came from a socket that <see cref="Send"/> does not reach.</value>
     public bool SenderIsNoPeer => _isUnicast && !Array.Exists(_targets, _from.Equals);
+
+    /// <value>The peer from whose unicast address and port the last datagram came; null: none.</value>
+    public string? Sender => _peers.ElementAtOrDefault(Array.IndexOf(_targets, _from));
 
     public bool HasMore => Socket.Available > 0;
 
@@ -136,16 +140,18 @@ public sealed class UdpPath : IOpenPath
     {
         var own = AddressOf(nodes.FirstOrDefault(n => n.Name == node), declared.Name)
             ?? throw new SocketException((int)SocketError.AddressNotAvailable, Sentence.Text($"{node} has no address on path {declared.Name}"));
-        var targets = new List<IPEndPoint>();
+        var targets = new List<(string Peer, IPEndPoint At)>();
         foreach (var peer in nodes)
         {
             if (peer.Name != node && AddressOf(peer, declared.Name) is { } address && address.AddressFamily == own.AddressFamily)
-                targets.Add(new IPEndPoint(address, declared.Port));
+                targets.Add((peer.Name, new IPEndPoint(address, declared.Port)));
         }
 
         // A socket reaches a VRF only when it is bound to the VRF's device or to one of its interfaces.
         var placed = declared with { Interface = declared.Interface ?? Vrfs.Of(own) };
-        return Build(placed, own.AddressFamily, targets, socket => Bind(socket, new IPEndPoint(own, declared.Port)));
+        var path = Build(placed, own.AddressFamily, targets.ConvertAll(t => t.At), socket => Bind(socket, new(own, declared.Port)));
+        path._peers = targets.ConvertAll(target => target.Peer);
+        return path;
     }
 
     private static void Bind(Socket socket, IPEndPoint own)

@@ -72,6 +72,7 @@ public sealed partial class AgentLoop : IDisposable
         _traffic = new HeartbeatTraffic(start.Name, _paths, parts.Packets, parts.Counters, parts.PortalIsAway, parts.RevisionReceived)
         {
             Relayed = parts.Relayed,
+            OtherClusters = parts.OtherClusters,
             Answer = (head, keyRetired, path) => _node.Answer(head, keyRetired, path, LeaseClock.Now),
             Excluded = _inputs.Enqueue,
         };

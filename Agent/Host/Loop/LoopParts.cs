@@ -31,6 +31,8 @@ public sealed record LoopParts
 
     public required Inheritance Inheritance { get; init; }
 
+    internal OtherClusters? OtherClusters { get; init; }
+
     internal NewVips? NewVips { get; init; }
 
     public required ProgramRunner Programs { get; init; }

@@ -15,6 +15,9 @@ public static class Preflight
         {
             machine.Name == node
                 ? Good(PreflightCheck.Name, $"{node}")
+                : topology?.Nodes.Any(other => other.Name == machine.Name) == true
+                ? Warn(PreflightCheck.Name, $"The host name is that of the node {machine.Name}, but the agent runs as {node}. If this "
+                    + $"machine is a clone, stop its agent and run join --replace, or enroll --replace with a portal.")
                 : Warn(PreflightCheck.Name, $"The host name is {machine.Name}. Run hostnamectl hostname {node} so that logs and dashboard use the same name."),
             machine.ClockIsSynchronised
                 ? Good(PreflightCheck.Time, $"the clock is synchronised")

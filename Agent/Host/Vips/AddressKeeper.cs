@@ -177,6 +177,10 @@ public sealed partial class AddressKeeper : IAddressKeeper, IDisposable
 
     public void AnnounceOnce(IReadOnlyList<InterfaceAddress> addresses) => _worker.Post(() => _announcements.Once(Find(addresses)));
 
+    /// <summary>Ends their series, until something begins a new one.</summary>
+    internal void StopAnnouncing(IReadOnlyList<InterfaceAddress> addresses) =>
+        _worker.Post(() => Find(addresses).ForEach(address => address.AnnounceAt = Instant.Never));
+
     public void Dispose()
     {
         _worker.Dispose();

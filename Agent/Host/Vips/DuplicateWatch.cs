@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
@@ -12,6 +14,7 @@ namespace ClusterPortal.Agent.Host.Vips;
 /// <summary>
 /// Asks the neighbours, on a thread of its own, who else answers for an address that this node holds: a real server that is not quiet about
 /// it, a machine outside of the cluster. Then the address is announced again, so that clients come back, and the finding is told.
+/// The other half of a split would do the same, so it is left to <see cref="SharedVips"/>.
 /// </summary>
 public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper, LeaseClock lease, EventLog events, ILogger<DuplicateWatch> log) : IDisposable
 {
@@ -29,11 +32,15 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     /// </summary>
     private const int MostPerRound = 256;
 
+    /// <summary>A node that has lost its peer asks every second, to notice a split and its end soon.</summary>
+    private const int MostPerLoneRound = 64;
+
     private readonly Worker _worker = new("neighbours");
     private readonly Queue<InterfaceAddress> _turns = new();
     private readonly HashSet<InterfaceAddress> _suspects = [];
     private readonly Dictionary<InterfaceAddress, string> _told = [];
     private IReadOnlyList<string> _warnings = [];
+    private Instant _turnAt = Instant.Past;
 
     /// <summary>Words for the report, e.g. <c>duplicate-address 10.0.0.50: 02:00:00:00:00:07</c>. Readable from any thread.</summary>
     public IReadOnlyList<string> Warnings => [.. Volatile.Read(ref _warnings), .. Foreign?.Warnings ?? [], .. Networks?.Warnings ?? []];
@@ -43,6 +50,8 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
 
     /// <summary>Shares this thread, because it looks at the same addresses.</summary>
     internal VipNetworks? Networks { get; init; }
+
+    internal SharedVips? Split { get; init; }
 
     internal Func<InterfaceAddress, bool> CanBeProbed { get; init; } = _ => true;
 
@@ -71,19 +80,29 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
 
     private void Ask()
     {
-        List<InterfaceAddress> round = _suspects.Count > 0 ? [.. _suspects] : NextTurn();
+        List<InterfaceAddress> round = _suspects.Count > 0 ? [.. _suspects]
+            : Split is { IsAlone: true } ? NextTurn(MostPerLoneRound)
+            : LeaseClock.Now >= _turnAt ? NextTurn(MostPerRound) : [];
         foreach (var same in round.GroupBy(a => a.Interface, StringComparer.Ordinal))
-            Judge([.. same], lease.Holds ? Strangers(same.Key, [.. same.Select(a => a.Address)]) : []);
+        {
+            var answers = Answers(same.Key, lease.Holds ? [.. same.Select(a => a.Address)] : []);
+            var defended = Split?.Take([.. same], answers) ?? [.. same];
+            Judge([.. same], defended.Select(a => a.Address).Distinct().Where(answers.Contains)
+                .ToDictionary(address => address, address => AddressProbe.Describe(answers[address])));
+        }
+
+        Split?.EndRound();
         foreach (var gone in _told.Keys.Concat(_suspects).Where(a => !keeper.Serves(a)).ToList())
             Forget(gone);
         Volatile.Write(ref _warnings,
             [.. _told.Take(AddressEvents.MostListed)
                 .Select(told => NodeWarning.Of(NodeWarning.DuplicateAddress, $"{told.Key.Address}: {told.Value}"))]);
-        _worker.PostAt(LeaseClock.Now + (_suspects.Count > 0 ? Confirmation : Interval), Ask);
+        _worker.PostAt(LeaseClock.Now + Confirmation, Ask);
     }
 
-    private List<InterfaceAddress> NextTurn()
+    private List<InterfaceAddress> NextTurn(int most)
     {
+        _turnAt = LeaseClock.Now + Interval;
         if (_turns.Count == 0)
         {
             foreach (var address in keeper.Held.Where(CanBeProbed))
@@ -91,7 +110,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
         }
 
         var round = new List<InterfaceAddress>();
-        while (round.Count < MostPerRound && _turns.TryDequeue(out var address))
+        while (round.Count < most && _turns.TryDequeue(out var address))
         {
             if (keeper.Serves(address))
                 round.Add(address);
@@ -130,16 +149,16 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     }
 
     /// <summary>For each address that others answer for, their hardware addresses.</summary>
-    private Dictionary<IPAddress, string> Strangers(string name, IReadOnlyList<IPAddress> addresses)
+    private ILookup<IPAddress, PhysicalAddress> Answers(string name, IReadOnlyList<IPAddress> addresses)
     {
         try
         {
-            return kernel.Announcer.WhoHas(name, addresses, AnswerWait).ToDictionary(c => c.Key, AddressProbe.Describe);
+            return kernel.Announcer.LookUp(name, addresses, AnswerWait);
         }
         catch (KernelException e)
         {
             LogRefused(e.Message); // its cable is out, or it has just gone
-            return [];
+            return Array.Empty<IPAddress>().ToLookup(address => address, _ => PhysicalAddress.None);
         }
     }
 

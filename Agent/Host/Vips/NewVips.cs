@@ -38,8 +38,8 @@ internal sealed class NewVips(string node, IKernel kernel, AddressKeeper keeper,
 
     public OwnAddresses Own => _own;
 
-    public IEnumerable<string> Warnings => _new.Where(vip => vip.Value.InUse).Take(AddressEvents.MostListed)
-        .Select(vip => NodeWarning.Of(NodeWarning.DuplicateAddress, $"{vip.Key}: {vip.Value.AnsweredBy}"));
+    public IEnumerable<(IPAddress Vip, string Hardware)> InUse =>
+        _new.Where(vip => vip.Value.InUse).Select(vip => (vip.Key, vip.Value.AnsweredBy!));
 
     public static Sentence IsOwn(IPAddress address, string name) => $"{address} is the node's own address on {name}";
 

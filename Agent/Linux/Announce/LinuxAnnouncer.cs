@@ -6,7 +6,7 @@ using ClusterPortal.Agent.Linux.Route;
 namespace ClusterPortal.Agent.Linux.Announce;
 
 /// <summary>ARP and neighbour discovery by packet sockets.</summary>
-internal sealed class LinuxAnnouncer(LinuxLinks links, ISettings settings) : IAnnouncer, IDisposable
+internal sealed class LinuxAnnouncer(LinuxLinks links, IAddresses ownAddresses, ISettings settings) : IAnnouncer, IDisposable
 {
     public static readonly PhysicalAddress Broadcast = new([0xff, 0xff, 0xff, 0xff, 0xff, 0xff]);
     public static readonly PhysicalAddress Zero = new(new byte[6]);
@@ -52,7 +52,15 @@ internal sealed class LinuxAnnouncer(LinuxLinks links, ISettings settings) : IAn
         }
     }
 
-    public ILookup<IPAddress, PhysicalAddress> WhoHas(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait)
+    public ILookup<IPAddress, PhysicalAddress> WhoHas(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait) =>
+        Ask(interfaceName, addresses, wait, inUse: false);
+
+    public ILookup<IPAddress, PhysicalAddress> LookUp(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait) =>
+        Ask(interfaceName, addresses, wait, inUse: true);
+
+    public void Dispose() => _sender?.Dispose();
+
+    private ILookup<IPAddress, PhysicalAddress> Ask(string interfaceName, IReadOnlyList<IPAddress> addresses, TimeSpan wait, bool inUse)
     {
         ArgumentNullException.ThrowIfNull(addresses);
         if (addresses.Count == 0)
@@ -61,14 +69,24 @@ internal sealed class LinuxAnnouncer(LinuxLinks links, ISettings settings) : IAn
         var on = links.Find(interfaceName, asked);
         if (!HasNeighbours(on))
             return NoAnswers;
-        using var question = new NeighbourQuestion(on, DiscoveryOf(on, addresses), addresses, asked);
+        using var question = new NeighbourQuestion(on, DiscoveryOf(on, addresses), addresses, asked)
+        {
+            Source = inUse && addresses.Any(IsIPv6) ? LinkLocalOf(on) : null,
+        };
         var claims = question.Ask(wait);
         // A packet socket hears what this host sends, and with arp_ignore=0 its other interfaces on the same switch answer too.
-        var own = claims.Count > 0 ? links.List().Select(link => link.HardwareAddress).ToHashSet() : [];
-        return claims.Where(claim => !own.Contains(claim.Hardware)).ToLookup(claim => claim.Address, claim => claim.Hardware);
+        var own = claims.Count > 0 ? links.List() : [];
+        var (byHardware, local) = (own.ToLookup(link => link.HardwareAddress), (HashSet<IPAddress>?)null);
+        return claims.Where(claim => byHardware[claim.Hardware].All(link => inUse && link.Lower == on.Index && !IsLocal(claim.Address)))
+            .ToLookup(claim => claim.Address, claim => claim.Hardware);
+
+        bool IsLocal(IPAddress address) => (local ??= [.. ownAddresses.List().Select(a => a.Address)]).Contains(address);
     }
 
-    public void Dispose() => _sender?.Dispose();
+    /// <summary>The oldest permanent one, because a VIP may be link-local too.</summary>
+    private IPAddress? LinkLocalOf(Link link) => ownAddresses.ListWithLifetimes()
+        .LastOrDefault(a => a is { Lifetime: null, Address.Address.IsIPv6LinkLocal: true } && a.Address.Interface == link.Name)
+        .Address?.Address;
 
     // Kept open: closing one waits for an RCU grace period (net/packet/af_packet.c, packet_release), ten milliseconds that each further address would wait too.
     private PacketSocket Sender(string asked)

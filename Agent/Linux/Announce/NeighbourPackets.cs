@@ -62,6 +62,10 @@ internal static class NeighbourPacket
     public static byte[] Solicit(IPAddress address, DiscoverySettings settings = default) =>
         Write(Solicitation, 0, IPAddress.IPv6Any, SolicitedNode(address), address, SourceOption, null, settings.TrafficClass);
 
+    /// <summary>As address resolution asks. Only the sender gets the answer.</summary>
+    public static byte[] Solicit(PhysicalAddress sender, IPAddress source, IPAddress address, DiscoverySettings settings) =>
+        Write(Solicitation, 0, source, SolicitedNode(address), address, SourceOption, sender, settings.TrafficClass);
+
     /// <summary>RFC 4291 §2.7.1.</summary>
     public static IPAddress SolicitedNode(IPAddress address)
     {

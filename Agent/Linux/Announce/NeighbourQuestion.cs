@@ -25,6 +25,9 @@ internal sealed class NeighbourQuestion(Link link, DiscoverySettings discovery, 
     private readonly HashSet<NeighbourClaim> _claims = [];
     private readonly byte[] _buffer = new byte[2048];
 
+    /// <value>Of neighbour solicitations; null: the unspecified address.</value>
+    public IPAddress? Source { get; init; }
+
     /// <param name="wait">For answers, after the last question.</param>
     public IReadOnlySet<NeighbourClaim> Ask(TimeSpan wait)
     {
@@ -57,9 +60,9 @@ internal sealed class NeighbourQuestion(Link link, DiscoverySettings discovery, 
             socket.Listen(link.Index, etherType, asked);
         }
 
-        var packet = ipv6
-            ? NeighbourPacket.Solicit(address, discovery)
-            : ArpPacket.Write(ArpPacket.Request, link.HardwareAddress, IPAddress.Any, LinuxAnnouncer.Zero, address);
+        var packet = !ipv6 ? ArpPacket.Write(ArpPacket.Request, link.HardwareAddress, IPAddress.Any, LinuxAnnouncer.Zero, address)
+            : Source is null ? NeighbourPacket.Solicit(address, discovery)
+            : NeighbourPacket.Solicit(link.HardwareAddress, Source, address, discovery);
         var to = ipv6 ? NeighbourPacket.MulticastHardware(NeighbourPacket.SolicitedNode(address)) : LinuxAnnouncer.Broadcast;
         open.Socket.Send(link.Index, etherType, packet, to, asked);
     }

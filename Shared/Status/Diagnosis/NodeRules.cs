@@ -52,7 +52,22 @@ internal static class NodeRules
             { Since = LastHeartbeat(view, node), Suspects = Keys(node, NodeWarning.Drill, NodeWarning.NoKeys, NodeWarning.LeftOver) };
     }
 
-    private static Finding Lost(ClusterView view, string node) => !view.IsReporting(node) && MachineAnswers(view, node)
+    private static Finding Lost(ClusterView view, string node) => SignsOfLife(view, node).ToList() is [_, ..] signs
+        ? Silent(view, node) with
+        {
+            Message = $"{node} is alive, but is not a member of the cluster.",
+            Suspects = signs,
+            EndsWithCause = true,
+        }
+        : Unheard(view, node);
+
+    private static IEnumerable<string> SignsOfLife(ClusterView view, string node) =>
+        from report in view.Reports
+        from code in (string[])[NodeWarning.OtherCluster, NodeWarning.PeerUnheard]
+        where WarningDescriptors.Names(report.Warnings, code, node)
+        select ClusterProblem.KeyOf(code, report.Node, node);
+
+    private static Finding Unheard(ClusterView view, string node) => !view.IsReporting(node) && MachineAnswers(view, node)
         ? Silent(view, node) with
         {
             Message = $"{node} is lost: its machine answers health checks, but its agent sends no heartbeats.",

@@ -31,8 +31,22 @@ internal static class OutageRules
             .Where(member => !view.IsUnresponsive(member)).ToList();
         var mayRunUnseen = plan?.WaitingFor is null ? unseen.Count > 0
             : plan.WaitingFor == WaitReasons.Maintenance && unseen.Contains(plan.WaitingOn ?? "", StringComparer.Ordinal);
-        return mayRunUnseen ? null : Down(view, group, plan, own);
+        return mayRunUnseen ? null : HeldBack(view, plan, Down(view, group, plan, own));
     }
+
+    /// <summary>A lone node waits for a host that answers for a VIP. That host may well serve the clients.</summary>
+    private static Finding HeldBack(ClusterView view, PlacementReport? plan, Finding down) =>
+        plan is { WaitingFor: WaitReasons.Conditions, WaitingOn: { } node } && view.ReportOf(node) is { } report
+        && report.Peers.Any(peer => !peer.Up) && report.Conditions.FirstOrDefault(condition => condition.Group == plan.Group
+            && condition is { Kind: ConditionReport.HostKind, State: ConditionState.Pending }) is { } obstacle
+            ? down with
+            {
+                Message = $"Group {plan.Group} does not start on {node}: {KeyedText.OrLegacy(obstacle.Detail)}",
+                Suspects =
+                    Keys(node, NodeWarning.OtherCluster, NodeWarning.PeerUnheard, NodeWarning.DuplicateAddress, NodeWarning.PathUnusable),
+                EndsWithCause = true,
+            }
+            : down;
 
     /// <summary>A rollout adds or enables it, and nothing has tried to start it. A node lists all groups of its revision.</summary>
     private static bool AwaitsStage(ClusterView view, GroupView group) => PortalRules.IsRollingOut(view.Status) && group.Foremost is null

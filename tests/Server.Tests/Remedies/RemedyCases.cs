@@ -179,6 +179,7 @@ internal static class RemedyCases
         [
             NodeWarning.NoGate, NodeWarning.GateRefused, NodeWarning.PathUnusable, NodeWarning.PathsShareWire, NodeWarning.Drill,
             NodeWarning.DuplicateAddress, NodeWarning.ForeignAddress, NodeWarning.NoCarrier, NodeWarning.RouteShadowed,
+            NodeWarning.PeerUnheard, NodeWarning.OtherCluster,
         ]),
         ("the agent's start-up, threads and files",
         [

@@ -1,0 +1,19 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Vips;
+
+/// <summary>Reads from a node's report whether a voter that it does not hear may be serving the VIPs.</summary>
+internal static class PeerContact
+{
+    /// <summary>One vote is enough, and no other voter is up.</summary>
+    public static bool IsLost(NodeReport report, ClusterTopology topology) => Lacks(report, topology, double.MaxValue);
+
+    /// <summary>The same, or about to be: the others have missed a heartbeat.</summary>
+    public static bool IsOverdue(NodeReport report, ClusterTopology topology) =>
+        Lacks(report, topology, topology.Timing.KeepaliveMs * 1.5);
+
+    private static bool Lacks(NodeReport report, ClusterTopology topology, double longestSilenceMs) =>
+        report.Membership.VotesNeeded * 2 <= report.Membership.VotesTotal && !report.Peers.Any(peer =>
+            peer.Up && peer.LastHeardMs < longestSilenceMs && topology.Nodes.Any(node => node.Name == peer.Node && node.Votes > 0));
+}
