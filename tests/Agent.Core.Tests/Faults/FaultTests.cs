@@ -18,6 +18,9 @@ public sealed partial class FaultTests
     private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Source())!, "../../.."));
     private static readonly string Table = Path.Combine(Root, "tests/Agent.Core.Tests/Faults/README.md");
 
+    /// <summary>The search for a history takes minutes, so by default it is done only for a fault that no scenario catches.</summary>
+    private static readonly bool AllSeeds = Environment.GetEnvironmentVariable("ALL_FAULT_SEEDS") == "1";
+
     [Fact]
     [Trait("Suite", "extended")]
     public void Each_fault_is_caught_by_what_the_table_names()
@@ -30,15 +33,13 @@ public sealed partial class FaultTests
         var rows = Rows();
         Assert.Equal(PlantedFaults.All.Select(fault => fault.Name), rows.Keys);
 
-        // The search for a history takes minutes, so CI does it only for a fault that no scenario catches.
-        var allSeeds = Environment.GetEnvironmentVariable("ALL_FAULT_SEEDS") == "1";
         var missed = new ConcurrentBag<string>();
         Parallel.ForEach(PlantedFaults.All, fault =>
         {
             var (story, seed) = rows[fault.Name];
             if (story.Success ? core.Play(fault, stories[story.Value]) is null : !seed.Success)
                 missed.Add($"\"{fault.Name}\" is not noticed by the story {story}");
-            if (story.Success && !allSeeds)
+            if (story.Success && !AllSeeds)
                 return;
             if (seed.Success && core.Play(fault, ulong.Parse(seed.Value, CultureInfo.InvariantCulture)) is null && FirstHistory(core, fault, Histories) is null)
                 missed.Add($"\"{fault.Name}\" is noticed by none of {Histories} histories any more");
@@ -57,7 +58,8 @@ public sealed partial class FaultTests
         {
             var known = before.TryGetValue(fault.Name, out var row);
             var story = Plainest(core, fault, stories.Where(story => story.Key == row.Story?.Value)) ?? Plainest(core, fault, stories);
-            var seed = !known || row.Seed.Success || story is null ? FirstHistory(core, fault, histories) : null;
+            var searches = !known || story is null || (row.Seed.Success && AllSeeds);
+            var seed = searches ? FirstHistory(core, fault, histories) : row.Seed.Success ? row.Seed.Value : null;
             rows[fault] = $"{story ?? "no story |"} | {seed ?? "none known"}";
         });
         var text = File.ReadAllText(Table);

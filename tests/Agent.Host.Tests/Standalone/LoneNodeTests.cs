@@ -72,7 +72,8 @@ public sealed class LoneNodeTests(ITestOutputHelper output)
         using var pair = new ServingPair(ipv6: false);
         pair.Form();
         File.WriteAllText(pair.PathOf("edit.yaml"), Regex.Replace(pair.Command(1, "export"),
-            "( +)prefixLength: 24", "$0\n$1interface: eth0\n$1virtualMac: { address: '00:00:5e:00:01:33', device: vrrp51 }",
+            "(?<indent> +)prefixLength: 24",
+            "$0\n${indent}interface: eth0\n${indent}virtualMac: { address: '00:00:5e:00:01:33', device: vrrp51 }",
             RegexOptions.None, Wait.Patience));
         pair.Command(1, $"apply -f {pair.PathOf("edit.yaml")} --allow stop");
         pair.WaitForStatus(1, "on vrrp51: set");
