@@ -3,7 +3,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation;
 
-/// <summary>The groups that a check concerns. A node may still run a group as an earlier revision had it, so all revisions count.</summary>
+/// <summary>The groups that a check concerns. A node may run a group as an earlier revision had it, so all revisions count.</summary>
 internal static class GroupsOf
 {
     public static IEnumerable<string> Vip(Cluster cluster, IPAddress vip) =>

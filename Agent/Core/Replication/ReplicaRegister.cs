@@ -22,7 +22,7 @@ internal sealed class ReplicaRegister(
     public void Write(IReadOnlyList<string> current, ReplicaData? data) =>
         Set(new ReplicaRecord(Record.Disk, Term, Read().Number + 1, Self, current) { Data = data });
 
-    /// <summary>Writes the latest record again in this view. It keeps its number, so a copy's write at the same time outranks it.</summary>
+    /// <summary>Writes the latest record again in this view. It keeps its number, so a copy's concurrent write outranks it.</summary>
     public void Rewrite()
     {
         if (CanWrite && HasReadLatest && Read() is { Term: > 0 } latest && latest.Term < Term)

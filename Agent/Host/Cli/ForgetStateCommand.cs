@@ -38,15 +38,15 @@ internal static class ForgetStateCommand
 
         if (!force && state.ReadCore() is { Dismissal: not null } core && core.DismissedAgent == identity.AgentId)
         {
-            throw new AgentException($"Nothing was changed, because the cluster has dismissed {identity.Node}. If it forgot that, it could "
-                + "start its groups beside the other nodes. Give --force only if those are off, or if you add this node to the cluster "
+            throw new AgentException($"Nothing was changed, because the cluster has dismissed {identity.Node}. If it forgot that, it "
+                + "could start its groups beside the other nodes. Give --force only if those are off, or if you add this node to the cluster "
                 + "again before its agent starts.");
         }
 
         state.ForgetCore();
         output.WriteLine($"""
-            {identity.Node} has forgotten the agreed votes, its lease grants, the attributes, which DRBD copies are current, and what absent
-            nodes may still run. It learns the votes, attributes and DRBD records from the other nodes. What none of them has is lost.
+            {identity.Node} has forgotten the agreed votes, its lease grants, the attributes, which DRBD copies are current, and what
+            absent nodes may still run. It learns the votes, attributes and DRBD records from the other nodes. What none of them has is lost.
             It is still {identity.Node} of cluster {identity.Cluster}, with its keys, revision and standby. If this machine is a copy and
             the original is still in use, enrol or join it under a name of its own before you start the agent.
             If other nodes must forget too, do that first. Then: systemctl start clusterportal-agent

@@ -37,7 +37,7 @@ internal sealed class PairEvidence : IDisposable
 
     public OtherClusters OtherClusters { get; } = new();
 
-    /// <param name="newInUse">New VIPs with the MAC addresses that answer. Nobody is told to remove one from a peer that serves it.</param>
+    /// <param name="newInUse">New VIPs with the MACs that answer. Nobody is told to remove one from a peer that serves it.</param>
     public IEnumerable<string> Warnings(IEnumerable<(IPAddress Vip, string Hardware)> newInUse)
     {
         List<(IPAddress Vip, Claimant By)> claims = [.. SharedVips.Claims, .. LoneStart.Claims];

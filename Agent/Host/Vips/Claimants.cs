@@ -98,7 +98,8 @@ internal sealed class Claimants(string node, IKernel kernel)
         var servers = Parse(topology.VirtualServices.SelectMany(service => service.RealServers)
             .Where(server => !voters.Exists(voter => voter.Name == hosts.Of(server))).Select(server => server.Address))
             .Except(vips).Take(MostServers).ToList();
-        var nearby = Nearby.Select(bits => Flip(vip.Address, bits)).Except([.. vips, .. servers, .. nodes.Select(n => n.Address)]).ToList();
+        var nearby = Nearby.Select(bits => Flip(vip.Address, bits))
+            .Except([.. vips, .. servers, .. nodes.Select(n => n.Address)]).ToList();
         var peerIsOnLink = kernel.Addresses.InterfacesFor([.. nodes.Where(n => n.Name != node).Select(n => n.Address)])
             .Contains(vip.Interface, StringComparer.Ordinal);
         var answers = Ask(vip.Interface, [.. nodes.Select(n => n.Address).Union([.. own, .. nearby, .. servers])]);

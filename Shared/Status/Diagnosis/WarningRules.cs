@@ -33,8 +33,8 @@ internal static class WarningRules
     /// <summary>Most warnings explain themselves, but this one only names nodes.</summary>
     private static Sentence Message(string node, string warning) => NodeWarning.CodeOf(warning) switch
     {
-        NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the other "
-            + $"nodes may lack the latest attributes or DRBD records."),
+        NodeWarning.RecordsUnconfirmed => (Sentence)($"A change of the voters waits for {NodeWarning.DetailOf(warning)}, because the "
+            + $"other nodes may lack the latest attributes or DRBD records."),
         _ => $"{node} warns: {KeyedText.OrLegacy(warning)}",
     };
 

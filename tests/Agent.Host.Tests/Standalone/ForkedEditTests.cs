@@ -24,7 +24,8 @@ public sealed class ForkedEditTests
         hosts.WaitForStatus(2, "3 of 3 votes");
         Assert.Matches("critical: .*revision-replaced .*lost: .*/description", hosts.Command(1, "status"));
         Assert.NotNull(hosts.Owner);
-        Assert.DoesNotContain(hosts.Network.Hosts.SelectMany(host => hosts.Events(host, EventKind.GroupStopping)), e => e.Contains("shop"));
+        Assert.DoesNotContain(hosts.Network.Hosts.SelectMany(host => hosts.Events(host, EventKind.GroupStopping)),
+            e => e.Contains("shop"));
         Assert.Contains("provisional", alone);
 
         Apply(hosts, 1, first with { Groups = [.. first.Groups, shop] }, "--allow none");

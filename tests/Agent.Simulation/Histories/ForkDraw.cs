@@ -119,7 +119,8 @@ internal sealed class ForkDraw(Tale tale, Prng random)
     {
         string[] nodes = [.. Enumerable.Range(1, machines).Select(i => $"host{i}").OrderBy(_ => random.Next())];
         var members = isPair ? nodes[..2] : nodes;
-        tale.Say($"another cluster: {machines} nodes; 1 paths; keepalive 300 ms; deadtime 1200 ms; initdead 3 s; group web of 192.0.2.200; "
+        tale.Say($"another cluster: {machines} nodes; 1 paths; keepalive 300 ms; deadtime 1200 ms; initdead 3 s; "
+            + "group web of 192.0.2.200; "
             + $"quorum {(isPair ? "as two nodes" : "by majority")}; everything takes its time by seed {random.Next()}");
         if (members.Length < machines)
             Say($"revise: remove {nodes[2]}");

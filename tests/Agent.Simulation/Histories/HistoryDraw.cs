@@ -40,7 +40,7 @@ internal static class HistoryDraw
             tale.End();
             var broken = !cluster.NeedsAll && random.OneIn(2);
             Calm(tale, random, cluster, broken);
-            if (!broken && random.OneIn(2))
+            if (!broken && !plan.Guests && random.OneIn(2)) // their time goes to storms, in which guests migrate
                 TellIncident(tale, random, cluster, storm);
             if (!broken && random.OneIn(2))
                 DisturbHosts(tale, random, cluster, storm);

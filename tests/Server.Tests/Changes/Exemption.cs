@@ -7,7 +7,8 @@ internal sealed record Exemption(string Name, string Limit)
     public static readonly Exemption FencedInRollback = new("a caveat's node is fenced in a rollback", "a rollback would fence a node");
     public static readonly Exemption StaysStopped = new("a client of a caveat's group is not served", "a group would stay stopped");
     public static readonly Exemption Restarts = new("a client of a caveat's group is interrupted", "a group may restart");
-    public static readonly Exemption FencedAgain = new("an absent node is fenced again", "fences an absent node again after each initdead");
+    public static readonly Exemption FencedAgain =
+        new("an absent node is fenced again", "fences an absent node again after each initdead");
     public static readonly Exemption LostStandby = new("a rollback for a group's standby", "a node can no longer run an edited group");
     public static readonly Exemption FaultyDirector = new("a service is on a director without servers", "does not look at health checks");
     public static readonly Exemption HiddenFault = new("no edit that hides failing checks", "a check of the type `on`");

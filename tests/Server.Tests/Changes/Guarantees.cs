@@ -23,7 +23,8 @@ internal sealed class Guarantees(IReadOnlyList<Impact> plan, IReadOnlyList<Clien
     public IReadOnlyList<string> Fenced { get; init; } = [];
 
     public IEnumerable<string> NothingUnannounced() => clients.Where(client => client.Gaps > 0 && ImpactOn(client) is null)
-        .Where(client => client.Node is null || !Exemptions.Excuses(Exemption.Restarts, MayRestart.Any(warned => warned.Key == client.Key)))
+        .Where(client => client.Node is null
+            || !Exemptions.Excuses(Exemption.Restarts, MayRestart.Any(warned => warned.Key == client.Key)))
         .Select(client => $"not announced: {client}")
         .Concat(Fenced.Where(node => !plan.Any(i => i.Effect == ImpactEffect.Fence && i.Subject == node))
             .Select(node => $"not announced: {node} is fenced"));
