@@ -12,6 +12,7 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     private readonly Dictionary<string, ulong> _floor = new(StringComparer.Ordinal);
     private readonly Dictionary<ulong, (Dictionary<string, ulong> Floor, AttributeValue? Change)> _open = [];
     private readonly Dictionary<string, ulong> _lastRequest = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> _lastWritten = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _lastOutcome = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Hosts.Kernel> _writtenOn = new(StringComparer.Ordinal);
 
@@ -53,6 +54,8 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
                 throw new InvariantException($"{machine.Name} answers a request for attributes twice");
             if (_lastRequest[machine.Name] == id)
                 _lastOutcome[machine.Name] = outcome.ToString().ToLowerInvariant();
+            if (outcome == AttributeOutcome.Done && asked.Change is not null)
+                _lastWritten[machine.Name] = id;
             if (outcome == AttributeOutcome.Done)
                 Check(machine, status.Table, asked.Floor, asked.Change);
         }
@@ -73,6 +76,7 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
         }
 
         cluster.Exemptions.Excuse(Exemption.LostRecord, _floor.Count < known);
+        _orphans.RemoveAll(orphan => !cluster.Machines.Any(machine => machine.StoredAttributes?.Term >= orphan.Record.Term));
         _orphans.AddRange(cluster.Machines
             .Where(machine => machine.StoredAttributes is { } own && voters.TrueForAll(voter => voter.StoredAttributes!.Term < own.Term))
             .Select(machine => (machine.StoredAttributes!, machine.StoredVotes!.Agreed.Revision)));
@@ -93,7 +97,7 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
         var (writer, before) = (random.Pick(cluster.Machines.Where(machine => machine.Declared).ToList()), _requests);
         Ask(writer, AttributeScope.Permanent);
         cluster.Run(TimeSpan.FromMilliseconds(1_000 + cluster.Topology.Timing.DeadtimeMs));
-        return _floor.GetValueOrDefault(writer.Name) > before ? null : $"{writer.Name} cannot write an attribute";
+        return _lastWritten.GetValueOrDefault(writer.Name) > before ? null : $"{writer.Name} cannot write an attribute";
     }
 
     private static ulong NumberOf(string node, AttributeTable table) =>

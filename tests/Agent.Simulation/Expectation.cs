@@ -129,7 +129,8 @@ public static class Expectation
             var holds = constraint.Kind switch
             {
                 ConstraintKind.Apart => !mine.Intersect(others, StringComparer.Ordinal).Any(),
-                ConstraintKind.With => mine.All(others.Contains),
+                // A group that has to start first waits on the other's node. Why that one is stopped is judged in its own turn.
+                ConstraintKind.With => mine.All(others.Contains) || (others.Count == 0 && IsMutual(cluster, group, constraint)),
                 _ => mine.Count == 0 || others.Count > 0 || constraint.Optional == true,
             };
             if (!holds)

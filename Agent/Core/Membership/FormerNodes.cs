@@ -22,8 +22,8 @@ internal sealed class FormerNodes(ClusterConfig cluster, LocalNode self, PeerTab
     private TimeSpan Memory => cluster.Deadtime > LeastMemory ? cluster.Deadtime : LeastMemory;
 
     /// <summary>
-    /// A removed node counts while it votes, unless it returns to a pair without the revision. Each of the two would coordinate by its
-    /// own revision, so no view would end that vote, and the removed node would never learn that it must not run alone.
+    /// A removed node counts while it votes, unless it returns to a pair without the revision. It may get no heartbeats any more, and
+    /// an older agent accepts no view of its peer. Only an answer tells it that it must not run alone.
     /// </summary>
     public bool Counts(int sender, ulong incarnation, long revision) => cluster.Nodes.Contains(sender)
         && (revision >= cluster.Revision || cluster.Declared(sender) is not null || IsUp(sender, incarnation)

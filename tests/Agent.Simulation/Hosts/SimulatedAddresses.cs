@@ -35,7 +35,8 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
         set
         {
             field = value;
-            RenewLifetimes();
+            if (Now < value) // as in AddressUpkeep, an inherited lease that has ended renews nothing
+                RenewLifetimes();
         }
     } = Instant.Past;
 
