@@ -32,7 +32,9 @@ public static class Freshness
 
     /// <summary>The peer has declared the node dead or fenced since its last report, and that report still has the peer up.</summary>
     private static bool HasOutlived(NodeStatus peer, NodeStatus node, int deadtimeMs) =>
-        peer.Report!.Peers.FirstOrDefault(p => p.Node == node.Name) is { Up: false, LastHeardMs: { } silence }
+        peer.Report!.Peers.FirstOrDefault(p => p.Node == node.Name) is { Up: false } lost
+        // A peer that has just started has not heard the node at all.
+        && (lost.LastHeardMs ?? (peer.Report.UptimeMs >= deadtimeMs ? peer.Report.UptimeMs : null)) is { } silence
         && ((peer.CountersAt ?? peer.ReportedAt) - node.ReportedAt)?.TotalMilliseconds > Math.Max(0, silence - deadtimeMs)
         && !peer.Report.Membership.Partition.Contains(node.Name, StringComparer.Ordinal)
         && node.Report!.Peers.Any(p => p.Node == peer.Name && p.Up);

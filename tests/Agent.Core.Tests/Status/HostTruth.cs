@@ -102,6 +102,8 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
                 || machine.Topology.Nodes.Any(n => n.Name == machine.Name && n.Maintenance),
             NodeWarning.LongLease or NodeWarning.FailoverDelayed =>
                 cluster.Revisions.Any(revision => revision.Timing.DeadtimeMs > machine!.Topology.Timing.DeadtimeMs),
+            NodeWarning.RecordsUnconfirmed => _nodes.Any(m => m.StoredAttributes is null)
+                && cluster.Machines.Except(_nodes).Any(removed => !removed.Healthy && cluster.Voters.Votes(removed)),
             NodeWarning.StateUnwritable => machine!.DiskFails,
             NodeWarning.UnorderedCopy => machine!.Kernel.Services.Count > 0,
             NodeWarning.FormerNode => cluster.Machines.Any(other => other != machine && other.Healthy && IsOut(other)),
