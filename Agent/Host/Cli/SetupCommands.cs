@@ -100,6 +100,7 @@ internal sealed class SetupCommands
         var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
         return state.ReadIdentity() is not { } old || (parsed.GetValue(_replace) && !ControlServer.Answers(state.ControlSocket)) ? state
             : throw new AgentException($"This host is already {old.Node} of cluster {old.Cluster}. To change that cluster, use apply. "
-                + "To leave it, stop the agent and add --replace.");
+                + (parsed.GetValue(_replace) ? "--replace needs the agent stopped: systemctl stop clusterportal-agent"
+                    : "To leave it or to join it again, stop the agent and add --replace."));
     }
 }

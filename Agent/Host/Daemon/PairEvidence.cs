@@ -42,7 +42,9 @@ internal sealed class PairEvidence : IDisposable
     {
         List<(IPAddress Vip, Claimant By)> claims = [.. SharedVips.Claims, .. LoneStart.Claims];
         var within = Recently + TimeSpan.FromMilliseconds(_memory.Topology?.Timing.DeadtimeMs ?? 0);
-        foreach (var peer in _board.Latest?.Peers.Where(peer => !peer.Up) ?? [])
+        // The members ignore a dismissed node on purpose, so no firewall is to blame.
+        var isDismissed = _board.Latest?.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Dismissed) == true;
+        foreach (var peer in _board.Latest?.Peers.Where(peer => !peer.Up && !isDismissed) ?? [])
         {
             if (OtherClusters.Has(peer.Node, within))
                 yield return NodeWarning.Of(NodeWarning.OtherCluster, $"{peer.Node} sends the heartbeats of another cluster");
