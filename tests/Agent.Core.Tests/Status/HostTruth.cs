@@ -103,7 +103,7 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
             NodeWarning.LongLease or NodeWarning.FailoverDelayed =>
                 cluster.Revisions.Any(revision => revision.Timing.DeadtimeMs > machine!.Topology.Timing.DeadtimeMs),
             NodeWarning.RecordsUnconfirmed => _nodes.Any(m => m.StoredAttributes is null)
-                && cluster.Machines.Except(_nodes).Any(removed => !removed.Healthy && cluster.Voters.Votes(removed)),
+                && cluster.Machines.Any(m => !m.Healthy && cluster.Voters.Votes(m) && machine!.Topology.Nodes.All(n => n.Name != m.Name)),
             NodeWarning.StateUnwritable => machine!.DiskFails,
             NodeWarning.UnorderedCopy => machine!.Kernel.Services.Count > 0,
             NodeWarning.FormerNode => cluster.Machines.Any(other => other != machine && other.Healthy && IsOut(other)),
