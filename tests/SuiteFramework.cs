@@ -20,6 +20,8 @@ internal sealed class SuiteFramework(IMessageSink diagnostics) : XunitTestFramew
         : !IsPrepared && Traits(test, "Suite").Find(suite => suite != "both") is { } suite
             ? $"is in the {suite} suite: run ./portal test PROJECT FILTER as root, or set PORTAL_FULL_SUITE=1 to try it here"
         : Traits(test, "Needs").Contains("PostgreSQL") && !HasPostgres() ? "needs PostgreSQL, which ./portal test installs"
+        : Traits(test, "Needs").Contains("/run") && !Environment.IsPrivilegedProcess
+            ? "writes to /run, so it needs root or the user namespace of ./portal test"
         : null;
 
     private static List<string> Traits(IXunitTestCase test, string name) => test.Traits.GetValueOrDefault(name) ?? [];

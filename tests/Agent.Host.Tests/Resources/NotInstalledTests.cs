@@ -6,6 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Tests.Resources;
 
 /// <summary>"Not installed" means stopped only for what never ran here.</summary>
+[Trait("Needs", "/run")]
 public sealed class NotInstalledTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

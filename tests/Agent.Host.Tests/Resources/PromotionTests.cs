@@ -6,6 +6,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Tests.Resources;
 
 /// <summary>Against Stateful, the promotable example of Debian's resource-agents, and against scripts for what it cannot do.</summary>
+[Trait("Needs", "/run")]
 public sealed class PromotionTests : IDisposable
 {
     private const string Stateful = "/usr/lib/ocf/resource.d/heartbeat/Stateful";

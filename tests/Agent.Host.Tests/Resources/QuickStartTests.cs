@@ -15,6 +15,7 @@ public sealed class QuickStartTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Needs", "/run")]
     public void A_standby_probe_replaces_the_probe_before_a_start(bool probed)
     {
         Directory.CreateDirectory(_folder["resource.d/test"]);

@@ -100,6 +100,7 @@ public sealed class ResourceControlTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "/run")]
     public void An_OCF_agent_gets_the_environment_of_the_API()
     {
         _folder.Script("resource.d/test/Thing", "env > $0.$1; case $1 in start) touch $0.on;; stop) rm -f $0.on;; monitor) test -e $0.on || exit 7;; esac");
