@@ -86,7 +86,7 @@ internal sealed class ServingPair : AgentCluster
             socket.Connect(IPAddress.Parse(Service), Port);
             for (var i = 0; i < requests; i++)
             {
-                Thread.Sleep(i == 0 ? 0 : 100);
+                Thread.Sleep(i == 0 ? 0 : 100); // the client's pace, which keeps the connection open across announcements
                 if (socket.Send(answer) != socket.Receive(answer))
                     return 0;
             }
