@@ -1,0 +1,107 @@
+"""A host of the lab: its disk, cables and power switch. It runs systemd in namespaces."""
+import contextlib
+import fcntl
+import subprocess
+import uuid
+from pathlib import Path
+
+import debian
+from page import Failure
+from processes import Group, run, wait_for
+
+HERE = Path(__file__).resolve().parent
+LOGIN = ("env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive "
+         "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin").split()
+# The kernel is shared with this machine.
+CONFINED = ["setpriv", "--bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-mknod,-audit_control,-audit_read,-wake_alarm"]
+
+
+def network(address):
+    """The first three numbers, which also name the network's bridge."""
+    return address.rpartition(".")[0]
+
+
+class Host:
+    def __init__(self, lab, name, words):
+        self.lab, self.name = lab, name
+        self.addresses = [word for word in words if word[0].isdigit()]
+        self.bmc = next((word[4:] for word in words if word.startswith("bmc=")), None)
+        self.folder = lab.folder / "hosts" / name
+        self.disk = self.folder / "disk"
+        self.group = Group(f"{lab.name}/{name}")
+
+    def create(self):
+        self.folder.mkdir(parents=True)
+        self.create_disk()
+        gateway = network(self.addresses[0]) + ".1"
+        names = "".join(f"{host.addresses[0]} {host.name}\n" for host in self.lab.hosts.values())
+        links = [f"auto eth{n}\niface eth{n} inet static\n  address {address}/24\n" for n, address in enumerate(self.addresses)]
+        links[0] += f"  gateway {gateway}\n"
+        etc = self.lab.share / "etc" / self.name
+        (etc / "network").mkdir(parents=True)
+        (etc / "hostname").write_text(self.name + "\n")
+        (etc / "machine-id").write_text(uuid.uuid4().hex + "\n")
+        (etc / "hosts").write_text(f"127.0.0.1 localhost\n{gateway} {debian.MIRROR}\n{names}")
+        (etc / "network/interfaces").write_text("source /etc/network/interfaces.d/*\nauto lo\niface lo inet loopback\n" + "".join(links))
+
+    def create_disk(self):
+        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, "4G", stdout=subprocess.DEVNULL)
+
+    def links(self):
+        """For each network card: the switch's port, its bridge and the card's MAC address."""
+        return [(f"{self.name}-{n}", network(address), "02:00" + "".join(f":{int(part):02x}" for part in address.split(".")))
+                for n, address in enumerate(self.addresses)]
+
+    @contextlib.contextmanager
+    def switch(self):
+        with open(self.folder / "switch", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+
+    def on(self):
+        with self.switch():
+            if not self.group.runs():
+                self.cut_power()
+                self.group.start(self.folder / "console.log", *self.lab.in_router(*self.machine()))
+
+    def machine(self):
+        return [*LOGIN, f"lab={self.lab.folder}", f"host={self.name}", f"confined={' '.join(CONFINED)}",
+                "links=" + "\n".join(map(" ".join, self.links())), "unshare", "--cgroup", HERE / "namespaces", "power"]
+
+    def off(self):
+        with self.switch():
+            self.cut_power()
+
+    def cut_power(self):
+        # In this order, because a machine without power says nothing more, and resets no connection.
+        self.group.tell("cgroup.freeze")
+        subprocess.run(self.lab.in_router("ip", "-force", "-batch", "-"), text=True, capture_output=True,
+                       input="".join(f"link delete {port}\n" for port, _, _ in self.links()))
+        self.group.end()
+
+    def cable(self, plugged, card=None):
+        self.lab.ip(f"link set {port} {'up' if plugged else 'down'}" for n, (port, _, _) in enumerate(self.links())
+                    if card in (None, f"eth{n}"))
+
+    def wait(self):
+        def booted():
+            with contextlib.suppress(Failure):
+                state = subprocess.run(self.command("systemctl is-system-running --wait"), stdin=subprocess.DEVNULL, capture_output=True)
+                return state.stdout.strip() in (b"running", b"degraded")
+
+        wait_for(300, lambda: not self.group.runs() or booted(), f"{self.name} does not finish booting.")
+        if not self.group.runs():
+            raise Failure(f"{self.name} is off. Its console: {(self.folder / 'console.log').read_text(errors='replace')[-2000:]}")
+
+    def command(self, line):
+        scope = Group(f"{self.lab.name}/{self.name}/init.scope")
+        for pid in scope.read("cgroup.procs").split():
+            with contextlib.suppress(OSError):
+                if f"\t{pid}\t1\n" in Path(f"/proc/{pid}/status").read_text():
+                    return scope.command("nsenter", "--target", pid, "--all", *LOGIN, *CONFINED, "bash", "-c", "cd\n" + line)
+        raise Failure(f"{self.name} is not running.")
+
+    def copy_disk(self, source, target):
+        if self.group.runs():
+            raise Failure(f"Power {self.name} off first.")
+        run("cp", "--sparse=always", source, target)

@@ -1,0 +1,86 @@
+"""A lab: the hosts that a guide lists, and a client behind a router."""
+import json
+import os
+import re
+import shutil
+import sys
+from pathlib import Path
+
+import debian
+from host import HERE, Host
+from page import Failure
+from processes import Group, run, wait_for
+
+REPOSITORY = HERE.parent.parent
+CLIENT = {"client": ["172.16.0.10"]}
+
+
+class Lab:
+    def __init__(self, name):
+        if not re.fullmatch(r"\w[\w-]*", name):
+            raise Failure(f'"{name}" is not a lab name: use letters, digits and hyphens.')
+        self.name, self.group = name, Group(name)
+        self.folder = debian.CACHE / "labs" / name
+        self.share = self.folder / "share"  # /opt/lab on the hosts
+        self.load()
+
+    def load(self):
+        file = self.folder / "hosts.json"
+        hosts = json.loads(file.read_text()) if file.exists() else {}
+        self.hosts = {name: Host(self, name, words) for name, words in hosts.items()}
+
+    def host(self, name):
+        if name not in self.hosts:
+            raise Failure(f"The lab {self.name} has no host {name}.")
+        return self.hosts[name]
+
+    def in_router(self, *words):
+        # The link names a process, whose number another one may have by now.
+        if not self.group.runs():
+            raise Failure(f"The lab {self.name} is not running.")
+        return ["nsenter", f"--net={self.folder}/network", *words]
+
+    def ip(self, lines):
+        run(*self.in_router("ip", "-batch", "-"), input="\n".join(lines), text=True)
+
+    def up(self, hosts, packages, agent, keep):
+        self.down()
+        self.share.mkdir(parents=True)
+        self.offer(packages, agent)
+        (self.folder / "system").symlink_to(debian.system())
+        (self.folder / "hosts.json").write_text(json.dumps(hosts | CLIENT))
+        self.load()
+        for host in self.hosts.values():
+            host.create()
+        log = self.folder / "router.log"
+        self.group.start(log, sys.executable, "-B", HERE / "router.py", self.name, "self" if keep else str(os.getpid()))
+        wait_for(120, lambda: (self.folder / "ready").exists() or not self.group.runs(), "The lab's router does not start.")
+        if not self.group.runs():
+            raise Failure(f"The lab's router has ended: {log.read_text()}")
+        for host in self.hosts.values():
+            host.on()
+        for host in self.hosts.values():
+            host.wait()
+
+    def offer(self, packages, agent):
+        for file in [HERE / "first-boot", *Path(packages).glob("*_amd64.deb")]:
+            shutil.copy(file, self.share)
+        package = next(self.share.glob("clusterportal-agent_*"), None)
+        if not package:
+            raise Failure(f"{packages} lacks the agent's .deb. Run: ./portal package --arch x64")
+        if agent:
+            tree = self.folder / "package"
+            run("dpkg-deb", "--raw-extract", package, tree)
+            run("ln", "-sf", "/opt/lab/agent/clusterportal-agent", tree / "usr/sbin")
+            shutil.copytree(REPOSITORY / "examples", tree / "usr/share/doc/clusterportal-agent/examples", dirs_exist_ok=True)
+            run("dpkg-deb", "-Znone", "--build", tree, package, capture_output=True)
+            (self.folder / "dotnet").symlink_to(Path(shutil.which("dotnet")).resolve().parent)
+            self.replace_agent(agent)
+
+    def replace_agent(self, folder):
+        # New files, because running agents have the old ones mapped.
+        run("cp", "-rT", "--remove-destination", folder, self.share / "agent")
+
+    def down(self):
+        self.group.end()
+        shutil.rmtree(self.folder, ignore_errors=True)

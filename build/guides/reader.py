@@ -1,0 +1,73 @@
+"""Follows a guide's steps in a lab, as a reader would."""
+import concurrent.futures
+import re
+import subprocess
+import tempfile
+import time
+
+from page import ACTION, Failure, essence
+
+COMMAND_SECONDS = 900
+UNTIL_SECONDS = 120
+# When recording, how long an awaited output must stay the same: if the guide shows "?", and if it shows something else.
+STEADY_SECONDS = {True: 4, False: 30}
+
+
+def follow(page, steps, lab, record):
+    started = time.monotonic()
+    for step in steps:
+        print(f"{time.monotonic() - started:5.0f} s  {page.lines[step.line].strip()}", flush=True)
+        try:
+            if not step.hosts:
+                act(lab, *ACTION.fullmatch(step.text).groups())
+                continue
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                outputs = list(pool.map(lambda host: perform(step, lab.host(host), record), step.hosts))
+            if not step.matches(outputs[0]):
+                page.record(step, outputs[0])
+        except Failure as failure:
+            raise Failure(f"{page.path}:{step.line + 1}: {failure}") from None
+    print(f"{time.monotonic() - started:5.0f} s  {page.path}: {len(steps)} steps passed", flush=True)
+
+
+def act(lab, action, link, name):
+    host = lab.host(name)
+    if action == "power off":
+        host.off()
+    elif action == "power on":
+        host.on()
+        host.wait()
+    else:
+        host.cable(action == "plug in", link)
+
+
+def perform(step, host, record):
+    until, deadline = step.remark("until"), time.monotonic() + UNTIL_SECONDS
+    awaited = re.findall(r'"([^"]+)"', until or "")
+    last, since = None, 0
+    while True:
+        code, output = execute(host, step.text)
+        if essence(output) != last:
+            last, since = essence(output), time.monotonic()
+        ended_well = all(text in "\n".join(output) for text in awaited) if awaited else (code == 0) == (step.remark("fails") is None)
+        steady = until is None or time.monotonic() - since >= STEADY_SECONDS[essence(step.shown) == ["?"]]
+        if ended_well and (step.matches(output) or record and steady):
+            return output
+        if until is None or time.monotonic() > deadline:
+            shown = ["The guide shows:", *step.shown] if step.shown else []
+            raise Failure("\n".join([f"on {host.name}, the command ended with {code} and printed:", *output[-60:], *shown]))
+        time.sleep(1)
+
+
+def execute(host, text):
+    # A file, because a daemon that the command starts could keep a pipe open.
+    with tempfile.TemporaryFile("a+", errors="replace") as file:
+        try:
+            code = subprocess.call(host.command(text), stdin=subprocess.DEVNULL, stdout=file, stderr=file, timeout=COMMAND_SECONDS)
+        except subprocess.TimeoutExpired:
+            raise Failure(f"on {host.name}, the command did not end within {COMMAND_SECONDS} s.") from None
+        file.seek(0)
+        output = file.read()
+    with open(host.folder / "commands.log", "a") as log:
+        log.write(f"{time.strftime('%T')} {host.name}# {text}\n{output}")
+    return code, [line.rstrip() for line in output.rstrip().splitlines()]
