@@ -18,6 +18,7 @@ internal sealed class Fencer(
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
     private readonly IncarnationEvidence _evidence = new(cluster, self, peers, quorum);
+    private readonly StuckMembers _stuck = new(cluster, peers, quorum, local);
     private readonly SortedDictionary<int, Attempt> _attempts = [];
 
     /// <summary>By node: the end of this node's last request. Not in its attempt, which a peer's earlier success can replace.</summary>
@@ -52,19 +53,16 @@ internal sealed class Fencer(
         _view = view;
         (_fencedWhileAway, Failing) = (_fencedWhileAway - view, Failing - view);
         MergeReports();
-        var stuck = NodeSet.None;
-        foreach (var member in view)
-        {
-            if (member == cluster.Self ? local.FenceMe : peers[member].Last!.FenceMe)
-                stuck = stuck.With(member);
-        }
-
+        var stuck = _stuck.In(view);
         foreach (var other in _byOperator)
             Fence(other, FenceReason.Operator);
         // A member that is not stuck does it, so a stuck coordinator is fenced too.
         if (stuck.IsEmpty || !ActsFor(view - stuck))
             return;
-        foreach (var member in stuck)
+        var doomed = NodeSet.None;
+        foreach (var member in view)
+            doomed = IsUnderWay(member) || PeerFences(member) ? doomed.With(member) : doomed;
+        foreach (var member in _stuck.Expendable(stuck, view, doomed))
             Fence(member, FenceReason.StopFailed);
     }
 
