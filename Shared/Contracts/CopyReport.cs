@@ -2,4 +2,11 @@ namespace ClusterPortal.Shared.Contracts;
 
 /// <summary>A running copy of a coordinated clone.</summary>
 /// <param name="Score">Its promotion score. Null or negative: it cannot be promoted.</param>
-public sealed record CopyReport(string Resource, bool Primary, int? Score = null);
+public sealed record CopyReport(string Resource, bool Primary, int? Score = null)
+{
+    /// <value>It keeps up with a primary. Null for a primary, and where the cluster has only the OCF agent's score.</value>
+    public bool? Replicating { get; init; }
+
+    /// <value>As primary, it commits only with so many replicating standbys. Null: none, or unknown.</value>
+    public int? NeededStandbys { get; init; }
+}

@@ -33,6 +33,10 @@ public static class NodeWarning
 
     /// <summary>(resource, and the call of a Pacemaker tool that its OCF agent made and this agent refused)</summary>
     public const string ToolRefused = "tool-refused";
+    public const string CopyBehind = "copy-behind";
+    public const string CopyNeedsRebuild = "copy-needs-rebuild";
+    public const string NoCurrentCopy = "no-current-copy";
+    public const string CannotCommit = "cannot-commit";
 
     /// <summary>(absent voters) A change of the voters waits, because only these may have the latest attributes or DRBD records.</summary>
     public const string RecordsUnconfirmed = "records-unconfirmed";

@@ -115,6 +115,12 @@ public static class WarningDescriptors
         new(NodeWarning.ToolRefused, Warning, BeforeColon,
             $"The OCF agent needs a Pacemaker call that is not supported, or more attributes than the limits allow. Change its "
             + $"parameters or use another agent, then restart its group."),
+        new(NodeWarning.CopyBehind, Warning, BeforeColon,
+            $"Read the database's log on that node. Check the network, the replication password and the primary's access rules."),
+        new(NodeWarning.CopyNeedsRebuild, Warning, BeforeColon, Rebuild("CLONE")),
+        new(NodeWarning.NoCurrentCopy, Warning, BeforeColon, Choose("CLONE")),
+        new(NodeWarning.CannotCommit, Critical, BeforeColon,
+            $"Bring a standby back: start its node, end its standby mode, or follow the remedy for its copy."),
         new(NodeWarning.DiskRefuses, Warning, WholeNode,
             $"Free some space in the agent's state directory, or remount its file system read-write."),
         new(NodeWarning.DiskLow, Warning, WholeNode, $"Free some space on the file system of the agent's state directory."),
@@ -159,9 +165,18 @@ public static class WarningDescriptors
             NodeWarning.ReplicaLost =>
                 $"If the original disk still exists, put it back. Otherwise run \"clusterportal-agent drbd-accept-copy {clone}\" on the "
                 + $"node with the best copy; the writes that it lacks are lost.",
+            NodeWarning.CopyNeedsRebuild => Rebuild(disk),
+            NodeWarning.NoCurrentCopy => Choose(disk),
             _ => usual.Remedy,
         };
     }
+
+    private static Sentence Rebuild(string clone) =>
+        $"Run \"clusterportal-agent rebuild {clone}\" on that node. It copies the primary's data, and keeps the old data.";
+
+    private static Sentence Choose(string clone) =>
+        $"Start the missing copies: switch their nodes on, or end their standby mode. If they are gone for good, run "
+        + $"\"clusterportal-agent accept-copy {clone}\" on the node with the highest offset; the writes that it lacks are lost.";
 
     private static string? WholeNode(string detail) => null;
 

@@ -25,7 +25,7 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
     /// <summary>A critical problem with this code keeps clients from its group or service.</summary>
     public static bool IsOutage(string code) => code is ProblemCode.GroupDown or ProblemCode.GroupBlocked or ProblemCode.AddressNowhere
         or ProblemCode.ServiceDead or ProblemCode.NotServed or ProblemCode.NotAnnounced or ProblemCode.NotAttached
-        or ProblemCode.ProbePortClosed or NodeWarning.NoCarrier;
+        or ProblemCode.ProbePortClosed or NodeWarning.NoCarrier or NodeWarning.CannotCommit;
 
     internal static List<ClientOutcome> Of(ClusterView view)
     {
@@ -48,6 +48,8 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
         ProblemCode.AddressNowhere or ProblemCode.NotAnnounced => seen.Address is { } vip && !view.AnnouncersOf(vip).Any(),
         ProblemCode.NotAttached => problem.Data.GetValueOrDefault("address") == seen.Address,
         NodeWarning.NoCarrier => problem.Data["warning"].Split([' ', ',']).Contains(seen.Address, StringComparer.Ordinal),
+        NodeWarning.CannotCommit =>
+            view.Group(seen.Group)?.Declared.Resources.Any(r => r is Topology.PrimaryResource role && role.Of == problem.Item) == true,
         _ => true,
     };
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Shared.Status;
 
@@ -7,10 +6,10 @@ namespace ClusterPortal.Shared.Status;
 public static class CopyWords
 {
     public static IEnumerable<string> Copies(ClusterView view) =>
-        from report in view.Reports
-        from copy in report.Copies ?? []
-        select $"{copy.Resource} on {report.Node}: {(copy.Primary ? "primary" : "secondary")}, "
-            + $"score {copy.Score?.ToString(CultureInfo.InvariantCulture) ?? "none"}";
+        from copy in view.Reports.SelectMany(report => CopyView.On(view, report))
+        let role = copy.Running is not { } running ? null
+            : $"{(running.Primary ? "primary" : "secondary")}, score {running.Score?.ToString(CultureInfo.InvariantCulture) ?? "none"}"
+        select $"{copy.Resource} on {copy.Node}: {string.Join(", ", new[] { role, copy.State?.Replace('-', ' ') }.OfType<string>())}";
 
     public static IEnumerable<string> Attributes(ClusterView view) =>
         view.Attributes.Select(one => $"{one.Node ?? "cluster"} {one.Name}={one.Value} ({one.Lifetime})");

@@ -131,7 +131,8 @@ public sealed class AgentDaemonTests : IDisposable
         string[] portal = ["standby", "online", "move", "cleanup", "fence", "confirm-fenced", "drill", "run-check", "self-test",
             AgentDescription.Verb, DraftCheck.Verb, "cut-over", "restart"];
         string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
-            SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over", "snapshot", "attribute"];
+            SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over", "snapshot", "attribute",
+            "accept-database", "rebuild"];
         string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision", "cut-over"];
         await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
         daemon.Start();

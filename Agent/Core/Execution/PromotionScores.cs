@@ -21,6 +21,12 @@ public sealed record CopyRating(int? Score, IReadOnlyList<string> Current)
     /// <value>An absent voter may have a later record.</value>
     public bool Unconfirmed { get; init; }
 
+    /// <value>Why the comparison of a database's copies rules this one out.</value>
+    public Sentence? Veto { get; init; }
+
+    /// <value>That comparison has no result yet.</value>
+    public bool IsPending { get; init; }
+
     /// <summary>DRBD's OCF agent gives a consistent disk no score, because it cannot tell whether it is current. The record can.</summary>
     public static CopyRating Of(int? score, string node, ReplicaStatus? status, DiskState disk) => status?.Record switch
     {
@@ -34,7 +40,7 @@ public sealed record CopyRating(int? Score, IReadOnlyList<string> Current)
         },
     };
 
-    /// <summary>Why the replica record forbids a promotion; null: it does not.</summary>
+    /// <summary>Why the cluster's records forbid a promotion; null: it does not.</summary>
     public Sentence? Objection(string clone) => this switch
     {
         { Lost: true } => $"no copy of {clone} has all acknowledged writes. Put the original disk back, or run drbd-accept-copy",
@@ -42,7 +48,7 @@ public sealed record CopyRating(int? Score, IReadOnlyList<string> Current)
             $"{clone} may lack acknowledged writes here; they are on {string.Join(", ", Current)}. Let DRBD resynchronise from there",
         { LacksData: true } => $"{clone} does not show the recorded data generation here. Let DRBD resynchronise from a current copy",
         { Unconfirmed: true } => $"too few voters have the replica record of {clone}. Bring the others back, or run drbd-accept-copy",
-        _ => null,
+        _ => Veto,
     };
 }
 
@@ -87,10 +93,11 @@ public static class PromotionScores
             Group = group.Name,
             Name = primary.Name,
             Kind = ConditionReport.HostKind,
-            State = score >= 0 ? ConditionState.Passing : ConditionState.Failing,
-            RulesOut = score is not >= 0,
+            State = rating.IsPending ? ConditionState.Pending : score >= 0 ? ConditionState.Passing : ConditionState.Failing,
+            RulesOut = !rating.IsPending && score is not >= 0,
             Weight = Math.Max(0, score ?? 0),
             Detail = objection is { } reason ? Sentence.Text(reason)
+                : rating.IsPending ? Sentence.Text($"the copies of {primary.Of} are being compared")
                 : score >= 0 ? Sentence.Text($"{primary.Of} has the promotion score {score}")
                 : rating.RefusedCall is { } call ? Sentence.Text($"{primary.Of} has no promotion score: {call} is not supported")
                 : Sentence.Text($"{primary.Of} has no promotion score: it is stopped here, or its data is not up to date"),

@@ -23,9 +23,14 @@ public enum AttributeScope
 /// <param name="Node">Empty for the scopes without one.</param>
 public sealed record AttributeKey(AttributeScope Scope, string Node, string Name)
 {
+    /// <summary>Begins the names of the cluster's own records. Older agents keep them as ordinary attributes.</summary>
+    internal const string ReservedPrefix = "#cp-";
+
     internal bool EndsWithNode => Scope is AttributeScope.Transient or AttributeScope.Copy;
 
-    internal bool IsInternal => Scope is AttributeScope.Copy or AttributeScope.Step;
+    internal bool NamesClone => Scope is AttributeScope.Copy or AttributeScope.Step;
+
+    internal bool IsInternal => NamesClone || Name.StartsWith(ReservedPrefix, StringComparison.Ordinal);
 }
 
 /// <param name="Value">Null, in a write: delete it.</param>

@@ -27,17 +27,23 @@ public sealed record CopyState(CopyRole Role, bool Failed = false, CopyAction Wa
 {
     public static readonly CopyState Stopped = new(CopyRole.Stopped);
 
+    /// <value>Further words about the copy's data, which agents older than 0.5.0 skip.</value>
+    public string? Facts { get; init; }
+
     public static CopyState In(AttributeTable table, string clone, string node) =>
         Parse(table.Find(new(AttributeScope.Copy, node, clone))?.Value) ?? Stopped;
 
-    public static CopyState? Parse(string? text) => text?.Split(' ') is [var role, var failed, var wants, var finished, ..]
+    public static CopyState? Parse(string? text) => text?.Split(' ') is [var role, var failed, var wants, var finished, .. var facts]
         ? new((CopyRole)Number(role), failed == "1", (CopyAction)Number(wants), Number(finished))
+        {
+            Facts = facts is [] ? null : string.Join(' ', facts),
+        }
         : null;
 
     /// <summary>A stopped copy that wants nothing needs no entry.</summary>
     public AttributeValue ToValue(string clone, string node) => new(new(AttributeScope.Copy, node, clone),
-        this is { Role: CopyRole.Stopped, Wants: CopyAction.None } ? null
-        : string.Create(CultureInfo.InvariantCulture, $"{(int)Role} {(Failed ? 1 : 0)} {(int)Wants} {Finished}"));
+        this is { Role: CopyRole.Stopped, Wants: CopyAction.None, Facts: null } ? null
+        : string.Create(CultureInfo.InvariantCulture, $"{(int)Role} {(Failed ? 1 : 0)} {(int)Wants} {Finished} {Facts}").TrimEnd());
 
     internal static ulong Number(string text) => ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

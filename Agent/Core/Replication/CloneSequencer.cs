@@ -20,7 +20,7 @@ internal sealed class CloneSequencer(StepContext context, Func<string, CloneFore
     public AttributeTable Advance(AttributeTable table, ulong id, out Instant wakeAt)
     {
         wakeAt = Instant.Never;
-        foreach (var clone in table.Values.Where(value => value.Key.IsInternal).Select(v => v.Key.Name).Distinct(StringComparer.Ordinal))
+        foreach (var clone in table.Values.Where(value => value.Key.NamesClone).Select(v => v.Key.Name).Distinct(StringComparer.Ordinal))
         {
             var (forecast, step) = (forecastOf(clone), CloneStep.In(table, clone));
             var rules = new CloneTransition(table, clone, forecast);

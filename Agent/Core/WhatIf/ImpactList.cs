@@ -24,7 +24,7 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
 
     public IReadOnlyList<Impact> All() =>
     [
-        .. delta.Before.Groups.SelectMany(OfGroup).Concat(OfServices()).Concat(Resets())
+        .. WithoutCommits().Concat(delta.Before.Groups.SelectMany(OfGroup)).Concat(OfServices()).Concat(Resets())
             .DistinctBy(impact => (impact.Kind, impact.Subject)).OrderBy(impact => impact.Effect != ImpactEffect.Stop),
     ];
 
@@ -32,6 +32,16 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
     public bool IsTimed(Served what, Served? successor = null) => fast is { IsWhole: true } && slow is { IsWhole: true }
         && ((slow.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)
             - (fast.Serving.Of(what, successor ?? what)?.Downtime ?? TimeSpan.Zero)).Duration() < _noise;
+
+    /// <summary>The primary and its VIP stay up, but every write hangs.</summary>
+    private IEnumerable<Impact> WithoutCommits() =>
+        from holder in delta.Before.Groups
+        from role in holder.Resources.OfType<PrimaryResource>()
+        let left = fast?.Serving.OtherNodesOf(Served.Resource(role.Of))
+        let stop = left is null ? null : Commits.WouldStop(view, role.Of, left.Contains)
+        where stop is not null
+        select new Impact(ImpactKind.Resource, role.Name, ImpactEffect.Stop, Sentence.Text(stop))
+        { Group = holder.Name, From = view.OwnerOf(holder.Name) };
 
     private IEnumerable<Impact> OfGroup(Group group) => InService(group).Concat(OfOtherCopies(group))
         .Select(resource => resource switch

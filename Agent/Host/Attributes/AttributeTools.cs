@@ -70,7 +70,10 @@ internal sealed class AttributeTools(AttributeClient client, ClusterTopology? to
             ? client.LocalTable
             : null);
 
-    private ToolAnswer Write(string tool, AttributeValue change) => client.Write(change, cancellation) switch
+    private ToolAnswer Write(string tool, AttributeValue change) =>
+        change.Key.IsInternal ? ToolAnswer.Unsupported($"{tool} --name {change.Key.Name}") : Store(tool, change);
+
+    private ToolAnswer Store(string tool, AttributeValue change) => client.Write(change, cancellation) switch
     {
         AttributeOutcome.Done => ToolAnswer.Done,
         AttributeOutcome.Unavailable => ToolAnswer.NoQuorum,

@@ -59,6 +59,8 @@ public static class AgentCommandLine
         ControlCommands.Restart(time),
         DrbdCommand.FencePeer(time),
         DrbdCommand.AcceptCopy(),
+        AcceptCopyCommand.Build(),
+        RebuildCommand.Build(time),
         AttributeCommand.Create(),
         OcfCheckCommand.Create(),
         CutOverCommand.Build(time),

@@ -13,7 +13,8 @@ internal sealed class MoveCommands(TimeProvider time)
     public Command Standby()
     {
         var command = new Command("standby", "Move all groups off this node, and run nothing until online.") { _noWait, _directory };
-        command.SetAction((parsed, cancellation) => RunAsync(parsed, new("standby"), watch => watch.StandbyAsync(cancellation)));
+        command.SetAction((parsed, cancellation) =>
+            RunAsync(parsed, new("standby"), watch => watch.StandbyAsync(cancellation), watch => watch.WarnOfStandbyAsync(cancellation)));
         return command;
     }
 
@@ -34,10 +35,13 @@ internal sealed class MoveCommands(TimeProvider time)
         return command;
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, ControlRequest request, Func<MoveWatch, Task> follow)
+    private async Task<int> RunAsync(
+        ParseResult parsed, ControlRequest request, Func<MoveWatch, Task> follow, Func<MoveWatch, Task>? warn = null)
     {
         var state = parsed.GetRequiredValue(_directory);
         var watch = parsed.GetValue(_noWait) ? null : MoveWatch.Before(state, time, Console.Out, Console.Error);
+        if (watch is not null && warn is not null)
+            await warn(watch);
         var response = ControlClient.Ask(state, request);
         await Console.Out.WriteAsync(response.Text);
         if (response.Note is { } note)

@@ -35,6 +35,19 @@ internal sealed class MoveWatch(string state, string node, ClusterView before, T
         }
     }
 
+    /// <summary>A script that worked must go on working, so only a person at a terminal gets the time to change their mind.</summary>
+    public async Task WarnOfStandbyAsync(CancellationToken cancellation)
+    {
+        var stops = (before.ReportOf(node)?.Copies ?? []).Select(copy => Commits.WouldStop(before, copy.Resource, other => other != node))
+            .OfType<Sentence>().ToList();
+        foreach (var stop in stops)
+            await notes.WriteLineAsync($"Warning: {stop} online undoes this.");
+        if (stops is [] || Console.IsInputRedirected)
+            return;
+        await notes.WriteLineAsync("Press Ctrl-C within 10 s to cancel.");
+        await Task.Delay(TimeSpan.FromSeconds(10), time, cancellation);
+    }
+
     /// <exception cref="AgentException">A group does not stop here, or does not serve on the node that got it.</exception>
     public async Task StandbyAsync(CancellationToken cancellation)
     {
@@ -57,7 +70,7 @@ internal sealed class MoveWatch(string state, string node, ClusterView before, T
         _ => Task.CompletedTask,
     };
 
-    private static (ClusterView View, string Node) Look(string state, List<string> skipped)
+    public static (ClusterView View, string Node) Look(string state, List<string> skipped)
     {
         var answer = ControlClient.Ask(state, new("snapshot") { Peers = skipped });
         var (topology, own, peers) = JsonSerializer.Deserialize(answer.Text!, RelayJson.Default.MemberReports)!;

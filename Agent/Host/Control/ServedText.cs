@@ -1,3 +1,4 @@
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.Control;
@@ -11,7 +12,12 @@ internal static class ServedText
     {
         var all = view.Served.All;
         foreach (var one in all.OrderBy(ServedView.Rank).Take(MostLines))
-            yield return ("clients", $"{one.Service ?? one.Address} {ServedView.Word(one.State)}: {one.Message}");
+        {
+            // A test can pass although clients get nothing, as from a database that cannot commit.
+            var outcome = view.Clients.FirstOrDefault(known => one.State == ServedState.Served && known.Seen == one) ?? new(one, 1, null);
+            yield return ("clients", $"{one.Service ?? one.Address} {ServedView.Word(outcome.State)}: {outcome.Message}");
+        }
+
         if (all.Count > MostLines)
             yield return ("clients", $"and {all.Count - MostLines} more");
     }

@@ -248,7 +248,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         {
             Rating = clone => _coordinated.Rate(clone) ?? copies.Rate(clone),
             Access = (topology, groups) =>
-                [.. _fencing.Unfencing.Look(topology, groups), .. PromotionScores.WithoutAttributes(groups, _coordinated.Client.Access)],
+                [.. _fencing.Unfencing.Look(topology, groups), .. _coordinated.Obstacles(groups)],
             Delivery = groups => _delivery.Conditions(groups).Concat(_director.DeadServices(groups)).Concat(_unserved.Conditions(groups)),
         };
     }
@@ -281,7 +281,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var around = new CopySurroundings(new(parts.Identity.Node, PostToLoop), KindSurroundings.DefaultOcfRoot, () => Memory.Topology,
             Path.Combine(parts.State.ToolFolder, "coordinated"), Path.Combine(records, "copies"), () => _conditions?.LookNow());
         var coordinated = new CoordinatedCopies(around, () => copies.Started?.Read() ?? []);
-        copies.Coordinated = coordinated.KindOf;
+        (copies.Coordinated, Events.Flaps.IsCopy) = (coordinated.KindOf, coordinated.IsCopyOrRole);
         return coordinated;
     }
 

@@ -22,6 +22,12 @@ public sealed class FlapWatch(TimeProvider time)
     /// <summary>The groups that have not started since they failed. A start that fails again and again is no flapping.</summary>
     private readonly HashSet<string> _failed = new(StringComparer.Ordinal);
 
+    /// <summary>The copies and primary roles that the cluster holds back. It refuses their start, which is no failure of theirs.</summary>
+    private readonly HashSet<string> _heldBack = new(StringComparer.Ordinal);
+
+    /// <value>By a resource's name. The built-in condition of a database's copy fails and recovers in every failover.</value>
+    internal Func<string, bool> IsCopy { get; set; } = _ => false;
+
     public IReadOnlyList<string> Warnings()
     {
         lock (_lock)
@@ -40,16 +46,20 @@ public sealed class FlapWatch(TimeProvider time)
 
     internal void Note(string kind, IReadOnlyDictionary<string, string> data)
     {
-        if (kind is not (EventKind.GroupStarted or EventKind.GroupFailed or EventKind.GroupRestarting or EventKind.ConditionFailed))
+        if (kind is not (EventKind.GroupStarted or EventKind.GroupFailed or EventKind.GroupRestarting or EventKind.ConditionFailed
+            or EventKind.ConditionRecovered))
             return;
-        var group = data.GetValueOrDefault("group", "");
+        var (group, condition) = (data.GetValueOrDefault("group", ""), data.GetValueOrDefault("condition", ""));
+        var isCopy = IsCopy(condition);
         lock (_lock)
         {
             if (kind is EventKind.GroupStarted or EventKind.GroupRestarting)
                 _failed.Remove(group);
+            else if (isCopy)
+                _ = kind == EventKind.ConditionFailed ? _heldBack.Add(condition) : _heldBack.Remove(condition);
             else if (kind == EventKind.ConditionFailed && !group.Contains(',', StringComparison.Ordinal)) // not a list of further groups
-                Count(group, data.GetValueOrDefault("condition", ""), data.GetValueOrDefault("detail"));
-            else if (kind == EventKind.GroupFailed && _failed.Add(group))
+                Count(group, condition, data.GetValueOrDefault("detail"));
+            else if (kind == EventKind.GroupFailed && _failed.Add(group) && !_heldBack.Contains(data.GetValueOrDefault("resource", "")))
                 Count(group, data.GetValueOrDefault("resource", ""), data.GetValueOrDefault("reason"));
         }
     }

@@ -9,6 +9,9 @@ public enum Signal
     /// <summary>SIGTERM: asks to end.</summary>
     Terminate = 15,
 
+    /// <summary>SIGQUIT: asks to end without cleaning up.</summary>
+    Quit = 3,
+
     /// <summary>SIGKILL: cannot be ignored.</summary>
     Kill = 9,
 

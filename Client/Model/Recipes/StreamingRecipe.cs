@@ -11,7 +11,7 @@ public sealed class StreamingRecipe : Recipe
     private static readonly RecipeField Settings = new("PgConfig", "*/pgdata") { Default = "/etc/postgresql/15/main" };
     private static readonly RecipeField Data = new("PgDataDirectory", "*/datadir") { Default = "/var/lib/postgresql/15/main" };
 
-    /// <summary>The OCF agent can recover a crashed server only where it runs, and fails a promotion to choose a better copy.</summary>
+    /// <summary>A crashed primary that restarts in place needs no rebuild.</summary>
     private static readonly Group Copies = new() { Name = "servers", MigrationThreshold = 3, FailureTimeoutMs = 600_000, Resources = [] };
 
     public override string Key => "Streaming";
@@ -23,8 +23,6 @@ public sealed class StreamingRecipe : Recipe
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) => cluster with
     {
         Groups = [Copies with { Resources = [Server(answers)] }, Database(answers)],
-        // A fenced primary needs new data before it may boot.
-        FenceDevices = [.. cluster.FenceDevices.Select(device => device with { Action = FenceAction.Off })],
     };
 
     private static OcfResource Server(RecipeAnswers answers) => new()

@@ -45,11 +45,12 @@ internal static class GroupRules
         "ping-lost" => Keys(c.Node, ProblemCode.PingLost),
         "host" => Keys(c.Node, ProblemCode.RoutingDown),
         _ => [],
-    });
+    }).Concat((group.Plan?.Candidates ?? []).SelectMany(c => CopyRules.KeysOf(group, c.Node)));
 
     private static IEnumerable<Finding> Conditions(
         ClusterView view, GroupView group, IEnumerable<(NodeReport Report, ConditionReport Condition)> failing) =>
         from alike in failing.Where(found => !@group.AwaitsElection(found.Report.Node, found.Condition.Name))
+            .Where(found => !CopyRules.Explains(view, found.Report, @group, found.Condition.Name))
             .GroupBy(found => found.Condition.Name, StringComparer.Ordinal)
         let nodes = alike.Select(f => f.Report.Node).ToList()
         let hasYielded = alike.Any(f => f.Condition.Kind == ConditionReport.ServedKind)
@@ -95,7 +96,7 @@ internal static class GroupRules
     private static IEnumerable<Finding> Failed(ClusterView view, GroupView group, HashSet<string> deciding)
     {
         var failed = group.Reports.Where(r => deciding.Contains(r.Node) && r.Report.State != GroupState.Blocked)
-            .Where(r => r.Report.HasFailed()).ToList();
+            .Where(r => r.Report.HasFailed() && !CopyRules.Explains(view, view.ReportOf(r.Node), group, r.Report.FailedResource)).ToList();
         if (failed.Count == 0)
             yield break;
         // A node that still has an error says more than one that has recovered.

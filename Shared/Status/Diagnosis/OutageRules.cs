@@ -94,7 +94,7 @@ internal static class OutageRules
 
     private static Finding Down(ClusterView view, GroupView group, PlacementReport? plan, List<string> faults)
     {
-        var (remedy, action) = Remedy(group, plan);
+        var (remedy, action) = CopyRules.RemedyFor(view, group) is { } choose ? (choose, null) : Remedy(group, plan);
         return new(WaitReasons.WaitsForOperator(plan) ? ProblemCode.GroupBlocked : ProblemCode.GroupDown, Critical,
             SubjectKind.Group, group.Name,
             plan is not null && PlacementWords.WaitReason(plan) is { } wait ? (Sentence)$"Group {group.Name} is down: {wait}."

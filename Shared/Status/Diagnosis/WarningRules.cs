@@ -21,6 +21,7 @@ internal static class WarningRules
         {
             Item = alike.Key.Item,
             Data = [("warning", warning)],
+            Suspects = descriptor.Code == NodeWarning.CannotCommit ? CopyRules.MissingStandbys(view, alike.Key.Item) : [],
             Action = descriptor.Code switch
             {
                 NodeWarning.CopyAdopted when report.NeedsCleanup(alike.Key.Item ?? "") =>

@@ -172,6 +172,8 @@ internal static class RemedyCases
             [TableDrift, TableRefused, NotBalanced, SyncUnheard, NodeWarning.NoIpvs, NodeWarning.Forwarding, NodeWarning.Sync]),
         ("a routing daemon", [RoutingDown, PeeringDown, PeeringUnknown, NotAnnounced, StrayRoute, NodeWarning.GracefulRestart]),
         ("OCF agents", [NodeWarning.ToolRefused]),
+        ("a database; build/ledger follows these remedies",
+            [NodeWarning.CopyBehind, NodeWarning.CopyNeedsRebuild, NodeWarning.NoCurrentCopy, NodeWarning.CannotCommit]),
         ("a cloud", [NotAttached, AttachUnknown, ProbePortClosed]),
         ("the host code that reads DRBD and warns of it",
             [NodeWarning.ReplicaFrozen, NodeWarning.ReplicaLost, NodeWarning.ReplicaSplit, NodeWarning.ReplicaDegraded]),

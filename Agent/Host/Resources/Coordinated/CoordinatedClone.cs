@@ -1,6 +1,9 @@
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Coordinated;
@@ -21,7 +24,7 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
         if ((copy.State.Failed || (copy.State.Role == CopyRole.Primary && !copy.IsHeld))
             && Stop(TimeSpan.FromMilliseconds(clone.StopTimeoutMs), none) is { Ok: false } refused)
             return refused;
-        if (!copy.IsHealthy && copy.Act(CopyAction.Start, longest, none) is { Ok: false } failed)
+        if (!copy.IsHealthy && Launch(longest) is { Ok: false } failed)
             return failed;
         var interval = TimeSpan.FromMilliseconds(Math.Max(1, clone.MonitorIntervalMs));
         var word = Monitor(TimeSpan.FromMilliseconds(clone.MonitorTimeoutMs), interval, none);
@@ -36,10 +39,13 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
         var timeout = TimeSpan.FromMilliseconds(clone.StopTimeoutMs); // the wait for a turn does not shorten it
         if (copy.IsInDoubt)
             copy.Verify(cancellation);
+        if (copy.State.Failed && copy.TryKill())
+            return ActionResult.Done;
         if (copy.State.Role == CopyRole.Primary)
             copy.Act(CopyAction.Demote, timeout, cancellation);
         copy.IsHeld = false;
-        return copy.State.Role == CopyRole.Stopped ? ActionResult.Done : copy.Act(CopyAction.Stop, timeout, cancellation);
+        var stop = copy.State.Role == CopyRole.Stopped ? ActionResult.Done : copy.Act(CopyAction.Stop, timeout, cancellation);
+        return stop.Ok || (!cancellation.IsCancellationRequested && copy.TryKill()) ? ActionResult.Done : stop;
     }
 
     public ResourceWord Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
@@ -53,15 +59,55 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
             : Monitor(longest, interval, cancellation);
     }
 
+    private ActionResult Launch(TimeSpan longest)
+    {
+        var (watch, postgres) = (copy.Watch, copy.Agent.Server as PostgresServer);
+        watch.Pause();
+        var found = postgres is null ? new(Reading: null) : Inspect(postgres, longest);
+        var result = found.Failure is { } failure ? ActionResult.Failed(failure)
+            : copy.Act(CopyAction.Start, longest, CancellationToken.None, Admit);
+        if (watch.IsPaused)
+            watch.Resume();
+        copy.Announce();
+        return result;
+
+        // In the copy's turn, so that no promotion comes between this and its start.
+        Sentence? Admit() => (postgres is null ? null : watch.Hold.Examine(postgres.Files, watch.Copies, found.Reading))
+            ?? (copy.Agent.Server is null || watch.Store([watch.Copies.StartOf(copy.Client.Node)]) ? null : copy.NoQuorum());
+    }
+
+    private Inspection Inspect(PostgresServer postgres, TimeSpan longest)
+    {
+        if (copy.Client.Read(CancellationToken.None) is null)
+            return new(Reading: null, copy.NoQuorum());
+        var (watch, files) = (copy.Watch, postgres.Files);
+        // The control file alone may show a divergence, also of a server that refuses to start for it.
+        if (watch.Hold.Examine(files, watch.Copies, postgres.ReadControlFile()) is { } reason)
+            return new(Reading: null, reason);
+        var found = watch.Copies.Record is null && postgres.WasShutDown ? new(Reading: null) : postgres.Inspect(longest);
+        return found with { Failure = watch.Hold.Examine(files, watch.Copies, found.Reading) ?? found.Failure };
+    }
+
     private ResourceWord Monitor(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
     {
         if (copy.IsHeld && copy.State.Role == CopyRole.Primary)
             return ResourceWord.Running($"running as promoted");
+        if (copy.Watch.Hold.Reason is { } hold)
+        {
+            copy.Announce();
+            return ResourceWord.Unknown(hold);
+        }
+
         // The pgsql agent demotes by stopping its server. Recovering that copy at once would hold up the next promotion.
         if (LeaseClock.Now < copy.DemotedAt + interval)
             return ResourceWord.Running($"{clone.Name} is secondary");
         var word = copy.Monitor(longest, interval, cancellation);
-        return copy.State.Role == CopyRole.Primary ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it") : word;
+        if (copy.Watch.Phase == CopyPhase.Replicating)
+            copy.Turns.FailedNotice = null;
+        return copy.State.Role == CopyRole.Primary ? ResourceWord.Unknown($"it is primary, but the cluster has not promoted it")
+            : word.Condition == ResourceCondition.Running && copy.Turns.FailedNotice is { } notice
+                ? ResourceWord.Impaired($"its notification {notice.Kind} failed: {notice.Reason}")
+            : word;
     }
 
     /// <summary>The caller takes "not running" as the end of the copy, also after a stop that failed.</summary>
@@ -69,7 +115,7 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
     {
         var word = copy.Verify(cancellation);
         if (word.Condition == ResourceCondition.Stopped)
-            copy.Turns.Change(_ => CopyState.Stopped);
+            copy.MarkStopped();
         return word;
     }
 

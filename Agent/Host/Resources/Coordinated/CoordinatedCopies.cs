@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Attributes;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -20,8 +21,7 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
 
     public AttributeClient Client => around.Client;
 
-    public IEnumerable<string> Warnings => All.Where(copy => copy.Agent.Refused is not null && IsDeclared(copy.Clone.Name))
-        .Select(copy => NodeWarning.Of(NodeWarning.ToolRefused, $"{copy.Clone.Name}: {ProgramEnd.Excerpt(copy.Agent.Refused ?? "")}"));
+    public IEnumerable<string> Warnings => All.Where(copy => IsDeclared(copy.Clone.Name)).SelectMany(CopyStatus.WarningsOf);
 
     private IEnumerable<CoordinatedCopy> All => _copies.OrderBy(copy => copy.Key, StringComparer.Ordinal).Select(copy => copy.Value.Value);
 
@@ -42,6 +42,7 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
             if (!Client.IsOnline)
                 copy.Agent.QuorumLost();
             copy.Turns.Follow();
+            copy.Watch.Follow();
         }
 
         if (isNews)
@@ -51,8 +52,39 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
     /// <summary>Null: the clone is not coordinated.</summary>
     public CopyRating? Rate(string clone) => !IsDeclared(clone) ? null
         : _copies.GetValueOrDefault(clone)?.Value is { } copy && Client.Access == AttributeAccess.Current
-            ? new(copy.KeptScore ?? (copy.IsHealthy || copy.State.Role == CopyRole.Primary ? copy.ScoreIn(Client.Table) : null), [])
+            ? copy.Watch.Rate(
+                copy.KeptScore ?? (copy.IsHealthy || copy.State.Role == CopyRole.Primary ? copy.ScoreIn(Client.Table) : null))
             : new(Score: null, []);
+
+    /// <summary>The built-in conditions that keep copies from starting.</summary>
+    public IEnumerable<ConditionReport> Obstacles(IReadOnlyList<Group> groups) =>
+        PromotionScores.WithoutAttributes(groups, Client.Access).Concat(Holds(groups));
+
+    /// <summary>The hold of a clone that has been edited since is void.</summary>
+    private IEnumerable<ConditionReport> Holds(IReadOnlyList<Group> groups) =>
+        from clones in groups
+        from clone in CoordinatedIn([clones])
+        let copy = _copies.GetValueOrDefault(clone.Name)?.Value
+        let reason = copy?.Watch.Hold.Reason
+        where reason is not null && Planner.SameRun(clone, copy.Clone)
+        select new ConditionReport
+        {
+            Group = clones.Name,
+            Name = clone.Name,
+            Kind = ConditionReport.HostKind,
+            State = ConditionState.Failing,
+            RulesOut = true,
+            Detail = Sentence.Text(reason),
+        };
+
+    public bool IsCopyOrRole(string resource) => IsDeclared(resource) || (around.Topology()?.Groups ?? [])
+        .Any(group => group.Resources.Any(one => one is PrimaryResource role && role.Name == resource && IsDeclared(role.Of)));
+
+    public ControlResponse Command(string? name, Func<CopyCommands, ControlResponse> run) =>
+        CoordinatedIn(around.Topology()?.Groups ?? []).FirstOrDefault(clone => clone.Name == name) is { } found
+        && StatusTools.NodesOf(around.Topology(), found.Name).Contains(Client.Node)
+            ? run(new(Of(found)))
+            : new(Ok: false, Error: $"{Client.Node} has no coordinated clone {name}. Give the name that status shows after \"copy\".");
 
     /// <summary>For an operator. It ends before the control socket's client gives up.</summary>
     public ToolAnswer CrmAttribute(IEnumerable<string> arguments)
@@ -65,8 +97,7 @@ internal sealed class CoordinatedCopies(CopySurroundings around, Func<IEnumerabl
     public NodeReport AddTo(NodeReport report)
     {
         var table = Client.Access == AttributeAccess.Current ? Client.Table : AttributeTable.Empty;
-        var copies = All.Where(copy => copy.IsHealthy)
-            .Select(copy => new CopyReport(copy.Clone.Name, copy.State.Role == CopyRole.Primary, copy.ScoreIn(table))).ToList();
+        var copies = All.Where(copy => copy.IsHealthy).Select(copy => CopyStatus.ReportOf(copy, table)).ToList();
         var attributes = table.Values.Where(value => !value.Key.IsInternal)
             .Select(value => new AttributeReport(value.Key.Name, value.Value ?? "",
                 value.IsPrivate ? "private" : value.Key.EndsWithNode ? "reboot" : "forever", value.Key.Node is "" ? null : value.Key.Node))

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -25,6 +26,8 @@ internal sealed class CoordinatedCopy : IDisposable
         _record = CopyRecord.Read(_recordFile);
         (_since, IsHeld, IsInDoubt) = (_record?.Since ?? 0, _record?.Role == CopyRole.Primary, _record is null);
         Turns = new(clone.Name, Agent, Client, new(_record?.Role ?? CopyRole.Stopped));
+        Watch = new(clone.Name, Agent, Turns, around);
+        Watch.Begin();
     }
 
     public Lock Busy { get; } = new();
@@ -33,11 +36,16 @@ internal sealed class CoordinatedCopy : IDisposable
 
     public CopyTurns Turns { get; }
 
+    public CopyWatch Watch { get; }
+
     public OcfResource Clone => Agent.Clone;
 
     public CopyState State => Turns.State;
 
     public bool IsHealthy => State is { Role: not CopyRole.Stopped, Failed: false };
+
+    /// <value>It is stopped, and no start is under way. From any thread.</value>
+    public bool IsIdle => State is { Role: CopyRole.Stopped, Wants: CopyAction.None } && !Watch.IsPaused;
 
     /// <value>A primary resource has promoted it or found it promoted.</value>
     public bool IsHeld { get; set; }
@@ -59,9 +67,9 @@ internal sealed class CoordinatedCopy : IDisposable
     public ResourceWord Word { get; private set; } = ResourceWord.Running($"running");
 
     /// <summary>As in Pacemaker, a transient score hides a permanent one.</summary>
-    public int? ScoreIn(AttributeTable table)
+    public int? ScoreIn(AttributeTable table, string? node = null)
     {
-        var key = new AttributeKey(AttributeScope.Transient, Client.Node, "master-" + Clone.Name);
+        var key = new AttributeKey(AttributeScope.Transient, node ?? Client.Node, "master-" + Clone.Name);
         return (table.Find(key) ?? table.Find(key with { Scope = AttributeScope.Permanent }))?.Value is { } score
             ? PromotableCopies.Parse(score)
             : null;
@@ -79,10 +87,13 @@ internal sealed class CoordinatedCopy : IDisposable
         }
 
         CopyRecord.Write(_recordFile, _record = null);
+        Watch.Pause();
         if (action == CopyAction.Start)
-            (_since, Agent.Refused) = (MemberSince(), null);
+            (_since, Agent.Refused, Turns.FailedNotice) = (MemberSince(), null, null);
         var verb = NotifyVariables.Verb(action);
         var end = Agent.Run(new(verb, longest, TimeSpan.Zero), step, role: null, cancellation);
+        if (action == CopyAction.Promote && end.Ok && !Watch.RecordPromotion())
+            end = new(ExitCode: null, "", "", $"the new primary could not be recorded");
         // A start or promotion that fails may have got half way.
         var role = action switch
         {
@@ -92,6 +103,7 @@ internal sealed class CoordinatedCopy : IDisposable
         };
         Word = end.Ok ? ResourceWord.Running(role == CopyRole.Primary ? (Sentence)$"running as promoted" : $"running") : Read(end);
         Turns.End(step, role, !end.Ok || (action == CopyAction.Demote && State.Failed), cancellation);
+        Watch.Resume();
         Record();
         return end.Ok ? ActionResult.Done : ActionResult.Failed($"{verb}: {Word.Detail}") with
         {
@@ -101,12 +113,36 @@ internal sealed class CoordinatedCopy : IDisposable
         };
     }
 
+    /// <summary>Ends a server that its OCF agent would refuse to stop. The other copies get their notifications afterwards.</summary>
+    /// <returns>False: only the OCF agent can stop it.</returns>
+    public bool TryKill()
+    {
+        if (Agent.Server is not PostgresServer postgres || !postgres.Processes.End())
+            return false;
+        (IsInDoubt, IsHeld, Word) = (false, false, ResourceWord.Stopped($"not running"));
+        MarkStopped();
+        return true;
+    }
+
+    public void MarkStopped()
+    {
+        if (State.Role == CopyRole.Stopped)
+            return;
+        Watch.Pause();
+        Turns.Change(state => CopyState.Stopped with { Facts = state.Facts });
+        Watch.Resume();
+        Record();
+    }
+
+    /// <summary>Tells the core of a changed rating or hold, ahead of the result that it explains.</summary>
+    public void Announce() => _around.Changed();
+
     /// <summary>A probe, or with an interval a single monitor that works without quorum.</summary>
     public ResourceWord Verify(CancellationToken cancellation, int intervalMs = 0)
     {
         var task = new ProgramTask("monitor", TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs), TimeSpan.FromMilliseconds(intervalMs));
         var wasStopped = State.Role == CopyRole.Stopped;
-        Take(Agent.Run(task, step: null, role: null, cancellation));
+        Take(RunMonitor(task, role: null, cancellation));
         _since = wasStopped ? 0 : _since;
         return Word;
     }
@@ -119,7 +155,7 @@ internal sealed class CoordinatedCopy : IDisposable
         if (Client.Access != AttributeAccess.Current)
             return Word;
         var since = MemberSince();
-        var end = Agent.Run(new("monitor", longest, since == _since ? interval : TimeSpan.Zero), step: null, State.Role, cancellation);
+        var end = RunMonitor(new("monitor", longest, since == _since ? interval : TimeSpan.Zero), State.Role, cancellation);
         if (cancellation.IsCancellationRequested || !Client.IsOnline)
             return Word;
         _since = since;
@@ -129,7 +165,11 @@ internal sealed class CoordinatedCopy : IDisposable
 
     public Sentence NoQuorum() => $"no quorum confirms the attributes of {Clone.Name}";
 
-    public void Dispose() => Turns.Dispose();
+    public void Dispose()
+    {
+        Watch.Dispose();
+        Turns.Dispose();
+    }
 
     private static ResourceWord Read(ProgramEnd end) => end switch
     {
@@ -137,6 +177,11 @@ internal sealed class CoordinatedCopy : IDisposable
         { ExitCode: null } => ResourceWord.Unknown(end.Said is "" ? end.Reason : $"{end.Reason}: {end.Said}"),
         _ => OcfAgent.Read(end),
     };
+
+    /// <summary>After a crash, pgsqlms reports a failed server for ever, although none runs.</summary>
+    private ProgramEnd RunMonitor(ProgramTask task, CopyRole? role, CancellationToken cancellation) =>
+        Agent.Server is PostgresServer { Processes.AreGone: true } ? new(ExitCode: 7, "", "")
+        : Agent.Run(task, step: null, role, cancellation);
 
     private ulong MemberSince() => Client.Table.Member(Client.Node)?.Since ?? 0;
 

@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
 
@@ -22,7 +23,14 @@ internal sealed class CopyAgent(OcfResource clone, CopySurroundings around)
     private volatile CancellationTokenSource? _needsQuorum;
 
     /// <value>As it runs here, which counts for more than a newer revision.</value>
-    public OcfResource Clone { get; set; } = clone;
+    public OcfResource Clone
+    {
+        get;
+        set => (field, Server) = (value, ReferenceEquals(field, value) ? Server : IDatabaseServer.Of(value));
+    } = clone;
+
+    /// <inheritdoc cref="IDatabaseServer.Of"/>
+    public IDatabaseServer? Server { get; private set; } = IDatabaseServer.Of(clone);
 
     /// <value>The last tool call that was refused since the copy's start.</value>
     public string? Refused { get; set; }

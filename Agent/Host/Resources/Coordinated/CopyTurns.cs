@@ -2,8 +2,12 @@ using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Resources.Coordinated;
+
+/// <param name="Kind">Such as post-promote.</param>
+internal sealed record NoticeFailure(string Kind, Sentence Reason);
 
 /// <summary>Publishes a copy's state, runs the notifications that are due for it, and waits for its turns.</summary>
 internal sealed class CopyTurns(string clone, CopyAgent agent, AttributeClient client, CopyState initial) : IDisposable
@@ -20,6 +24,9 @@ internal sealed class CopyTurns(string clone, CopyAgent agent, AttributeClient c
     private (CopyAction Action, StepStage Stage) _ownNotice;
 
     public CopyState State => _state;
+
+    /// <value>Until the copy restarts, or a notification of the same kind succeeds.</value>
+    public NoticeFailure? FailedNotice { get; set; }
 
     /// <value>Notifications are under way, in a transition that ends with a promotion.</value>
     public bool LeadsToPromotion =>
@@ -67,7 +74,7 @@ internal sealed class CopyTurns(string clone, CopyAgent agent, AttributeClient c
     /// <summary>After a promotion it does not wait for the notifications: secondaries may need the VIP to finish theirs.</summary>
     public void End(CloneStep step, CopyRole role, bool failed, CancellationToken cancellation)
     {
-        Change(state => new(role, failed, CopyAction.None, Math.Max(state.Finished, step.Id)));
+        Change(state => new(role, failed, CopyAction.None, Math.Max(state.Finished, step.Id)) { Facts = state.Facts });
         var isTold = step.Id > 0 && client.WaitUntil(() => step.Action == CopyAction.Promote
             ? CopyState.In(client.Table, clone, client.Node).Wants == CopyAction.None
             : Step is var now && now.Id != step.Id && (now.Stage, now.Action) != (StepStage.Post, step.Action), cancellation);
@@ -108,11 +115,19 @@ internal sealed class CopyTurns(string clone, CopyAgent agent, AttributeClient c
             Notify(step);
     }
 
-    /// <summary>As in Pacemaker, a failed notification changes nothing.</summary>
+    /// <summary>As in Pacemaker, the transition goes on after a failed notification.</summary>
     private void Notify(CloneStep step)
     {
         if (agent.NotifyTimeout > TimeSpan.Zero)
-            agent.Run(new ProgramTask("notify", agent.NotifyTimeout, TimeSpan.Zero), step, role: null, _end.Token);
+        {
+            var end = agent.Run(new ProgramTask("notify", agent.NotifyTimeout, TimeSpan.Zero), step, role: null, _end.Token);
+            var kind = (step.Stage == StepStage.Pre ? "pre-" : "post-") + NotifyVariables.Verb(step.Action);
+            if (end.Failure is { } failure && client.IsOnline)
+                FailedNotice = new(kind, failure);
+            else if (FailedNotice?.Kind == kind)
+                FailedNotice = null;
+        }
+
         if (step.Has(client.Node, CopyMarks.Acts))
             _ownNotice = (step.Action, step.Stage);
     }

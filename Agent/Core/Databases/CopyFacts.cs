@@ -1,0 +1,36 @@
+using System.Globalization;
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Databases;
+
+/// <summary>The numbers are those of the attribute table.</summary>
+public enum CopyPhase
+{
+    Stopped,
+
+    /// <summary>It is starting, or its server has not told its position yet.</summary>
+    Recovering,
+
+    /// <summary>There is no primary, and its position is ready for the comparison.</summary>
+    Comparable,
+    Replicating,
+    Behind,
+    Primary,
+    NeedsRebuild,
+}
+
+/// <summary>What a node publishes about its copy's data, after the words of its <see cref="CopyState"/>.</summary>
+/// <param name="Position">Only while it is comparable.</param>
+/// <param name="Parent">The history before that one.</param>
+/// <param name="Round">The promotion step that had begun before the position was read.</param>
+public sealed record CopyFacts(CopyPhase Phase, LogPosition Position = default, string Parent = "-", ulong Round = 0)
+{
+    /// <summary>Null: the node is absent, has not looked at its copy, or has an agent older than 0.5.0.</summary>
+    public static CopyFacts? In(AttributeTable table, string clone, string node) =>
+        CopyState.In(table, clone, node).Facts?.Split(' ') is [var phase, var history, var offset, var parent, var round, ..]
+            ? new((CopyPhase)CopyState.Number(phase), new(history, CopyState.Number(offset)), parent, CopyState.Number(round))
+            : null;
+
+    public string ToText() =>
+        string.Create(CultureInfo.InvariantCulture, $"{(int)Phase} {Position.History ?? "-"} {Position.Offset} {Parent} {Round}");
+}

@@ -1,0 +1,75 @@
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Databases;
+
+/// <summary>The state machine of one node's copy. It turns readings of the server into a phase, and into writes of the record.</summary>
+public sealed class CopyTracker(string node)
+{
+    /// <summary>For a failed primary to come back, and for every copy to give its position.</summary>
+    public static readonly TimeSpan RecoveryDeadline = TimeSpan.FromSeconds(10);
+
+    /// <summary>A standby may lag by this much, and standbys get this long to connect to a new primary.</summary>
+    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(6);
+
+    private RecordKeeper _keeper = new(node);
+    private Instant _vacantSince = Instant.Never;
+    private Instant _unwellSince = Instant.Never;
+    private (ulong Floor, Instant Until) _goal = (ulong.MaxValue, Instant.Past);
+
+    public CopyFacts Facts { get; private set; } = new(CopyPhase.Stopped);
+
+    /// <value>There has been no primary for longer than the deadline.</value>
+    public bool IsLate { get; private set; }
+
+    /// <value>It has been behind, or as primary unable to commit, for longer than a failover explains.</value>
+    public bool IsUnwell { get; private set; }
+
+    /// <summary>The server has begun or ended an action, so earlier readings no longer hold.</summary>
+    public void Enter(CopyPhase phase)
+    {
+        (Facts, _keeper, _goal) = (new(phase), new(node), (ulong.MaxValue, Instant.Past));
+        (_vacantSince, _unwellSince, IsLate, IsUnwell) = (Instant.Never, Instant.Never, false, false);
+    }
+
+    /// <summary>While the server runs.</summary>
+    /// <param name="copies">From a table that was committed before the reading began.</param>
+    /// <param name="reading">Null: the server does not answer.</param>
+    /// <param name="holdsRole">The cluster has promoted it.</param>
+    /// <returns>To be stored in this order, up to the first write that fails.</returns>
+    public IReadOnlyList<AttributeValue> Take(CopyComparison copies, CopyReading? reading, bool holdsRole, Instant now)
+    {
+        ArgumentNullException.ThrowIfNull(copies);
+        var isVacant = !holdsRole && (copies.Primary is null || copies.Round > 0);
+        _vacantSince = isVacant ? Instant.Min(_vacantSince, now) : Instant.Never;
+        IsLate = isVacant && now - _vacantSince >= RecoveryDeadline;
+        Facts = reading switch
+        {
+            _ when holdsRole => new(CopyPhase.Primary),
+            not null when copies.FaultOf(node, reading) is not null => new(CopyPhase.NeedsRebuild),
+            { IsPrimary: false, IsRecovering: false } when isVacant =>
+                new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round),
+            _ when isVacant || (reading is null && copies.Record is null) => new(CopyPhase.Recovering),
+            _ => new(reading is { IsStreaming: true } && KeepsUp(copies.Record, reading, now) ? CopyPhase.Replicating : CopyPhase.Behind),
+        };
+        var isUnwell = holdsRole ? reading?.ReadyStandbys < reading?.NeededStandbys : Facts.Phase == CopyPhase.Behind;
+        _unwellSince = isUnwell ? Instant.Min(_unwellSince, now) : Instant.Never;
+        IsUnwell = isUnwell && now - _unwellSince >= Tolerance;
+
+        if (holdsRole)
+            return reading is { IsPrimary: true } && !copies.IsStray(node, reading) ? _keeper.Advance(copies, reading, now) : [];
+        // An older agent has promoted its copy, and keeps no record.
+        return copies is { Record: not null, Primary: { } primary } && copies.FactsOf(primary) is null
+            ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
+            : [];
+    }
+
+    private bool KeepsUp(PrimaryRecord? record, CopyReading reading, Instant now)
+    {
+        var floor = record?.Floor.Offset ?? 0;
+        if (reading.Position.Offset >= Math.Min(floor, _goal.Floor))
+            _goal = (floor, now + Tolerance);
+        else if (now >= _goal.Until)
+            _goal = (floor, Instant.Past);
+        return now < _goal.Until;
+    }
+}

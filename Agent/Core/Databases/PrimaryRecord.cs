@@ -1,0 +1,74 @@
+using System.Globalization;
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Databases;
+
+/// <summary>The numbers are those of the attribute table.</summary>
+public enum PrimaryStage
+{
+    /// <summary>An operator has chosen the copy, whatever the others have.</summary>
+    Accepted,
+
+    /// <summary>It may have begun a history that the record does not name yet.</summary>
+    Promoting,
+    Promoted,
+}
+
+/// <summary>The last primary of a clone, as a quorum has stored it.</summary>
+/// <param name="Floor">Its history, and an offset that the next primary must have reached.</param>
+/// <param name="Forks">Where the earlier histories ended, oldest first.</param>
+public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Database, LogPosition Floor, IReadOnlyList<LogPosition> Forks)
+{
+    /// <summary>So many fit into an attribute. A copy that has missed more promotions needs a rebuild.</summary>
+    private const int MostForks = 16;
+
+    public bool IsSynchronous { get; init; }
+
+    public bool IsInMemory { get; init; }
+
+    public bool IsPersistent { get; init; }
+
+    public ulong OldestLog { get; init; }
+
+    public static AttributeKey KeyOf(string clone) => new(AttributeScope.Cluster, "", AttributeKey.ReservedPrefix + "primary-" + clone);
+
+    public static PrimaryRecord? In(AttributeTable table, string clone) => table.Find(KeyOf(clone))?.Value?.Split(' ')
+        is [var node, var stage, var database, var traits, var oldest, var floor, .. var forks]
+        ? new(node, (PrimaryStage)CopyState.Number(stage), database, Parse(floor), Array.ConvertAll(forks, Parse))
+        {
+            IsSynchronous = traits.Contains('s', StringComparison.Ordinal),
+            IsInMemory = traits.Contains('m', StringComparison.Ordinal),
+            IsPersistent = traits.Contains('p', StringComparison.Ordinal),
+            OldestLog = CopyState.Number(oldest),
+        }
+        : null;
+
+    internal static PrimaryRecord Of(string node, PrimaryStage stage, CopyReading copy, ulong floor) =>
+        new(node, stage, copy.Database, copy.Position with { Offset = floor }, [.. copy.Forks.TakeLast(MostForks)])
+        {
+            IsSynchronous = copy.IsSynchronous,
+            IsInMemory = copy.IsInMemory,
+            IsPersistent = copy.IsPersistent,
+            OldestLog = copy.OldestLog,
+        };
+
+    /// <summary>How many of the recorded histories precede this one; -1: it is not among them.</summary>
+    internal int DepthOf(string history, string? parent = null) => history == Floor.History ? Forks.Count
+        : Stage == PrimaryStage.Promoting && parent == Floor.History ? Forks.Count + 1
+        : Forks.ToList().FindIndex(fork => fork.History == history);
+
+    internal ulong EndOf(int depth) => depth < Forks.Count ? Forks[depth].Offset : ulong.MaxValue;
+
+    internal AttributeValue ToValue(string clone)
+    {
+        var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-");
+        var places = Forks.Prepend(Floor).Select(place => FormattableString.Invariant($"{place.History}/{place.Offset:x}"));
+        return new(KeyOf(clone),
+            FormattableString.Invariant($"{Node} {(int)Stage} {Database} {traits} {OldestLog} {string.Join(' ', places)}"));
+    }
+
+    private static LogPosition Parse(string text) =>
+        text.Split('/') is [var history, var hex] && ulong.TryParse(hex, NumberStyles.HexNumber, provider: null, out var offset)
+            ? new(history, offset)
+            : new(text, 0);
+}

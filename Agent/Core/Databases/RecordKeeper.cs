@@ -1,0 +1,44 @@
+using ClusterPortal.Agent.Core.Model;
+
+namespace ClusterPortal.Agent.Core.Databases;
+
+/// <summary>A primary's part: it raises the record's floor, and marks the stopped copies whose writes lie below it.</summary>
+internal sealed class RecordKeeper(string node)
+{
+    /// <summary>Every write of the floor is a disk write on every node.</summary>
+    private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>By stopped copy: the end of this primary's log after that stop.</summary>
+    private Dictionary<CopyMark, ulong> _stoppedAt = [];
+    private Instant _nextFloor = Instant.Past;
+
+    /// <returns>To be stored in this order.</returns>
+    public List<AttributeValue> Advance(CopyComparison copies, CopyReading own, Instant now)
+    {
+        var others = copies.Nodes.Where(other => other != node).Select(copies.MarkOf).ToLookup(IsConnected);
+        _stoppedAt = others[false].Where(mark => !mark.IsCovered && copies.IsStopped(mark.Node))
+            .ToDictionary(mark => mark, mark => _stoppedAt.GetValueOrDefault(mark, own.Position.Offset));
+        var last = copies.Record is { Stage: PrimaryStage.Promoted } known && known.Node == node
+            && (known.Database, known.Floor.History, known.IsSynchronous) == (own.Database, own.Position.History, own.IsSynchronous)
+            ? known
+            : null;
+        var floor = last is null ? own.Forks.LastOrDefault().Offset : Math.Max(last.Floor.Offset, Acknowledged(copies, own));
+        // After a change to synchronous replication, no standby need have the earlier writes.
+        if (last is null && copies.Record is { Stage: PrimaryStage.Promoted } before && before.Floor.History == own.Position.History)
+            floor = Math.Max(before.Floor.Offset, own.Applied);
+        var marks = _stoppedAt.Where(stop => stop.Value <= floor).Select(stop => stop.Key with { IsCovered = true })
+            .Concat(others[true].Where(mark => mark.IsCovered).Select(mark => mark with { IsCovered = false })).ToList();
+        var record = PrimaryRecord.Of(node, PrimaryStage.Promoted, own, floor).ToValue(copies.Clone);
+        if (last is not null && marks is [] && (now < _nextFloor || record == last.ToValue(copies.Clone)))
+            return [];
+        _nextFloor = now + FloorInterval;
+        return [record, .. marks.Select(mark => mark.ToValue())];
+
+        bool IsConnected(CopyMark mark) => own.Followers.Any(follower => follower.Node == mark.Node);
+    }
+
+    /// <summary>What the best standby has. Without one, an asynchronous primary holds writes that no failover may drop.</summary>
+    private static ulong Acknowledged(CopyComparison copies, CopyReading own) =>
+        own.Followers.Where(follower => follower.Node is null || copies.Nodes.Contains(follower.Node, StringComparer.Ordinal))
+            .Max(follower => follower.Applied) ?? (own.IsSynchronous ? 0 : own.Applied);
+}

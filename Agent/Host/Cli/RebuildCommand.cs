@@ -1,0 +1,89 @@
+using System.CommandLine;
+using System.Globalization;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.Resources.Databases;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary><c>rebuild</c>. The agent keeps the copy stopped for as long as this process runs.</summary>
+internal sealed class RebuildCommand(string state, string name, TimeProvider time, CancellationToken cancellation)
+{
+    public static Command Build(TimeProvider time)
+    {
+        var directory = AgentCommandLine.StateDirOption();
+        var clone = new Argument<string>("clone") { Description = "The PostgreSQL clone." };
+        var command = new Command("rebuild", "Replace this node's PostgreSQL data by a copy of the primary's. Keeps the old data.")
+        {
+            clone, directory,
+        };
+        command.SetAction((parsed, cancellation) =>
+            new RebuildCommand(parsed.GetRequiredValue(directory), parsed.GetRequiredValue(clone), time, cancellation).RunAsync());
+        return command;
+    }
+
+    private async Task RunAsync()
+    {
+        var (view, node) = MoveWatch.Look(state, []);
+        var (group, clone) = Find(view.Status.Topology);
+        var server = new PostgresServer(clone);
+        using var rebuild = new PostgresRebuild(server, cancellation);
+        var own = Ask("check").Split(' ');
+        if ((group.Resources.Any(r => r.Has(ResourceTraits.Mounts)) ? $"{group.Name} mounts a disk" : rebuild.Obstacle()) is { } obstacle)
+            throw new AgentException($"Nothing was changed: {obstacle}. Replace the data with pg_basebackup while in standby.");
+        var primary = rebuild.ReadPrimary();
+        if (own is [var database, var timeline, var offset] && (database, timeline) == (primary.Database, primary.Position.History)
+            && CopyState.Number(offset) > primary.Position.Offset)
+        {
+            throw new AgentException($"Nothing was changed: this copy is ahead of the primary on timeline {timeline} "
+                + $"({PostgresFiles.Lsn(CopyState.Number(offset))} against {PostgresFiles.Lsn(primary.Position.Offset)}), so the primary "
+                + $"has lost writes. To keep them, run standby on the primary's node. To give them up, run standby here, rename "
+                + $"{server.Files.Folder}, and run rebuild again.");
+        }
+
+        string[] hold = ["hold", Environment.ProcessId.ToString(CultureInfo.InvariantCulture)];
+        if (!await UntilAsync(() => Ask(hold) == "stopped" && server.Processes.AreGone, clone))
+            throw new AgentException($"Nothing was changed: {name} does not stop on {node}. Is it unmanaged, or in maintenance?");
+        var stamp = server.Files.Stamp;
+        await Console.Out.WriteLineAsync("Copying the primary's data.");
+        rebuild.Copy();
+        if (Ask(hold) != "stopped" || !server.Processes.AreGone || server.Files.Stamp != stamp)
+            throw new AgentException($"Nothing was changed: {name} was started on {node} meanwhile. Run rebuild again.");
+        if (rebuild.Swap(time.GetLocalNow()) is { } aside)
+            await Console.Out.WriteLineAsync($"The old data is in {aside}. Delete it when you no longer need it.");
+        Ask("release");
+        if (view.ReportOf(node)?.Membership is { Standby: true } or { Maintenance: true })
+            await Console.Out.WriteLineAsync($"{name} starts on {node} when the node is online again.");
+        else if (await UntilAsync(() => Ask("phase") == "replicating", clone))
+            await Console.Out.WriteLineAsync($"{name} on {node} is replicating.");
+        else
+            throw new AgentException($"The new copy is in place, but {name} on {node} is not replicating yet. See status.");
+    }
+
+    private (Group Group, OcfResource Clone) Find(ClusterTopology topology)
+    {
+        var all = topology.Groups.SelectMany(group => group.Resources.OfType<OcfResource>(), (group, clone) => (group, clone))
+            .Where(one => one.clone is { Coordinated: true, Type: "pgsqlms" }).ToList();
+        return all.Find(one => one.clone.Name == name) is { clone: not null } found ? found
+            : throw new AgentException(all is [] ? "rebuild needs a coordinated clone of the pgsqlms agent, and this cluster has none."
+                : $"There is no PostgreSQL clone {name}. Give one of: {string.Join(", ", all.Select(one => one.clone.Name))}.");
+    }
+
+    private string Ask(params string[] step) =>
+        ControlClient.Ask(state, new(CopyCommands.RebuildVerb, name) { Arguments = step }).Text ?? "";
+
+    private async Task<bool> UntilAsync(Func<bool> condition, OcfResource clone)
+    {
+        var longest = TimeSpan.FromMilliseconds((long)clone.MonitorIntervalMs + clone.StopTimeoutMs + clone.StartTimeoutMs);
+        for (var began = time.GetTimestamp(); !condition(); await Task.Delay(TimeSpan.FromMilliseconds(250), time, cancellation))
+        {
+            if (time.GetElapsedTime(began) > longest)
+                return false;
+        }
+
+        return true;
+    }
+}

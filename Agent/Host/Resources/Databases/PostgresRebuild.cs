@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Resources.Kinds;
+
+namespace ClusterPortal.Agent.Host.Resources.Databases;
+
+/// <summary>Replaces a stopped copy by a base backup. The old data stays in place until the new copy is complete.</summary>
+internal sealed partial class PostgresRebuild(PostgresServer server, CancellationToken cancellation) : IDisposable
+{
+    private static readonly TimeSpan Short = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestCopy = TimeSpan.FromDays(7);
+
+    private readonly string _data = server.Files.RealFolder;
+    private bool _hasBegun;
+
+    private string Fresh => _data + ".rebuilding";
+
+    /// <summary>Null: renaming the data directory sets all of the old data aside.</summary>
+    public string? Obstacle() => MountTable.Here().Any(mount => (mount.Directory + "/").StartsWith(_data + "/", StringComparison.Ordinal))
+            ? $"{_data} is or contains a mount point"
+        : new DirectoryInfo(server.Files.LogFolder).LinkTarget is not null ? $"{server.Files.LogFolder} is a symbolic link"
+        : Entries(Path.Combine(_data, "pg_tblspc"), "*").Length > 0 ? $"{_data} has tablespaces"
+        : null;
+
+    /// <summary>The primary that this node's primary_conninfo leads to.</summary>
+    public CopyReading ReadPrimary() =>
+        Connect("psql", Short, "-qXAt", "-c", "IDENTIFY_SYSTEM").Split('|') is [var database, var timeline, var lsn, ..]
+            ? new(database, new(timeline, PostgresFiles.Offset(lsn)))
+            : throw new AgentException("The primary does not tell its position. Nothing was changed.");
+
+    public void Copy()
+    {
+        _hasBegun = true;
+        Dispose(); // what an interrupted run has left
+        Run("install", new("install", "-d", "-m", "700", "-o", server.User, Fresh), Short);
+        Run("chown", new("chown", server.User + ":", Fresh), Short);
+        Connect("pg_basebackup", LongestCopy, "-D", Fresh, "--checkpoint", "fast");
+        // Settings in the data directory name this node, and must not become the primary's.
+        if (Entries(_data, "*.conf").Concat(Entries(_data, "conf.d")).ToList() is [_, ..] settings)
+            Run("cp", server.AsUser(["cp", "-a", "-t", Fresh, .. settings]), Short);
+        Run("touch", server.AsUser("touch", Path.Combine(Fresh, "standby.signal")), Short);
+    }
+
+    /// <returns>Where the old data is now; null: there was none.</returns>
+    public string? Swap(DateTimeOffset now)
+    {
+        var aside = Directory.Exists(_data) ? _data + now.ToString("'.old-'yyyyMMdd-HHmmss", CultureInfo.InvariantCulture) : null;
+        if (aside is not null)
+            Directory.Move(_data, aside);
+        Directory.Move(Fresh, _data);
+        ProgramRun.Run(new("sync", "-f", _data), Short, CancellationToken.None);
+        return aside;
+    }
+
+    public void Dispose()
+    {
+        if (_hasBegun && Directory.Exists(Fresh))
+            Directory.Delete(Fresh, recursive: true);
+    }
+
+    /// <summary>
+    /// Other users can read arguments, so the password leaves the connection string. Under the node's own name, the backup would count as
+    /// a synchronous standby.
+    /// </summary>
+    internal static (string Connection, string? Password) ForBackup(string conninfo)
+    {
+        if (conninfo.StartsWith("postgres", StringComparison.Ordinal))
+        {
+            var inUri = UriPassword().Match(conninfo).Groups["value"];
+            var uri = UriPassword().Replace(conninfo, "").TrimEnd('&', '?');
+            return (uri + (uri.Contains('?', StringComparison.Ordinal) ? '&' : '?') + "application_name=clusterportal-rebuild"
+                + "&replication=true&tcp_user_timeout=0", inUri.Success ? Uri.UnescapeDataString(inUri.Value) : null);
+        }
+
+        var pairs = Pair().Matches(conninfo).ToLookup(pair => pair.Groups["name"].Value == "password");
+        return (string.Join(' ', pairs[false]) + " application_name=clusterportal-rebuild replication=true tcp_user_timeout=0",
+            pairs[true].Select(pair => string.Concat(pair.Groups["char"].Captures)).LastOrDefault());
+    }
+
+    private static string[] Entries(string folder, string pattern) =>
+        Directory.Exists(folder) ? Directory.GetFileSystemEntries(folder, pattern) : [];
+
+    private string Connect(string program, TimeSpan longest, params IEnumerable<string> arguments)
+    {
+        var (connection, password) = ForBackup(Checked("postgres -C primary_conninfo", server.Setting("primary_conninfo")));
+        var environment = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["PGCONNECT_TIMEOUT"] = "10",
+            ["PGDATABASE"] = "replication", // under this name a standby finds its password in .pgpass
+        };
+        if (password is not null)
+            environment["PGPASSWORD"] = password;
+        var call = server.AsUser([server.Program(program), "-w", "-d", connection, .. arguments]);
+        return Run(program, call with { Environment = environment }, longest);
+    }
+
+    private string Run(string name, ProgramCall call, TimeSpan longest) => Checked(name, ProgramRun.Run(call, longest, cancellation));
+
+    private string Checked(string name, ProgramEnd end) => end.Ok ? end.Output.Trim()
+        : throw new AgentException($"{name} failed: {end.Failure}\n{_data} is unchanged. Fix the cause, and run the command again.");
+
+    [GeneratedRegex(@"(?<name>\w+)\s*=\s*(?:'(?:\\(?<char>.)|(?<char>[^'\\]))*'|(?:\\(?<char>.)|(?<char>[^\s\\]))*)",
+        RegexOptions.None, 1_000)]
+    private static partial Regex Pair();
+
+    [GeneratedRegex(@"(?<=://[^:/@]*):(?<value>[^@/]*)(?=@)|(?<=[?&])password=(?<value>[^&]*)&?", RegexOptions.None, 1_000)]
+    private static partial Regex UriPassword();
+}

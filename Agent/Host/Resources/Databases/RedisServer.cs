@@ -1,0 +1,65 @@
+using System.Globalization;
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Resources.Databases;
+
+/// <summary>Asks a Redis server through the socket and with the password that the redis OCF agent uses.</summary>
+internal sealed class RedisServer(OcfResource clone) : IDatabaseServer
+{
+    /// <summary>A replica confirms its offset every second.</summary>
+    private const int LongestSilenceSeconds = 2;
+
+    public CopyReading? Read()
+    {
+        var file = Parameter("config", File.Exists("/etc/redis.conf") ? "/etc/redis.conf" : "/etc/redis/redis.conf");
+        var environment = (PromotableCopies.Read(file) ?? "").Split('\n', StringSplitOptions.TrimEntries)
+            .Select(line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(words => words is ["requirepass", _])
+            .TakeLast(1).ToDictionary(_ => "REDISCLI_AUTH", words => words[1], StringComparer.Ordinal);
+        var socket = Path.Combine(Parameter("rundir", "/var/run/redis"), Parameter("socket_name", "redis.sock"));
+        var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
+        {
+            Environment = environment,
+            Input = "info replication\ninfo persistence\nconfig get min-slaves-to-write\n",
+        };
+        return Parse(ProgramRun.Run(call, TimeSpan.FromSeconds(3)).Output);
+    }
+
+    internal static CopyReading? Parse(string output)
+    {
+        var lines = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var info = Fields(lines, ':');
+        if (info("master_replid") is not { Length: >= 8 } history || info("loading") is null)
+            return null;
+        var (isPrimary, fork) = (info("role") == "master", Number(info("second_repl_offset")));
+        var replicas = Enumerable.Range(0, lines.Length).Select(i => info(string.Create(CultureInfo.InvariantCulture, $"slave{i}")))
+            .OfType<string>().Select(replica => Fields(replica.Split(','), '='));
+        return new("redis", new(history[..8], Number(info("master_repl_offset"))))
+        {
+            Forks = fork > 0 && info("master_replid2") is { Length: >= 8 } parent ? [new(parent[..8], fork - 1)] : [],
+            IsPrimary = isPrimary,
+            IsRecovering = info("loading") != "0",
+            IsStreaming = info("master_link_status") == "up",
+            IsInMemory = true,
+            IsPersistent = info("aof_enabled") == "1",
+            NeededStandbys = info("min_slaves_good_slaves") is null ? 0 : (int)Math.Clamp(Number(lines[^1]), 1, 1_000),
+            ReadyStandbys = (int)Number(info("min_slaves_good_slaves")),
+            Followers =
+            [
+                .. replicas.Where(replica => replica("state") == "online" && Number(replica("lag")) <= LongestSilenceSeconds)
+                    .Select(replica => new Follower(Node: null, Number(replica("offset")))),
+            ],
+        };
+    }
+
+    private static Func<string, string?> Fields(string[] pairs, char separator) =>
+        name => Array.Find(pairs, pair => pair.StartsWith(name + separator, StringComparison.Ordinal))?[(name.Length + 1)..];
+
+    private static ulong Number(string? text) => CopyState.Number(text ?? "");
+
+    private string Parameter(string name, string usual) =>
+        clone.Parameters.GetValueOrDefault(name) is { Length: > 0 } given ? given : usual;
+}
