@@ -1,5 +1,5 @@
 # Redis with asynchronous replication: a failover can lose the last writes.
-# Before you apply it: let Redis listen on every address, make the node names resolve, and disable the unit redis-server.
+# It needs the Redis settings of docs/guides/redis.md.
 name: redis
 paths:
   - { name: lan, kind: unicast }
@@ -8,10 +8,13 @@ nodes:
   - { name: db1, roles: [director], addresses: [{ path: lan, address: 192.0.2.11 }, { path: backup, address: 203.0.113.11 }] }
   - { name: db2, roles: [director], addresses: [{ path: lan, address: 192.0.2.12 }, { path: backup, address: 203.0.113.12 }] }
   - { name: db3, roles: [director], addresses: [{ path: lan, address: 192.0.2.13 }, { path: backup, address: 203.0.113.13 }] }
-fenceDevices:
-  - { name: db1-power, agent: fence_ipmilan, nodes: [db1], parameters: { ip: 198.51.100.11, username: fence, password: change-me } }
-  - { name: db2-power, agent: fence_ipmilan, nodes: [db2], parameters: { ip: 198.51.100.12, username: fence, password: change-me } }
-  - { name: db3-power, agent: fence_ipmilan, nodes: [db3], parameters: { ip: 198.51.100.13, username: fence, password: change-me } }
+fenceDevices:    # ssl_insecure accepts the self-signed certificate of a BMC
+  - { name: db1-power, agent: fence_redfish, nodes: [db1],
+      parameters: { ip: 198.51.100.11, username: fence, password: change-me, ssl_insecure: "1" } }
+  - { name: db2-power, agent: fence_redfish, nodes: [db2],
+      parameters: { ip: 198.51.100.12, username: fence, password: change-me, ssl_insecure: "1" } }
+  - { name: db3-power, agent: fence_redfish, nodes: [db3],
+      parameters: { ip: 198.51.100.13, username: fence, password: change-me, ssl_insecure: "1" } }
 groups:
   - name: servers
     migrationThreshold: 3

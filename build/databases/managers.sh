@@ -15,7 +15,7 @@ agent() { on "$1" "${CLUSTERPORTAL_AGENT:?}" "${@:2}"; }
 
 clusterportal_create() {
   local node
-  sed -E "s/fence_ipmilan/fence_lab/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" "$example" >"$lab/topology.yaml"
+  sed -E "s/fence_(ipmilan|redfish)/fence_lab/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" "$example" >"$lab/topology.yaml"
   agent db1 init -f "$lab/topology.yaml"
   clusterportal_start db1
   for node in db2 db3; do wait_for 120 clusterportal_join "$node"; done

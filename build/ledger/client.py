@@ -1,0 +1,66 @@
+"""A client behind the router that writes ten numbered rows a second through the VIP, and notes which were acknowledged."""
+import contextlib
+import os
+import select
+import signal
+import subprocess
+import threading
+import time
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Database:
+    """As its guide sets it up."""
+    session: str
+    write: str
+    read: str
+    port: int
+    pid_file: str
+    may_lose_seconds: int
+
+
+DATABASES = {
+    "postgresql": Database("/usr/lib/postgresql/15/bin/psql -h 192.0.2.100 -U shop -qAt -v ON_ERROR_STOP=1",
+                           "insert into orders values ({}) returning n;", "table orders;", 5432,
+                           "/var/lib/postgresql/15/main/postmaster.pid", 0),
+    "redis": Database("env REDISCLI_AUTH=change-me redis-cli -h 192.0.2.100", "rpush orders {}", "lrange orders 0 -1", 6379,
+                      "/run/redis/redis-server.pid", 10),
+}
+
+
+class Client(threading.Thread):
+    def __init__(self, command, database: Database):
+        super().__init__()
+        self.command, self.database = command, database
+        self.acknowledged: list[tuple[int, float]] = []
+        self.done = threading.Event()
+        self.number = max(self.rows() or {0})
+
+    def run(self) -> None:
+        while not self.done.wait(0.1):
+            with subprocess.Popen(self.command("exec " + self.database.session), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                  stderr=subprocess.DEVNULL, bufsize=0, process_group=0) as session:
+                with contextlib.suppress(BrokenPipeError):
+                    self.write_rows(session)
+                os.killpg(session.pid, signal.SIGKILL)
+
+    def write_rows(self, session: subprocess.Popen) -> None:
+        while True:
+            self.number += 1
+            session.stdin.write(self.database.write.format(self.number).encode() + b"\n")
+            if not select.select([session.stdout], [], [], 1)[0] or not session.stdout.readline().strip().isdigit():
+                return
+            self.acknowledged.append((self.number, time.monotonic()))
+            if self.done.wait(0.1):
+                return
+
+    def rows(self) -> set[int] | None:
+        read = subprocess.run(self.command("timeout 10 " + self.database.session), input=self.database.read,
+                              text=True, capture_output=True)
+        words = read.stdout.split()
+        return set(map(int, words)) if read.returncode == 0 and words and all(map(str.isdigit, words)) else None
+
+    def longest_pause(self, since: float) -> float:
+        times = [since, *(at for _, at in self.acknowledged if at > since)]
+        return max(later - earlier for earlier, later in zip(times, [*times[1:], time.monotonic()]))
