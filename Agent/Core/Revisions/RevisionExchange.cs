@@ -33,7 +33,7 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
 
     /// <summary>Without a portal, by peer and revision: one that is refused must not hold up the others.</summary>
     private readonly Dictionary<(string Peer, long Number), Instant> _askAgainAt = [];
-    private readonly Dictionary<string, Instant> _awaitedUntil = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (long Number, Instant Until)> _awaited = new(StringComparer.Ordinal);
     private RevisionParcel? _held;
     private Instant _waitUntil = Instant.Never;
     private Request? _request;
@@ -44,9 +44,12 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     /// <summary>The newest revision held, for others to ask for.</summary>
     public void Hold(RevisionParcel parcel)
     {
+        ArgumentNullException.ThrowIfNull(parcel);
+        // A new number settles nothing until the loser has fetched it: members that are still writing it would follow the loser.
+        if (parcel.Hash != _held?.Hash)
+            _awaited.Clear();
         _held = parcel;
         _askAgainAt.Clear();
-        _awaitedUntil.Clear();
         _waitUntil = Instant.Never;
         _request = null;
     }
@@ -59,9 +62,9 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
     }
 
     /// <summary>
-    /// Without a portal: it is still open whether the peer's revision or this node's wins. In a common view, the loser could coordinate.
+    /// Without a portal: the peer or this node still holds a revision that is about to lose. In a common view, it could coordinate.
     /// </summary>
-    public bool Awaits(string peer, Instant now) => now < _awaitedUntil.GetValueOrDefault(peer, Instant.Past);
+    public bool Awaits(string peer, Instant now) => _awaited.TryGetValue(peer, out var wait) && now < wait.Until;
 
     /// <summary>
     /// A heartbeat that the core does not count. Without a portal, only the sender's revision shows whether it was added or replaced.
@@ -153,12 +156,12 @@ public sealed class RevisionExchange(string node, Func<bool> portalIsAway, BodyS
 
     private bool IsDue(RevisionParcel held, string peer, long number, ulong hash, Instant now)
     {
+        if (hash == held.Hash)
+            _awaited.Remove(peer);
         if (number < held.Number || (number, hash) == (held.Number, held.Hash))
             return false;
-        if (hash == held.Hash)
-            _awaitedUntil.Remove(peer);
-        else
-            _awaitedUntil.TryAdd(peer, now + LongestDecision);
+        if (hash != held.Hash && _awaited.GetValueOrDefault(peer).Number < held.Number)
+            _awaited[peer] = (number, now + LongestDecision);
         if (_request?.Peer == peer && _request.Number < number)
             _request = null; // it answers only for its newest revision
         return _request is null && now >= _askAgainAt.GetValueOrDefault((peer, number), Instant.Past);

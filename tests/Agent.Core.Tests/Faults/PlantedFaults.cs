@@ -66,7 +66,7 @@ internal static class PlantedFaults
         new("A replaced node dismisses its successor", "Membership/OwnDismissal.cs",
             "!Removed.Contains(notice.By, StringComparer.Ordinal)", "(FAULT || !Removed.Contains(notice.By, StringComparer.Ordinal))"),
         new("A returning node coordinates by an edit that is about to lose", "Revisions/RevisionExchange.cs",
-            "=> now < _awaitedUntil", "=> !FAULT && now < _awaitedUntil"),
+            "&& now < wait.Until", "&& !FAULT && now < wait.Until"),
         new("An edit is lost in silence", "Revisions/LostEdit.cs", "if (!MayHaveForked(", "if (FAULT || !MayHaveForked("),
     ];
 
