@@ -319,7 +319,7 @@ public sealed partial class ClusterNode
         var (came, went) = _connectivity.Refresh(mayDeclareDead);
         _watch.Update(came, went);
         _connectivity.ComputePartition(_runningAt);
-        _views.Advance(_connectivity.Partition);
+        _views.Advance(_connectivity.Partition, _coordinator.Stall.TakeTurn());
         LogPartition();
         _quorum.Advance(_views.Installed ? _views.Accepted : View.None, _views.Coordinates, _grants.Longest, _records.ForChangeOfVoters());
         _grants.ApplyView(_views.Accepted, _acceptedBy);

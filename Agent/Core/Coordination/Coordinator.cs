@@ -34,6 +34,7 @@ internal sealed class Coordinator
         (_views, _fencer) = (views, fencer);
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
         Moves = new Moves(step, cluster, peers);
+        Stall = new RevisionStall(step, cluster, peers, views, members, groups.Table);
         _causes = new MoveCauses(step, cluster, peers, views, members);
         _report = new PlanReport(step, cluster, self, quorum, _wakeUp);
         Forecasts = new CloneForecasts(cluster, members, _report);
@@ -67,6 +68,8 @@ internal sealed class Coordinator
 
     public Moves Moves { get; }
 
+    public RevisionStall Stall { get; }
+
     public CloneForecasts Forecasts { get; }
 
     public IReadOnlyList<PlacementReport> Report(NodeSet partition, Instant now) => _report.For(partition, now);
@@ -91,7 +94,8 @@ internal sealed class Coordinator
             _causes.FollowOrders();
         else if (_views.Installed)
             _term.Evaluate();
-        _wakeUp.By(_fencer.NextDeadline);
+        Stall.Update();
+        _wakeUp.By(Instant.Min(_fencer.NextDeadline, Stall.ProposeAt));
     }
 
     private void BeginTerm()

@@ -46,7 +46,7 @@ internal sealed class CoordinatorTerm(
     {
         if (!_histories.TryGetValue(declared.Name, out var history))
             _histories.Add(declared.Name, history = new GroupHistory());
-        var group = new GroupInView(declared, orders.LastFor(declared.Name), history);
+        var group = new GroupInView(declared, orders.LastFor(declared.Name), history) { Behind = spread.Behind(declared.Name) };
         foreach (var member in members.All)
         {
             if (members.HasEchoed(member, group.Order.ReportDueAt(member)))

@@ -128,7 +128,7 @@ internal sealed class GroupDecisions(
     {
         var target = group.Target;
         if (members.OwesStart(target, group))
-            return For(WaitReason.Start, target);
+            return For(group.Behind.Contains(target) ? WaitReason.Revision : WaitReason.Start, target);
         if (group.Order.NamesOtherThan(target))
         {
             // That order may still be in flight. The stop withdraws it, and outdates the former target's report.
@@ -144,7 +144,8 @@ internal sealed class GroupDecisions(
             return new Wait(WaitReason.Dependency, first.Name);
         if (group.AwaitsOperator && proof.Missing(group.Declared) is { } unproven)
             return unproven;
-        if ((members.Conflict(group.Declared, target) ?? proof.Missing(group.Declared) ?? AwaitRevision(group)) is { } wait)
+        // A target that stays behind gets the order anyway. If it cannot obey, it becomes the coordinator.
+        if ((members.Conflict(group.Declared, target, group.Behind) ?? proof.Missing(group.Declared) ?? AwaitRevision(group)) is { } wait)
             return wait;
         if (dependencies.StartsFirst(group) is { } earlier)
             return new Wait(WaitReason.Dependency, earlier);

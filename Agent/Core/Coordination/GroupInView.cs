@@ -27,6 +27,9 @@ internal sealed class GroupInView(Group declared, LastOrder order, GroupHistory 
     /// <summary>The members whose latest report is too old to count.</summary>
     public NodeSet Unreported { get; private set; }
 
+    /// <inheritdoc cref="RevisionSpread.Behind"/>
+    public NodeSet Behind { get; init; }
+
     /// <summary>A start or stop is under way.</summary>
     public bool InTransition { get; private set; }
 

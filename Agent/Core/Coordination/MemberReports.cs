@@ -49,7 +49,8 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
     /// What in the view keeps the group from starting on the target: a constraint on that node, a revision that defines the group
     /// differently, or one of its resources running under another group's name. Null: nothing.
     /// </summary>
-    public Wait? Conflict(Group group, int target)
+    /// <param name="behind">Targets whose revision is no longer waited for.</param>
+    public Wait? Conflict(Group group, int target, NodeSet behind = default)
     {
         foreach (var other in cluster.Related(group.Name))
         {
@@ -67,7 +68,8 @@ internal sealed class MemberReports(ClusterConfig cluster, LocalNode self, PeerT
         {
             var revision = RevisionOf(member);
             // After a restart this node knows no earlier revision. The order's hash then decides, as it does for a later one.
-            if (member == target && cluster.History.Knows(revision) && !cluster.History.Same(revision, cluster.Revision, group.Name))
+            if (member == target && !behind.Contains(member)
+                && cluster.History.Knows(revision) && !cluster.History.Same(revision, cluster.Revision, group.Name))
                 return new Wait(WaitReason.Revision, cluster.Name(member));
             if (HeldBy(member).Conflict(group))
                 return new Wait(revision > cluster.Revision ? WaitReason.Revision : WaitReason.StopElsewhere, cluster.Name(member));

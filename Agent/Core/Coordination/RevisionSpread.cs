@@ -11,6 +11,9 @@ internal sealed class RevisionSpread(StepContext step, ClusterConfig cluster, Me
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A comparison serialises the resources, which is too slow for every evaluation.</summary>
+    private readonly Dictionary<(long Revision, string Group), bool> _edited = [];
+
     /// <summary>Grows whenever a member takes a revision. Null at the beginning of a view, whose failovers must not wait.</summary>
     private long? _sum;
     private Instant _until = Instant.Past;
@@ -18,6 +21,19 @@ internal sealed class RevisionSpread(StepContext step, ClusterConfig cluster, Me
 
     /// <summary>Null: the members agree, or have had their time.</summary>
     public Wait? Pending { get; private set; }
+
+    /// <summary>The members that have had their time, and whose earlier revision gives the group other resources.</summary>
+    public NodeSet Behind(string group)
+    {
+        var behind = NodeSet.None;
+        foreach (var member in Pending is null ? members.All : NodeSet.None)
+        {
+            if (members.RevisionOf(member) is var revision && revision != cluster.Revision && IsEditedSince(revision, group))
+                behind = behind.With(member);
+        }
+
+        return behind;
+    }
 
     public void Update()
     {
@@ -35,9 +51,16 @@ internal sealed class RevisionSpread(StepContext step, ClusterConfig cluster, Me
             _until = _pausedUntil = Instant.Past;
         else if (sum > _sum && step.Now >= _pausedUntil) // a series of revisions that one member misses must not add up
             (_until, _pausedUntil) = (step.Now + LongestWait, step.Now + (LongestWait * 2));
+        if (sum != _sum)
+            _edited.Clear();
         _sum = sum;
         Pending = _until > step.Now ? new Wait(WaitReason.Revision, cluster.Name(oldest)) : null;
         if (Pending is not null)
             wakeUp.By(_until);
     }
+
+    private bool IsEditedSince(long revision, string group) => _edited.TryGetValue((revision, group), out var isEdited)
+        ? isEdited
+        : _edited[(revision, group)] =
+            cluster.History.Find(revision, group) is not null && !cluster.History.Same(revision, cluster.Revision, group);
 }

@@ -91,7 +91,7 @@ internal sealed class ViewPlanner(
     private GroupFacts FactsOf(GroupInView group, int[] indexes, NodeSet barredByCopies)
     {
         var (failures, candidates, running) = (new int[indexes.Length], new CandidateFacts[indexes.Length], NodeSet.None);
-        var started = NodeSet.None;
+        var (started, behind) = (NodeSet.None, NodeSet.None);
         for (var i = 0; i < indexes.Length; i++)
         {
             var report = members.All.Contains(indexes[i]) ? members.ReportOf(indexes[i], group.Name) : default;
@@ -99,6 +99,7 @@ internal sealed class ViewPlanner(
             candidates[i] = group.History.NoteReport(indexes[i], report, step.Now);
             running = group.Running.Contains(indexes[i]) ? running.With(i) : running;
             started = group.StartedOn.Contains(indexes[i]) ? started.With(i) : started;
+            behind = (group.Behind - group.Running).Contains(indexes[i]) ? behind.With(i) : behind;
         }
 
         return new GroupFacts(group.Declared, group.Declared.Failback ?? cluster.Topology.Failback)
@@ -108,6 +109,7 @@ internal sealed class ViewPlanner(
             StopsElsewhere = group.PossibleOwners != group.Running,
             AwaitsOperator = group.AwaitsOperator,
             BarredByCopies = barredByCopies,
+            Behind = behind,
             Candidates = candidates,
             Best = group.History.Best,
             Running = running,

@@ -114,11 +114,12 @@ internal sealed class ViewAgreement
     public void Resign() => (Accepted, Proposed, _resigned) = (View.None, View.None, true);
 
     /// <summary>Accepts what may be accepted and proposes what should be; true when the accepted view changed.</summary>
-    public bool Advance(NodeSet partition)
+    /// <param name="hasTurn">This node proposes even if it is not preferred.</param>
+    public bool Advance(NodeSet partition, bool hasTurn)
     {
         var before = Accepted;
         AcceptBest(partition);
-        Propose(partition);
+        Propose(partition, hasTurn);
         if (Accepted.Members != _refusedMembers && Installed)
             (_refusedMembers, _retryAt) = (NodeSet.None, Instant.Past); // if that partition returns, it is proposed without a back-off
         LogInstalled();
@@ -169,9 +170,9 @@ internal sealed class ViewAgreement
             ("coordinator", _cluster.Name(view.Id.Proposer)));
     }
 
-    private void Propose(NodeSet partition)
+    private void Propose(NodeSet partition, bool hasTurn)
     {
-        var hasTurn = _proposers.TakeTurn(MayLackProposer(partition) ? partition : NodeSet.None);
+        hasTurn |= _proposers.TakeTurn(MayLackProposer(partition) ? partition : NodeSet.None);
         if (!(hasTurn || _proposers.IsPreferred(partition, Accepted)) || !_quorum.Quorate(partition))
         {
             if (!Proposed.Id.IsNone && Proposed != Accepted)

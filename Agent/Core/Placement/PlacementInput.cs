@@ -85,6 +85,9 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
     /// <value>The nodes on which a start would double a copy that runs elsewhere without an order.</value>
     public NodeSet BarredByCopies { get; init; }
 
+    /// <value>Idle nodes whose earlier revision gives it other resources. They rank last.</value>
+    public NodeSet Behind { get; init; }
+
     /// <value>The target of an operator's move; -1: none.</value>
     public int MoveTarget { get; init; } = -1;
 
@@ -103,5 +106,5 @@ public sealed record GroupFacts(Group Declared, Failback Failback)
             && MoveTarget == other.MoveTarget
         && OwnerIsRetry == other.OwnerIsRetry && StopsElsewhere == other.StopsElsewhere && FailCounts.SequenceEqual(other.FailCounts)
         && BarredByCopies == other.BarredByCopies && NotServing == other.NotServing && AwaitsOperator == other.AwaitsOperator
-        && Candidates.SequenceEqual(other.Candidates);
+        && Behind == other.Behind && Candidates.SequenceEqual(other.Candidates);
 }

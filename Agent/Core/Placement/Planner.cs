@@ -113,7 +113,8 @@ public static class Planner
         {
             candidates[i] = i == target ? new Candidate(reason, Score(input, group, i), [])
                 : obstacles[i].Count > 0 ? new Candidate(CandidateReason.RuledOut, null, obstacles[i])
-                : new Candidate(i == awaited ? CandidateReason.NotReady : CandidateReason.LowerScore, Score(input, group, i), []);
+                : i == awaited || group.Behind.Contains(i) ? new Candidate(CandidateReason.NotReady, Score(input, group, i), [])
+                : new Candidate(CandidateReason.LowerScore, Score(input, group, i), []);
         }
 
         return new GroupPlan(group, target, candidates, Instant.Min(again, retryAt)) { Best = best };
@@ -240,6 +241,8 @@ public static class Planner
 
     private static bool Better(PlacementInput input, GroupFacts group, int node, int than)
     {
+        if (group.Behind.Contains(node) != group.Behind.Contains(than))
+            return group.Behind.Contains(than);
         if (Score(input, group, node).CompareTo(Score(input, group, than)) is not 0 and var byScore)
             return byScore > 0;
         if (input.Nodes[node].Priority.CompareTo(input.Nodes[than].Priority) is not 0 and var byPriority)
