@@ -89,6 +89,13 @@ internal sealed class ViewAgreement
             (Floor, _step.Changed) = (packet.HighestTerm, true);
     }
 
+    /// <summary>For an adopted record. Its writer may lose its disk and propose that term again, and take the record for new.</summary>
+    public void RefuseTermsUpTo(ulong term)
+    {
+        if (term > Floor)
+            (Floor, _step.Changed) = (term, true);
+    }
+
     /// <summary>The previous process accepted no term above this one, so the rest up to the stored ceiling is free.</summary>
     public void ResumeAbove(ulong term) => Floor = term;
 

@@ -73,7 +73,7 @@ internal abstract class QuorumRegister<T>(
 
     /// <summary>
     /// A node without a record adopts only one of its own view, whose writer has read a majority. Any node waits until the peer has heard
-    /// it, so that the peer sees which record it came with.
+    /// it, so that the peer sees which record it came with. After a lost disk, a node outside may have this term from another view.
     /// </summary>
     public void AdoptLatest()
     {
@@ -86,9 +86,11 @@ internal abstract class QuorumRegister<T>(
             if (peerRecords.HasGoneBack(Name, other, PositionOf(theirs), stored, members.Contains(other) && TermOf(theirs) == Term))
                 _wentBack = _wentBack.With(other);
             if (IsLater(theirs, Record) && IsWhole(theirs) && peers[other].Last!.Up.Contains(cluster.Self)
-                && (TermOf(Record) > 0 || TermOf(theirs) == Term))
+                && (TermOf(theirs) == Term ? views.Accepted.Members.Contains(other) : TermOf(Record) > 0))
                 Set(theirs);
         }
+
+        views.RefuseTermsUpTo(TermOf(Record));
     }
 
     /// <summary>The latest record of any member. It differs from <see cref="Record"/> only while this node cannot adopt it.</summary>
