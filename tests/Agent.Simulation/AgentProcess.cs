@@ -263,6 +263,7 @@ public sealed partial class AgentProcess
                 if (input is RevisionStored or GroupResult)
                     _gate.Tidy(_addresses.Set);
                 Step(input);
+                CleanUpAfter(input);
                 break;
         }
     }

@@ -16,8 +16,11 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
     private readonly Dictionary<string, string> _lastOutcome = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Hosts.Kernel> _writtenOn = new(StringComparer.Ordinal);
 
-    /// <summary>Records of nodes without a vote that are later than any voter's after a loss, with the revision of their voters.</summary>
-    private readonly List<(AttributeRecord Record, long Revision)> _orphans = [];
+    /// <summary>Records of nodes without a vote that are later than any voter's after a loss.</summary>
+    private readonly List<AttributeRecord> _orphans = [];
+
+    /// <summary>By write: the orphans that outranked the view in which it was last read.</summary>
+    private readonly Dictionary<ulong, List<AttributeRecord>> _outranked = [];
     private ulong _requests;
 
     private IEnumerable<Dictionary<string, ulong>> Floors => _open.Values.Select(open => open.Floor).Append(_floor);
@@ -76,10 +79,10 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
         }
 
         cluster.Exemptions.Excuse(Exemption.LostRecord, _floor.Count < known);
-        _orphans.RemoveAll(orphan => !cluster.Machines.Any(machine => machine.StoredAttributes?.Term >= orphan.Record.Term));
+        _orphans.RemoveAll(orphan => !cluster.Machines.Any(machine => machine.StoredAttributes?.Term >= orphan.Term));
         _orphans.AddRange(cluster.Machines
             .Where(machine => machine.StoredAttributes is { } own && voters.TrueForAll(voter => voter.StoredAttributes!.Term < own.Term))
-            .Select(machine => (machine.StoredAttributes!, machine.StoredVotes!.Agreed.Revision)));
+            .Select(machine => machine.StoredAttributes!));
     }
 
     /// <summary>An operator accepts the loss of what was written so far. Later writes must last.</summary>
@@ -109,16 +112,28 @@ internal sealed class AttributeChecker(Cluster cluster, Prng random)
             throw new InvariantException($"{reader.Name} acknowledges a write that its attributes lack");
         if (table.Find(new(AttributeScope.Transient, reader.Name, "number"))?.Value is { } own && _writtenOn[own] != reader.Kernel)
             throw new InvariantException($"{reader.Name} reads a transient attribute from before its reboot");
+        var outranking = _orphans.FindAll(orphan => Outranks(orphan, reader));
         foreach (var node in cluster.Machines.Select(machine => machine.Name))
         {
-            if (NumberOf(node, table) < floor.GetValueOrDefault(node))
-                throw new InvariantException($"{reader.Name} reads an older attribute of {node} than was acknowledged");
-            if (!MayBeOutranked(reader))
-                _floor[node] = Math.Max(_floor.GetValueOrDefault(node), NumberOf(node, table));
+            var number = NumberOf(node, table);
+            if (number < floor.GetValueOrDefault(node) && !WasBroughtBack(node, number, floor[node]))
+                throw InvariantException.Split($"{reader.Name} reads an older attribute of {node} than was acknowledged");
+            _floor[node] = Math.Max(_floor.GetValueOrDefault(node), number);
+            _outranked[number] = outranking;
         }
     }
 
-    /// <summary>The voters have begun anew without a later revision, so their terms may be below those of the lost records.</summary>
-    private bool MayBeOutranked(Machine reader) => _orphans.Exists(orphan => orphan.Revision >= reader.StoredVotes?.Agreed.Revision
-        && orphan.Record.Term >= reader.Agent!.Core.AcceptedView.Id.Term);
+    /// <summary>The voters have begun anew under the revision in which the orphan was written, which its term shows.</summary>
+    private static bool Outranks(AttributeRecord orphan, Machine reader) =>
+        (long)(orphan.Term >> 28) + 1 >= reader.StoredVotes?.Agreed.Revision && orphan.Term >= reader.Agent!.Core.AcceptedView.Id.Term;
+
+    /// <summary>Only the orphan's own value may take the place of the lost write.</summary>
+    private bool WasBroughtBack(string node, ulong number, ulong lost)
+    {
+        if (!cluster.Exemptions.Excuse(Exemption.OldRecord, _outranked[lost].Exists(orphan => NumberOf(node, orphan.Table!) == number)))
+            return false;
+        foreach (var floor in Floors.Where(floor => floor.GetValueOrDefault(node) == lost))
+            floor[node] = number;
+        return true;
+    }
 }

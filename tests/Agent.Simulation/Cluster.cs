@@ -163,7 +163,8 @@ public sealed partial class Cluster
         var declared = Topology.Groups.First(g => g.Name == group);
         var addresses = declared.Resources.OfType<IpResource>().ToList();
         var services = addresses.Count > 0 ? [] : declared.Resources.Where(resource => !resource.EndsWithLease).Select(resource => resource.Identity).ToList();
-        return [.. AllMachines.Where(machine => addresses.Exists(machine.Serves) || services.Exists(machine.Kernel.Services.Contains))
+        return [.. AllMachines.Where(machine => addresses.Exists(machine.Serves)
+                || services.Except(machine.Kernel.Abandoned, StringComparer.Ordinal).Any(machine.Kernel.Services.Contains))
             .Select(machine => machine.Name)];
     }
 
@@ -190,7 +191,8 @@ public sealed partial class Cluster
         if (notStopped is []
             && kernel.Addresses.Select(address => address.ToString())
                 .Concat(maintained ? [] : kernel.Services.Except(unmanaged.Concat(kernel.ByHand), StringComparer.Ordinal))
-                .FirstOrDefault() is { } left)
+                .FirstOrDefault(held => !process.Cluster.Exemptions.Excuse(Exemption.LeftRunning, kernel.Abandoned.Contains(held)))
+                is { } left)
             throw new InvariantException($"{process.Machine.Name} says it has handed everything over and still has {left}");
 
         if (!process.Core.Withdrawn || process.Machine.Leaving)

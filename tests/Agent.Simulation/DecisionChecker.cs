@@ -119,7 +119,10 @@ internal sealed class DecisionChecker(AgentProcess process)
                 && agent.Core.LeaseEnd > agent.Decisions._releasedAt && agent.Core.LeaseEnd + Outlasts(other) > other.Now
                 && !process.Cluster.Exemptions.Excuse(Exemption.OwnLease,
                     !RestsOnPromises(process) || !RestsOnPromises(agent) || agent.Core.LeaseEnd <= agent.Decisions._byOwnVoteUntil))
-                throw Broken($"starts {group} while {other.Name}, outside its view, has the right to run", 2);
+            {
+                throw InvariantException.Split(
+                    $"{process.Machine.Name} starts {group} while {other.Name}, outside its view, has the right to run (invariant 2)");
+            }
         }
     }
 

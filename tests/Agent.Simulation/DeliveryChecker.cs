@@ -26,7 +26,7 @@ internal sealed class DeliveryChecker(Cluster cluster)
     {
         if (machine.Topology.Groups.Any(declared => declared.Name == group && IsInCloud(declared))
             && Drawing(group) is [var one, var other, ..] && !MaySplit())
-            throw new InvariantException($"the cloud finds {group} on {one.Name} and on {other.Name} (invariant 8)");
+            throw InvariantException.Split($"the cloud finds {group} on {one.Name} and on {other.Name} (invariant 8)");
     }
 
     /// <summary>A gratuitous ARP from a VIP's virtual MAC.</summary>
@@ -34,7 +34,7 @@ internal sealed class DeliveryChecker(Cluster cluster)
     {
         if (cluster.AllMachines.FirstOrDefault(other =>
             other != machine && other.Kernel.Answers(vip, other.Now) && !other.Kernel.Unguarded) is { } owner && !MaySplit())
-            throw new InvariantException($"{machine.Name} takes the virtual MAC of {vip} from {owner.Name} (invariant 8)");
+            throw InvariantException.Split($"{machine.Name} takes the virtual MAC of {vip} from {owner.Name} (invariant 8)");
         _ports[vip] = machine;
     }
 

@@ -10,6 +10,9 @@ internal sealed record Exemption(string Name, string Limit)
     public static readonly Exemption LostRecord = new(
         "a record was lost with the disks of all voters that had it", "are lost with the disks of all voters");
 
+    public static readonly Exemption OldRecord = new(
+        "after such a loss, the attributes of a node without a vote replaced newer ones", "may later bring its old ones back");
+
     public static readonly Exemption RepeatedTerm = new(
         "a term was used again by a split pair, or after a loss of state", "can use a view's term again");
 
@@ -26,12 +29,15 @@ internal sealed record Exemption(string Name, string Limit)
     public static readonly Exemption NeedsFencing = new(
         "a group waited for a dead node without fencing or a watchdog", "to fail over from a dead node");
 
+    public static readonly Exemption Frozen = new(
+        "a frozen group ran without quorum, or without a group that it needs", "a node without quorum keeps its groups");
+
     public static readonly Exemption LateStop = new("a VIP's stop waited for a dependent group", "stops after the groups that depend");
 
     public static readonly Exemption RemovedIsOff = new("a removed node with services was switched off", "Switch a removed node off");
 
     public static readonly Exemption LeftRunning = new(
-        "a clone or route that a crashed agent left was taken as stopped", "that a crashed agent has left");
+        "a clone or route that a crashed agent left outlasted the next agent's shutdown", "that a crashed agent has left");
 
     public static readonly Exemption ClonedPrimary = new("a cloned primary ran on several nodes", "which copy bootstraps");
 

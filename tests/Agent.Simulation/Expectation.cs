@@ -12,10 +12,9 @@ public static class Expectation
     {
         ArgumentNullException.ThrowIfNull(cluster);
         var cliques = QuorateCliques(cluster);
-        var isFrozen = cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze; // everything stays as it is
-        return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled && !isFrozen)
+        return ForeignVoter(cluster) ?? Misjudged(cluster) ?? cluster.Topology.Groups.Where(group => !group.Disabled)
             .Select(group => group.OnEveryMember ? MissingCopy(cluster, group, cliques)
-                : Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group))
+                : Unmet(cluster, group, cliques) ?? BrokenRule(cluster, group, cliques))
             .FirstOrDefault(unmet => unmet is not null);
     }
 
@@ -72,7 +71,8 @@ public static class Expectation
         if (cliques.Count == 0)
         {
             // Nobody can agree on a new view then; who was in the last one may go on while a quorum hears it and supports it.
-            return owners.Count > 0 && !Quorate(cluster, cluster[owners[0]], cluster.Links()[cluster[owners[0]].Index]) ? $"{group.Name} runs on {owners[0]} without quorum" : null;
+            return owners is [var owner] && !Quorate(cluster, cluster[owner], cluster.Links()[cluster[owner].Index])
+                && !StaysFrozen(cluster, cliques) ? $"{group.Name} runs on {owner} without quorum" : null;
         }
 
         if (owners.Count == 0 && cliques.TrueForAll(clique => SomeoneCan(cluster, group, Allowed(cluster, group, clique)))
@@ -90,12 +90,10 @@ public static class Expectation
         ? null
         : Members(cluster, Allowed(cluster, clone, cliques.Aggregate((one, other) => one & other)))
             .Where(machine => SomeoneCan(cluster, clone, NodeSet.Of(machine.Index)) && !cluster.Owners(clone.Name).Contains(machine.Name))
-            .Where(machine => !HasFailed(machine, clone) || cluster.Owners(clone.Name).Count == 0)
             .Select(machine => $"{clone.Name} does not run on {machine.Name}").FirstOrDefault();
 
-    /// <summary>A start has failed since the last cleanup. While other copies run, that rules the node out.</summary>
-    private static bool HasFailed(Machine machine, Group clone) => machine.Agent!.StateOf(clone.Name) == Shared.Contracts.GroupState.Failed
-        && machine.Agent.Core.Report(machine.Now).Groups.Any(group => group.Group == clone.Name && group.FailCount > 0);
+    private static bool StaysFrozen(Cluster cluster, List<NodeSet> cliques) =>
+        cluster.Exemptions.Excuse(Exemption.Frozen, cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze);
 
     /// <summary>The nodes on which maintenance, the group's list of nodes and the places of other groups let it start.</summary>
     private static NodeSet Allowed(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique)
@@ -117,11 +115,11 @@ public static class Expectation
     /// <summary>Nothing proves that a dead node has stopped the group's services.</summary>
     private static bool NeedsOperator(Cluster cluster, Group group) =>
         group.Takeover != TakeoverPolicy.Timeout && group.Resources.Any(resource => resource is { Exclusive: true, EndsWithLease: false })
-        && cluster.Machines.Any(machine => !machine.Powered
+        && cluster.Machines.Any(machine => !machine.Powered && HasRole(cluster, group, machine)
             && !cluster.Topology.FenceDevices.Any(device => device.Nodes.Contains(machine.Name))
             && (machine.WatchdogTimeout == TimeSpan.Zero || cluster.Topology.Quorum.Policy is QuorumPolicy.TwoNode or QuorumPolicy.Ping));
 
-    private static string? BrokenRule(Cluster cluster, Group group)
+    private static string? BrokenRule(Cluster cluster, Group group, List<NodeSet> cliques)
     {
         foreach (var constraint in group.Constraints)
         {
@@ -129,11 +127,13 @@ public static class Expectation
             var holds = constraint.Kind switch
             {
                 ConstraintKind.Apart => !mine.Intersect(others, StringComparer.Ordinal).Any(),
-                // A group that has to start first waits on the other's node. Why that one is stopped is judged in its own turn.
-                ConstraintKind.With => mine.All(others.Contains) || (others.Count == 0 && IsMutual(cluster, group, constraint)),
+                // A group that has to start first runs alone while the other one waits for an operator.
+                ConstraintKind.With => mine.All(others.Contains) || cluster.Exemptions.Excuse(Exemption.NeedsFencing,
+                    others.Count == 0 && IsMutual(cluster, group, constraint)
+                    && NeedsOperator(cluster, cluster.Topology.Groups.First(other => other.Name == constraint.Group))),
                 _ => mine.Count == 0 || others.Count > 0 || constraint.Optional == true,
             };
-            if (!holds)
+            if (!holds && !(others.Count == 0 && StaysFrozen(cluster, cliques)))
                 return $"{group.Name} on {string.Join('+', mine)} is to run {constraint.Kind} {constraint.Group}, which is on {string.Join('+', others)}";
         }
 
@@ -176,9 +176,12 @@ public static class Expectation
         return core.QuorumRules.All(rule => Quorate(rule, set));
     }
 
-    private static bool SomeoneCan(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique).Exists(machine =>
-        !machine.Standby && cluster.Topology.Quorum.Witness != machine.Name
-        && cluster.Topology.Nodes.Any(node => node.Name == machine.Name && (node.Roles.Contains(NodeRole.Director) || !group.Resources.Any(r => r is IpResource or DirectorResource))));
+    private static bool SomeoneCan(Cluster cluster, Group group, NodeSet clique) =>
+        Members(cluster, clique).Exists(machine => !machine.Standby && HasRole(cluster, group, machine));
+
+    private static bool HasRole(Cluster cluster, Group group, Machine machine) => cluster.Topology.Quorum.Witness != machine.Name
+        && cluster.Topology.Nodes.Any(node => node.Name == machine.Name
+            && (node.Roles.Contains(NodeRole.Director) || !group.Resources.Any(r => r is IpResource or DirectorResource)));
 
     private static string Show(Cluster cluster, NodeSet clique) => "{" + string.Join(", ", Members(cluster, clique).Select(machine => machine.Name)) + "}";
 

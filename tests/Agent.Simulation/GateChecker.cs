@@ -46,7 +46,7 @@ public sealed class GateChecker(Cluster cluster)
             return;
         if (cluster.AllMachines.FirstOrDefault(other => other != machine && Answers(other)) is { } second
             && !cluster.Exemptions.Excuse(Exemption.SplitBrain, cluster.BearsSplits))
-            throw new InvariantException($"{address} answers on {second.Name} and on {machine.Name} (invariant 1)");
+            throw InvariantException.Split($"{address} answers on {second.Name} and on {machine.Name} (invariant 1)");
 
         bool Answers(Machine on) => on.Kernel.Answers(address, on.Now) && !on.Kernel.Unguarded;
     }
@@ -95,8 +95,7 @@ public sealed class GateChecker(Cluster cluster)
     private void Ended(AgentProcess process, Instant until)
     {
         var machine = process.Machine;
-        if (!Undisturbed(process, until) || !CountsPromises(process)
-            || process.Core.QuorumRules.Any(rule => rule.Traits.HasFlag(QuorumTraits.PingDecides)))
+        if (!Undisturbed(process, until) || !CountsPromises(process))
             return;
         var keepalive = TimeSpan.FromMilliseconds(machine.Topology.Timing.KeepaliveMs);
         var due = process.Lease.DueUntil(machine.Now - keepalive - TimeSpan.FromMilliseconds(50));

@@ -21,6 +21,10 @@ public sealed class LeaseWitness(AgentProcess process)
     private readonly int _self = process.Core.Roster.IndexOf(process.Machine.Name);
     private Instant _until = Instant.Past;
     private ulong _releasedUpTo;
+    private NodeSet _reachPing;
+
+    /// <summary>Since when this node or a grantor has reached the ping group. The policy ping gives no lease without that.</summary>
+    private Instant _pingSince = Instant.Past;
 
     /// <value>The most that the promises allow, by the node's clock; without end where who loses quorum goes on.</value>
     public Instant Until
@@ -44,6 +48,8 @@ public sealed class LeaseWitness(AgentProcess process)
     /// </summary>
     public Instant DueUntil(Instant before)
     {
+        if (_pingSince > before && _process.Core.QuorumRules.Any(rule => rule.Traits.HasFlag(QuorumTraits.PingDecides)))
+            return Instant.Past;
         var due = _dueBefore.ToArray();
         foreach (var (known, node, until) in _due)
         {
@@ -59,7 +65,7 @@ public sealed class LeaseWitness(AgentProcess process)
     {
         ArgumentNullException.ThrowIfNull(old);
         old.Reckon();
-        _until = old._until;
+        (_until, _pingSince) = (old._until, old._pingSince);
         var names = old._process.Core.Roster;
         for (var node = 0; node < names.Count; node++)
         {
@@ -78,6 +84,7 @@ public sealed class LeaseWitness(AgentProcess process)
     {
         ArgumentNullException.ThrowIfNull(packet);
         var now = _process.Machine.Now;
+        _pingSince = packet.ReachesPing || !(packet.Up & _reachPing).IsEmpty ? Instant.Min(_pingSince, now) : Instant.Never;
         if (packet.LeaseReleased)
         {
             Release(packet.Sequence, now);
@@ -119,6 +126,7 @@ public sealed class LeaseWitness(AgentProcess process)
     public void Believe(Heartbeat packet)
     {
         ArgumentNullException.ThrowIfNull(packet);
+        _reachPing = packet.ReachesPing && Promise(packet) is not null ? _reachPing.With(packet.Sender) : _reachPing.Without(packet.Sender);
         if (Promise(packet) is { } promise)
             Due(packet.Sender, promise.Due);
     }

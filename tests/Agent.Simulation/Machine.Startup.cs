@@ -29,8 +29,8 @@ public sealed partial class Machine
         Kernel.Open.Clear();
         Kernel.Addresses.Clear();
         var unreported = Kernel.Records.Started.Where(group => !found.Running.Contains(group.Name)).SelectMany(group => group.Resources);
-        foreach (var resource in unreported.Where(resource => resource.OnEveryMember || !resource.Exclusive))
-            cluster.Exemptions.Excuse(Exemption.LeftRunning, Kernel.Services.Remove(resource.Identity));
+        Kernel.Abandoned.Clear();
+        Kernel.Abandoned.UnionWith(unreported.Where(left => left.OnEveryMember || !left.Exclusive).Select(left => left.Identity));
         cluster.Trace.Add(6, index, (long)start.Incarnation);
         cluster.Trace.Write(name, $"agent starts, {(object?)_disk ?? "no state on disk"}");
         Agent = new AgentProcess(cluster, this, start);

@@ -87,7 +87,7 @@ static int Tell(Scenario scenario, bool log, bool packets)
     catch (InvariantException broken)
     {
         Console.WriteLine($"\nFAILED {broken.Message}");
-        if (SeedRun.IsExcused(scenario))
+        if (SeedRun.IsExcused(scenario, broken))
             Console.WriteLine($"Among many seeds, this counts as an exemption ({Exemption.SecondQuorum.Name}).");
         return 1;
     }

@@ -47,6 +47,9 @@ public enum Verdict
 /// <param name="Failure">Null: every invariant held.</param>
 public sealed record Outcome(Plan Plan, ulong Hash, TimeSpan Simulated, long Events, long Openings, long Moves, Verdict Verdict, string? Failure)
 {
+    /// <value>The violation with which a second quorum ended the run.</value>
+    public string? Excused { get; init; }
+
     public int LiveMigrations { get; init; }
 
     public int PromotionsAlone { get; init; }

@@ -13,18 +13,20 @@ public static class SeedRun
     internal static string? Failure(ulong seed) => Run(new Plan(seed)).Failure;
 
     /// <summary>For a failed run. A second quorum breaks safety, but the cluster must still settle afterwards.</summary>
-    internal static bool IsExcused(Scenario scenario) => scenario is { Expected: false, Stage.Cluster.Voters.HadSecondQuorum: true };
+    internal static bool IsExcused(Scenario scenario, InvariantException broken) =>
+        broken.IsSplit && scenario is { Expected: false, Stage.Cluster.Voters.HadSecondQuorum: true };
 
     internal static Outcome Play(Plan plan, Scenario scenario, TextWriter? log = null, bool packets = false)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        var (verdict, failure) = (Verdict.Held, (string?)null);
+        var (verdict, failure, excused) = (Verdict.Held, (string?)null, (string?)null);
         try
         {
             scenario.Tell(new OperatorLog { Muted = true }, log, packets);
         }
-        catch (InvariantException) when (IsExcused(scenario))
+        catch (InvariantException broken) when (IsExcused(scenario, broken))
         {
+            excused = broken.Message;
             scenario.Stage!.Cluster.Exemptions.Excuse(Exemption.SecondQuorum);
         }
         catch (InvariantException broken)
@@ -40,6 +42,7 @@ public static class SeedRun
             : new Outcome(plan, cluster.Trace.Hash, cluster.Elapsed, cluster.Scheduler.Executed, cluster.Gates.Openings,
                 cluster.Gates.Moves, verdict, failure)
             {
+                Excused = excused,
                 Faults = scenario.Happened,
                 Exemptions = cluster.Exemptions.Counts,
                 LiveMigrations = cluster.LiveMigrations,

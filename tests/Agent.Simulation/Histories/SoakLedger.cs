@@ -21,6 +21,9 @@ internal sealed record SoakEntry(string Commit, ulong First, ulong Last)
 
     public List<SoakFinding> Findings { get; init; } = [];
 
+    /// <value>By seed: <see cref="Outcome.Excused"/>.</value>
+    public SortedDictionary<ulong, string> Excused { get; init; } = [];
+
     public long Histories => (long)(Last - First + 1);
 
     public void Add(Outcome outcome)
@@ -31,6 +34,8 @@ internal sealed record SoakEntry(string Commit, ulong First, ulong Last)
             Faults[fault] = Faults.GetValueOrDefault(fault) + count;
         foreach (var (exemption, count) in outcome.Exemptions)
             Exemptions[exemption] = Exemptions.GetValueOrDefault(exemption) + count;
+        if (outcome.Excused is { } excused)
+            Excused[outcome.Plan.Seed] = excused;
         if (outcome.Failure is { } failure)
             Findings.Add(new SoakFinding(outcome.Plan.Seed, outcome.Verdict.ToString(), failure));
     }

@@ -24,6 +24,9 @@ public sealed class Kernel
     /// <value>What runs beside addresses, routes included; no lease ends it.</value>
     public SortedSet<string> Services { get; } = new(StringComparer.Ordinal);
 
+    /// <value>Clones and non-exclusive services of a crashed agent that the next one has neither adopted nor started again.</value>
+    public HashSet<string> Abandoned { get; } = new(StringComparer.Ordinal);
+
     /// <value>Services that an administrator started. A start that finds one running adds no copy.</value>
     public HashSet<string> ByHand { get; } = new(StringComparer.Ordinal);
 

@@ -97,7 +97,7 @@ internal sealed partial class SimulatedDrbd
             else
             {
                 if (LacksWrites(copy))
-                    throw new InvariantException($"{copy.Machine.Name} is promoted with {copy.Writes} of {Acknowledged} writes");
+                    throw InvariantException.Split($"{copy.Machine.Name} is promoted with {copy.Writes} of {Acknowledged} writes");
                 PromotionsAlone += copy.Peers.Exists(peer => !peer.IsConnected) ? 1 : 0;
                 copy.Disk = DiskState.UpToDate;
                 done(null);
@@ -219,7 +219,7 @@ internal sealed partial class SimulatedDrbd
         if (primary.Peers.Exists(peer => peer is { Disk: PeerDisk.UpToDate, Broken: true }))
             return;
         if (LacksWrites(primary))
-            throw new InvariantException($"{primary.Machine.Name} writes with {primary.Writes} of {Acknowledged} acknowledged writes");
+            throw InvariantException.Split($"{primary.Machine.Name} writes with {primary.Writes} of {Acknowledged} acknowledged writes");
         var generation = primary.Content.Generation;
         if (primary.Peers.Exists(p => p.Disk != PeerDisk.UpToDate && (p.Shared == generation || p.Copy.Content.Generation == generation)))
             BeginGeneration(primary);

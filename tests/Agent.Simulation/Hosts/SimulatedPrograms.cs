@@ -60,6 +60,8 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
                 _empty[resource] = (group, began + TimeSpan.FromMilliseconds(resource.StartTimeoutMs));
             else if (refusal is null)
                 Run(resource);
+            else if (resource.OnEveryMember)
+                process.CloneFails(group);
             Scored(resource);
             done(refusal);
         }
@@ -163,11 +165,12 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
         var other = _machine.Kernel.ByHand.Remove(service.Identity) && _machine.Kernel.Services.Contains(service.Identity) ? null
             : _cluster.AllMachines.FirstOrDefault(m => m != _machine && m.Kernel.Services.Contains(service.Identity));
         if (other is not null && service is PrimaryResource && !_cluster.Exemptions.Excuse(Exemption.ClonedPrimary, service.OnEveryMember))
-            throw new InvariantException($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
+            throw InvariantException.Split($"{service.Name} is primary on {other.Name} and on {_machine.Name} (invariant 1)");
         if (other is not null && service is { Exclusive: true, OnEveryMember: false }
             && !_cluster.Exemptions.Excuse(Exemption.SecondCopy, MayRunTwice(service, other)))
-            throw new InvariantException($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
+            throw InvariantException.Split($"{service.Name} runs on {other.Name} and on {_machine.Name} (invariant 1)");
         _machine.Kernel.Services.Add(service.Identity);
+        _machine.Kernel.Abandoned.Remove(service.Identity);
         Hypervisor.Runs(service);
     }
 

@@ -65,7 +65,10 @@ internal sealed partial class Scenario
             }
             catch (Exception broken) when (broken is InvariantException or FormatException or ArgumentException)
             {
-                throw new InvariantException($"{string.Join('\n', log.Lines)}\nline {i + 1}: {line}\n{broken.Message}".TrimStart('\n'));
+                throw new InvariantException($"{string.Join('\n', log.Lines)}\nline {i + 1}: {line}\n{broken.Message}".TrimStart('\n'))
+                {
+                    IsSplit = broken is InvariantException { IsSplit: true },
+                };
             }
         }
     }

@@ -148,7 +148,7 @@ internal sealed partial class Stage
             machine.Agent?.Enqueue(new StandbyChanged(Standby: false, "operator"));
             machine.Agent?.Enqueue(new PingScoreChanged(0));
             foreach (var group in Cluster.Topology.Groups)
-                machine.Agent?.Enqueue(new CleanupRequested(group.Name));
+                machine.Agent?.CleanUp(group.Name);
         }
     }
 
