@@ -36,6 +36,9 @@ public sealed partial class ClusterNode
         var heartbeat = Compose();
         if (!_withdrawal.Silent)
             _step.Effects.Add(new SendHeartbeat(heartbeat));
+        // No answer need follow this packet, and the lease of the previous one may end at the next keepalive.
+        if (_hadLease && _quorum.Quorate(NodeSet.Of(_cluster.Self)))
+            RenewLease();
         if (_departure.Done && !_reportedHandover)
         {
             _reportedHandover = true;
