@@ -3,26 +3,26 @@ using ClusterPortal.Agent.Core.Model;
 namespace ClusterPortal.Agent.Simulation;
 
 /// <summary>
-/// The cleanup that ends a repair. A failed start counts only once it has been undone, and a clone that runs elsewhere is not tried
-/// again. So the operator waits for a start that has failed already.
+/// The cleanup that ends a repair. A failed start counts only once it has been undone, and then rules the node out. So the operator
+/// waits for one that has failed already, where later checks need every node: for clones, and for VIPs that a cloud or router delivers.
 /// </summary>
 public sealed partial class AgentProcess
 {
-    /// <summary>Clones whose failed start the core has yet to hear of, and whether an operator waits for that.</summary>
-    private readonly Dictionary<string, bool> _failingClones = new(StringComparer.Ordinal);
+    /// <summary>Groups whose failed start the core has yet to hear of, and whether an operator waits for that.</summary>
+    private readonly Dictionary<string, bool> _failing = new(StringComparer.Ordinal);
 
-    internal void CloneFails(string group) => _failingClones[group] = false;
+    internal void StartFails(string group) => _failing[group] = false;
 
     internal void CleanUp(string group)
     {
         Enqueue(new CleanupRequested(group));
-        if (_failingClones.ContainsKey(group))
-            _failingClones[group] = true;
+        if (_failing.ContainsKey(group))
+            _failing[group] = true;
     }
 
     private void CleanUpAfter(NodeInput input)
     {
-        if (input is GroupResult result && _failingClones.Remove(result.Group, out var isAwaited) && isAwaited)
+        if (input is GroupResult result && _failing.Remove(result.Group, out var isAwaited) && isAwaited)
             CleanUp(result.Group);
     }
 }

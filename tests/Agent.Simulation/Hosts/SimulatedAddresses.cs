@@ -173,7 +173,16 @@ internal sealed class SimulatedAddresses(AgentProcess process) : IAddressKeeper,
     private Sentence? Refusal(InterfaceAddress address) =>
         !_kernel.HasFilter && Now >= End ? Sentence.Verbatim("the lease has ended")
         : _machine.Link == LinkState.Missing ? Sentence.Verbatim("no such device")
-        : SimulatedPrograms.Refusal(_cluster.Troubles.Start(_machine.Name, address.Label!) ?? _cluster.RandomStartFailure());
+        : SimulatedPrograms.Refusal(_cluster.Troubles.Start(_machine.Name, address.Label!) ?? RandomFailure(address.Address));
+
+    private string? RandomFailure(IPAddress address)
+    {
+        if (_cluster.RandomStartFailure() is not { } error)
+            return null;
+        foreach (var group in process.Topology.Groups.Where(group => group.DeliveredVips().Any(vip => vip.Address == $"{address}")))
+            process.StartFails(group.Name);
+        return error;
+    }
 
     private void Park(IReadOnlyList<InterfaceAddress> addresses)
     {

@@ -61,7 +61,7 @@ internal sealed class SimulatedPrograms(AgentProcess process) : IProgramRunner
             else if (refusal is null)
                 Run(resource);
             else if (resource.OnEveryMember)
-                process.CloneFails(group);
+                process.StartFails(group);
             Scored(resource);
             done(refusal);
         }
