@@ -141,7 +141,10 @@ internal sealed class HostTruth(Cluster cluster, ClusterView view)
     private bool IsServed(Group group, bool byAgent = false) => cluster.AllMachines.Any(machine => Runs(machine, group, byAgent));
 
     /// <summary>A host runs all of it as an earlier revision declared it, and a problem says that the edit waits there.</summary>
-    private bool IsServedUnedited(Group group) => view.Problems.Any(p => p.Code == NodeWarning.EditDeferred && p.Item == group.Name
+    private bool IsServedUnedited(Group group) => view.Problems.Any(p =>
+        ((p.Code == NodeWarning.EditDeferred && p.Item == group.Name)
+            || (p.Code == ProblemCode.RevisionBehind && cluster[p.Subject].Topology.Groups.Any(held =>
+                held.Name == group.Name && Runs(cluster[p.Subject], held, byAgent: true))))
         && cluster.Revisions.SelectMany(r => r.Groups).Any(old => old.Name == group.Name && Runs(cluster[p.Subject], old, byAgent: true)));
 
     /// <param name="byAgent">What a dead agent has left behind, or what is still starting or already stopping, does not count.</param>
