@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# "soak databases": replicated databases under their own OCF agents, with ClusterPortal and with Pacemaker. The lab is build/databases.
+# "soak databases": replicated databases under their own OCF agents. Those with a guide are set up by it, and build/ledger causes the
+# faults. The others run under ClusterPortal and under Pacemaker, in the lab of build/databases.
 
 soak_databases() { # agent or "all", faults, seed
   local agents=${1:-all} agent logs failed=0
@@ -7,23 +8,35 @@ soak_databases() { # agent or "all", faults, seed
     fail "usage: ./portal soak databases [all|recording|pgsqlms|pgsql|redis|mariadb|galera [FAULTS [SEED]]]"
   [ "$agents" != all ] || agents='recording pgsqlms pgsql redis mariadb galera'
   is_root || fail "The database lab needs root."
-  install_for_databases
-  if [ -z "${CLUSTERPORTAL_AGENT:-}" ]; then check_sdk && publish_agent; fi
   logs=$(mktemp -d)
   chmod 755 "$logs"
   for agent in $agents; do
     step "$agent"
-    compare_managers "$logs/$agent" "$agent" "${2:-$([[ $agent == pgsql* ]] && say 30 || say 10)}" "${3:-1}" || failed=1
+    case $agent in
+      pgsqlms) soak_ledger postgresql "${2:-50}" "${3:-1}" ;;
+      redis) soak_ledger redis "${2:-20}" "${3:-1}" ;;
+      *)
+        install_for_databases
+        if [ -z "${CLUSTERPORTAL_AGENT:-}" ]; then check_sdk && publish_agent; fi
+        compare_managers "$logs/$agent" "$agent" "${2:-$([ "$agent" = pgsql ] && say 30 || say 10)}" "${3:-1}" || failed=1
+        ;;
+    esac
   done
   [ $failed = 0 ] || fail "The comparison has failed. The logs are in $logs."
   rm -rf "$logs"
 }
 
+soak_ledger() { # guide, faults, seed
+  soak_guides "guides/$1.md" --lab "$1"
+  "$root/build/ledger/run" "$1" "$@" </dev/null || fail "The lab still runs. To remove it: build/guide down $1"
+  "$root/build/guide" down "$1"
+}
+
 install_for_databases() {
   install_packages "corosync|Pacemaker's membership|test -x /usr/sbin/corosync" \
-    "pacemaker|the original to compare with|test -x /usr/sbin/pacemakerd" "redis-server|a database|have redis-server" \
+    "pacemaker|the original to compare with|test -x /usr/sbin/pacemakerd" \
     "mariadb-server|a database|have mariadbd-safe" "postgresql-15|a database|test -x /usr/lib/postgresql/15/bin/postgres"
-  install_packages "resource-agents-paf|the pgsqlms agent|test -e /usr/lib/ocf/resource.d/heartbeat/pgsqlms" \
+  install_packages "resource-agents|the OCF agents|test -e /usr/lib/ocf/resource.d/heartbeat/pgsql" \
     "pacemaker-cli-utils|Pacemaker's tools|test -x /usr/sbin/crm_mon" "bc|for the mariadb agent|have bc" "procps|ends servers|have pkill"
 }
 
@@ -39,8 +52,7 @@ compare_managers() { # start of the folders' names, agent, faults, seed
   fi
   print_downtimes "$1"-{clusterportal,pacemaker}/results
   if [ -s "$1-clusterportal/two-primaries" ]; then say "Two primaries were writable." && return 1; fi
-  # Redis replicates asynchronously.
-  [ $ours = 0 ] && { [ "$2" = redis ] || ! grep -qv ' 0$' "$1-clusterportal/results"; }
+  [ $ours = 0 ] && ! grep -qv ' 0$' "$1-clusterportal/results"
 }
 
 # The means count only the faults after which service returned under both.

@@ -28,7 +28,7 @@ The verbs with real agents, peers or guests need root.
                     compare the status with a client under faults that no rule knows (default: 200 faults)
   routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
   databases [AGENT [FAULTS [SEED]]]
-                    write to replicated databases during seeded faults, beside Pacemaker (default: all agents)
+                    write to replicated databases during seeded faults (default: all agents)
   compose           run the commands of docker-compose.yml with Docker, in a guest
   rollouts          kill the portal at each step of a staged rollout, with real agents
   fuzz [MINUTES]    fuzz the importers with AFL++ (default: 10 minutes)

@@ -3,7 +3,7 @@
 # node after 2 s.
 
 case $target in
-  pgsqlms | recording) example=postgresql-paf ;;
+  recording) example=postgresql-paf ;;
   pgsql) example=postgresql-pgsql ;;
   *) example=$target ;;
 esac
@@ -15,7 +15,8 @@ agent() { on "$1" "${CLUSTERPORTAL_AGENT:?}" "${@:2}"; }
 
 clusterportal_create() {
   local node
-  sed -E "s/fence_(ipmilan|redfish)/fence_lab/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" "$example" >"$lab/topology.yaml"
+  sed -E "s/fence_(ipmilan|redfish)/fence_lab/; s/\{ ip: [^}]*\}/{}/; s/type: pgsqlms/type: $target/" \
+    "$example" >"$lab/topology.yaml"
   agent db1 init -f "$lab/topology.yaml"
   clusterportal_start db1
   for node in db2 db3; do wait_for 120 clusterportal_join "$node"; done

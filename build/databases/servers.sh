@@ -1,9 +1,8 @@
 # shellcheck shell=bash
-# The databases: how an administrator sets each up and rebuilds a copy, and how a client uses it.
+# The databases without a guide: how an administrator sets each up and rebuilds a copy, and how a client uses it.
 
 case $target in
-  pgsql*) server=postgresql process=postgres ;;
-  redis) server=redis process=redis-server ;;
+  pgsql) server=postgresql process=postgres ;;
   *) server=mariadb process='mariadbd|mysqld_safe' ;;
 esac
 
@@ -20,7 +19,7 @@ postgresql_create() {
       cd /etc/postgresql/15/main
       printf '%s\n' 'host replication all $vip/32 reject' 'host replication all 192.0.2.1${node#db}/32 reject' \
         'host replication,all all 192.0.2.0/24 trust' >>pg_hba.conf
-      cat >conf.d/cluster.conf" < <(postgresql_settings "$node")
+      cat >conf.d/cluster.conf" < <(postgresql_settings)
   done
   on db1 pg_ctlcluster 15 main start
   on db1 runuser -u postgres -- psql -c 'set synchronous_commit = local; create table numbers (n int)'
@@ -28,14 +27,11 @@ postgresql_create() {
   on db1 pg_ctlcluster 15 main stop
 }
 
-postgresql_settings() { # node
+postgresql_settings() {
   printf '%s\n' "listen_addresses = '*'" 'ssl = off' 'wal_keep_size = 256MB' 'wal_sender_timeout = 5s' 'wal_receiver_timeout = 5s' \
     'wal_retrieve_retry_interval = 500ms'
-  [ "$target" = pgsql ] || printf '%s\n' "primary_conninfo = 'host=$vip tcp_user_timeout=1500 application_name=$1'" \
-    "synchronous_standby_names = 'ANY 1 (db1, db2, db3)'"
 }
 
-# pgsqlms takes a copy that has never run for a crashed primary, so it runs once.
 postgresql_rebuild() { # node, address of the primary
   on "$1" runuser -u postgres -- sh -ec "
     rm -rf $pg_data /var/lib/postgresql/tmp/PGSQL.lock
@@ -53,21 +49,6 @@ postgresql_is_redundant() {
   local query="select count(*) + 1 from pg_stat_replication where state = 'streaming' and sync_state <> 'async'"
   [ "$(pg_query "$vip" "$query")" = ${#copies[@]} ]
 }
-
-redis_create() {
-  local node
-  for node in "${copies[@]}"; do
-    on "$node" install -d -o redis /var/lib/redis /var/log/redis
-    printf '%s\n' 'bind 0.0.0.0' 'protected-mode no' 'appendonly yes' 'repl-diskless-sync-delay 0' 'replicaof no-such-master 6379' |
-      on "$node" tee -a /etc/redis/redis.conf
-  done
-}
-
-redis_rebuild() { on "$1" find /var/lib/redis -mindepth 1 -delete; }
-redis_write() { [[ $(timeout 1 redis-cli -h "$vip" rpush numbers "$1" 2>&1) =~ ^[0-9]+$ ]]; }
-redis_rows() { timeout 1 redis-cli -h "$1" lrange numbers 0 -1 2>/dev/null; }
-redis_is_writable() { [[ $(on "$1" timeout 1 redis-cli role 2>&1) == master* ]]; }
-redis_is_redundant() { [[ $(timeout 1 redis-cli -h "$vip" info replication 2>&1) == *connected_slaves:2* ]]; }
 
 mariadb_query() { timeout 1 mariadb --no-defaults -h "$1" -u client -NBe "$2" 2>/dev/null; } # address, query
 

@@ -72,6 +72,8 @@ class Administrator:
 
     def check_ledger(self) -> int:
         """Returns how many rows are newly missing, if the guide allows that."""
+        if self.client.two_primaries:
+            raise Failure(f"Two primaries at once: {self.client.two_primaries}")
         acknowledged = list(self.client.acknowledged)
         rows = self.until("the rows can be read", self.client.rows)
         missing = sorted({number for number, _ in acknowledged} - rows - self.lost - self.given_up)

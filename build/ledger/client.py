@@ -18,14 +18,15 @@ class Database:
     port: int
     pid_file: str
     may_lose_seconds: int
+    role: str
 
 
 DATABASES = {
     "postgresql": Database("/usr/lib/postgresql/15/bin/psql -h 192.0.2.100 -U shop -qAt -v ON_ERROR_STOP=1",
                            "insert into orders values ({}) returning n;", "table orders;", 5432,
-                           "/var/lib/postgresql/15/main/postmaster.pid", 0),
+                           "/var/lib/postgresql/15/main/postmaster.pid", 0, "select 'master' where not pg_is_in_recovery();"),
     "redis": Database("env REDISCLI_AUTH=change-me redis-cli -h 192.0.2.100", "rpush orders {}", "lrange orders 0 -1", 6379,
-                      "/run/redis/redis-server.pid", 10),
+                      "/run/redis/redis-server.pid", 10, "role"),
 }
 
 
@@ -34,10 +35,23 @@ class Client(threading.Thread):
         super().__init__()
         self.command, self.database = command, database
         self.acknowledged: list[tuple[int, float]] = []
+        self.two_primaries: list[str] = []
         self.done = threading.Event()
         self.number = max(self.rows() or {0})
 
+    def watch_primaries(self) -> None:
+        """The first is asked again after the second, so that a quick switchover does not count."""
+        while not self.done.wait(2):
+            found = [address for address in ("192.0.2.11", "192.0.2.12", "192.0.2.13") if self.is_primary(address)]
+            if len(found) > 1 and self.is_primary(found[0]):
+                self.two_primaries.append(f"{time.strftime('%T')} {found}")
+
+    def is_primary(self, address: str) -> bool:
+        session = "PGPASSWORD=change-me timeout 1 " + self.database.session.replace("192.0.2.100", address)
+        return subprocess.run(self.command(session), input=self.database.role, text=True, capture_output=True).stdout.startswith("master")
+
     def run(self) -> None:
+        threading.Thread(target=self.watch_primaries).start()
         while not self.done.wait(0.1):
             with subprocess.Popen(self.command("exec " + self.database.session), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                   stderr=subprocess.DEVNULL, bufsize=0, process_group=0) as session:

@@ -70,7 +70,7 @@ def last_standby_leaves(admin: Administrator, primary: str, first: str, second: 
         if "Writes to db stop" not in (said := admin.must(second, "clusterportal-agent standby")):
             raise Failure(f"standby does not warn: {said}")
         admin.sees(r"critical.*\[cannot-commit\]")
-        admin.sees(r"192.0.2.100 not served")
+        admin.sees(r"192.0.2.100 not-served")
         admin.lab.host(primary).off()
     admin.must(second, "clusterportal-agent online")
     admin.await_writes()

@@ -39,6 +39,9 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <value>The step in which a copy is being promoted; 0: none. The former primary is known to have stopped before it began.</value>
     public ulong Round => CloneStep.In(table, clone) is { Action: CopyAction.Promote, Stage: StepStage.Act } step ? step.Id : 0;
 
+    /// <value>The member that has been ordered to promote its copy.</value>
+    internal string? Candidate => Members.FirstOrDefault(node => StateOf(node).Wants == CopyAction.Promote);
+
     internal string Clone => clone;
 
     internal IReadOnlyList<string> Nodes => nodes;
@@ -85,7 +88,7 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
             return null;
         var depth = record.DepthOf(copy.Position.History, copy.Parent);
         return copy.Database != record.Database ? CopyFault.OtherDatabase
-            : depth < 0 || IsAbandoned(node, depth) || copy.Applied > record.EndOf(depth) ? CopyFault.Diverged
+            : depth < 0 || IsAbandoned(node, depth) || copy.Applied > record.EndOf(depth, node) ? CopyFault.Diverged
             : primary == record.Node && copy is { HasArchive: false, IsStreaming: false, IsRecovering: false }
                 && copy.Position.Offset < record.OldestLog ? CopyFault.LogRemoved
             : null;
@@ -136,9 +139,9 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     private bool IsAbandoned(string node, int depth) => MarkOf(node).LastHistory is { } last && depth > Record!.DepthOf(last);
 
     /// <summary>Null: its history is not one of the record's.</summary>
-    private (ulong Offset, int Depth)? RankOf(string node) =>
+    private (bool WasPromoted, ulong Offset, int Depth)? RankOf(string node) =>
         FactsOf(node) is { } facts && Record!.DepthOf(facts.Position.History, facts.Parent) is >= 0 and var depth
         && !IsAbandoned(node, depth)
-            ? (Math.Min(facts.Position.Offset, Record.EndOf(depth)), depth)
+            ? (depth > Record.Forks.Count, Math.Min(facts.Position.Offset, Record.EndOf(depth, node)), depth)
             : null;
 }

@@ -15,7 +15,8 @@ public static class CopyRatings
             return rating with { Veto = $"{clone} needs a rebuild" };
         if (phase is CopyPhase.Stopped or CopyPhase.Primary || comparison.Result == ComparisonResult.Unavailable)
             return rating;
-        if (round is null && copies.Primary is { } primary && primary != node)
+        // Also during a promotion: a preferred node that looked eligible for a moment would undo it.
+        if (round is null && (copies.Primary ?? copies.Candidate) is { } primary && primary != node)
             return phase == CopyPhase.Replicating ? rating : rating with { Veto = $"{clone} is behind the primary" };
         var nodes = string.Join(", ", comparison.Nodes);
         return comparison.Result switch

@@ -51,4 +51,6 @@ public sealed record CopyReading(string Database, LogPosition Position)
     public ulong OldestLog { get; init; }
 
     internal string Parent => Forks is [.., var last] ? last.History : "-";
+
+    internal ulong Began => Forks is [.., var last] ? last.Offset : 0;
 }

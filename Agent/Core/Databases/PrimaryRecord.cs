@@ -30,16 +30,20 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
 
     public ulong OldestLog { get; init; }
 
+    /// <value>While it is being promoted: where it leaves the floor's history. Otherwise 0.</value>
+    public ulong End { get; init; }
+
     public static AttributeKey KeyOf(string clone) => new(AttributeScope.Cluster, "", AttributeKey.ReservedPrefix + "primary-" + clone);
 
     public static PrimaryRecord? In(AttributeTable table, string clone) => table.Find(KeyOf(clone))?.Value?.Split(' ')
-        is [var node, var stage, var database, var traits, var oldest, var floor, .. var forks]
+        is [var node, var stage, var database, var traits, var oldest, var end, var floor, .. var forks]
         ? new(node, (PrimaryStage)CopyState.Number(stage), database, Parse(floor), Array.ConvertAll(forks, Parse))
         {
             IsSynchronous = traits.Contains('s', StringComparison.Ordinal),
             IsInMemory = traits.Contains('m', StringComparison.Ordinal),
             IsPersistent = traits.Contains('p', StringComparison.Ordinal),
             OldestLog = CopyState.Number(oldest),
+            End = CopyState.Number(end),
         }
         : null;
 
@@ -50,6 +54,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
             IsInMemory = copy.IsInMemory,
             IsPersistent = copy.IsPersistent,
             OldestLog = copy.OldestLog,
+            End = stage == PrimaryStage.Promoting ? copy.Position.Offset : 0,
         };
 
     /// <summary>How many of the recorded histories precede this one; -1: it is not among them.</summary>
@@ -57,14 +62,16 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
         : Stage == PrimaryStage.Promoting && parent == Floor.History ? Forks.Count + 1
         : Forks.ToList().FindIndex(fork => fork.History == history);
 
-    internal ulong EndOf(int depth) => depth < Forks.Count ? Forks[depth].Offset : ulong.MaxValue;
+    internal ulong EndOf(int depth, string node) => depth < Forks.Count ? Forks[depth].Offset
+        : depth == Forks.Count && Stage == PrimaryStage.Promoting && node != Node ? End
+        : ulong.MaxValue;
 
     internal AttributeValue ToValue(string clone)
     {
         var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-");
         var places = Forks.Prepend(Floor).Select(place => FormattableString.Invariant($"{place.History}/{place.Offset:x}"));
         return new(KeyOf(clone),
-            FormattableString.Invariant($"{Node} {(int)Stage} {Database} {traits} {OldestLog} {string.Join(' ', places)}"));
+            FormattableString.Invariant($"{Node} {(int)Stage} {Database} {traits} {OldestLog} {End} {string.Join(' ', places)}"));
     }
 
     private static LogPosition Parse(string text) =>

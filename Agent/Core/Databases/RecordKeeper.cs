@@ -22,7 +22,7 @@ internal sealed class RecordKeeper(string node)
             && (known.Database, known.Floor.History, known.IsSynchronous) == (own.Database, own.Position.History, own.IsSynchronous)
             ? known
             : null;
-        var floor = last is null ? own.Forks.LastOrDefault().Offset : Math.Max(last.Floor.Offset, Acknowledged(copies, own));
+        var floor = last is null ? own.Began : Math.Max(last.Floor.Offset, Acknowledged(copies, own));
         // After a change to synchronous replication, no standby need have the earlier writes.
         if (last is null && copies.Record is { Stage: PrimaryStage.Promoted } before && before.Floor.History == own.Position.History)
             floor = Math.Max(before.Floor.Offset, own.Applied);

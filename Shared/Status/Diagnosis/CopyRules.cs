@@ -9,11 +9,12 @@ internal static class CopyRules
 {
     private static readonly string[] Codes = [NodeWarning.NoCurrentCopy, NodeWarning.CopyNeedsRebuild, NodeWarning.CopyBehind];
 
-    /// <summary>Also while a standby connects to a new primary: its warning comes only if that takes too long.</summary>
+    /// <summary>Also on a node in standby, and while a copy connects to a new primary: it warns only if that takes long.</summary>
     public static bool Explains(ClusterView view, NodeReport? report, GroupView group, string? resource) =>
         report is not null && group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is { } found && CloneOf(found) is { } clone
         && (Array.Exists(Codes, code => WarningDescriptors.Names(report.Warnings, code, clone))
-            || (found is PrimaryResource && CopyView.On(view, report).Any(copy => copy.Resource == clone && copy.State == "behind")));
+            || (found is PrimaryResource && CopyView.On(view, report).Any(copy => copy.Resource == clone
+                && (copy.State == "behind" || (copy.State == "stopped" && report.Membership.Standby)))));
 
     /// <summary>The keys of the warnings about the copies that the group runs or promotes.</summary>
     public static IEnumerable<string> KeysOf(GroupView group, string node) =>

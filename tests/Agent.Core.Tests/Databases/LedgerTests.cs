@@ -94,12 +94,24 @@ public sealed class LedgerTests
         Assert.Null(_log.View.Record);
     }
 
+    [Fact]
+    public void No_other_copy_is_eligible_while_one_is_being_promoted()
+    {
+        _log.Stop(Db1);
+        _log.Tamper = value => value.Key is { Scope: AttributeScope.Copy, Node: "db2" }
+            ? (CopyState.Parse(value.Value)! with { Wants = CopyAction.Promote }).ToValue("db", "db2")
+            : value;
+        _log.Settle();
+        Assert.Equal([Db2], _log.Copies[1..].Where(copy =>
+            CopyRatings.Of(_log.View, copy.Node, copy.Tracker.Facts.Phase, 1, round: null, isLate: false).Veto is null));
+    }
+
     private static AttributeValue Without(string part, AttributeValue value) => (part, value.Key.Name, value.Value?.Split(' ')) switch
     {
         ("starts", "#cp-starts-db", _) => value with { Value = null },
         ("last history", "#cp-mark-db", [var starts, var covered, _]) => value with { Value = $"{starts} {covered} -" },
         ("floor", "#cp-primary-db", { } words) =>
-            value with { Value = string.Join(' ', [.. words[..5], words[5].Split('/')[0] + "/0", .. words[6..]]) },
+            value with { Value = string.Join(' ', [.. words[..6], words[6].Split('/')[0] + "/0", .. words[7..]]) },
         _ => value,
     };
 

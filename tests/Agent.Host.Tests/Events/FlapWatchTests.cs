@@ -28,6 +28,14 @@ public sealed class FlapWatchTests
     }
 
     [Fact]
+    public void The_condition_of_a_database_copy_does_not_flap()
+    {
+        _watch.IsCopy = _ => true;
+        Happen(EventKind.ConditionFailed, 1, 1, 1);
+        Assert.Empty(_watch.Warnings());
+    }
+
+    [Fact]
     public void Rare_failures_are_no_flapping()
     {
         Happen(EventKind.ConditionFailed, 0, 301, 301, 301, 301);

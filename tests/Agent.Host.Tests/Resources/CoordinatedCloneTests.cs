@@ -19,7 +19,8 @@ public sealed class CoordinatedCloneTests : IDisposable
             stop) insist crm_master -l reboot -D; rm -f role ;;
             notify)
                 echo "$OCF_RESKEY_CRM_meta_notify_type-$OCF_RESKEY_CRM_meta_notify_operation" \
-                    "$OCF_RESKEY_CRM_meta_notify_master_uname>$OCF_RESKEY_CRM_meta_notify_promote_uname" >>notices ;;
+                    "$OCF_RESKEY_CRM_meta_notify_master_uname>$OCF_RESKEY_CRM_meta_notify_promote_uname" >>notices
+                [ ! -e deaf ] ;;
             monitor)
                 if [ -e ban ]; then rm ban; crm_resource --ban -r db; fi
                 if [ -e hang ]; then mv hang hangs; while :; do crm_attribute -N b -n seen -v yes; sleep 1; done; fi
@@ -42,10 +43,12 @@ public sealed class CoordinatedCloneTests : IDisposable
         _hosts.WaitForStarts(2, 3);
         _hosts.WaitForStatus(2, "db on b: secondary, score 10");
 
+        File.WriteAllText(_hosts.Own(1, "deaf"), "");
         MoveTo(2);
         string[] move = ["pre-demote a>b", "post-demote a>b", "pre-promote a>b", "post-promote a>b"];
         foreach (var host in (int[])[1, 2])
             _hosts.Until(() => _hosts.Lines(host, "notices").TakeLast(4).SequenceEqual(move), $"host {host} is not told of the move");
+        _hosts.WaitForStatus(1, "its notification post-promote failed");
         Assert.Equal("b", _hosts.Command(3, "attribute leader").Trim());
         _hosts.Command(3, "attribute kept --node a --set forever");
         Assert.Contains("512", _hosts.Command(3, $"attribute long --set {new string('x', 513)}", exitCode: 1), StringComparison.Ordinal);

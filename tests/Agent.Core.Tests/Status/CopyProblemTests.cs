@@ -1,0 +1,66 @@
+using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Simulation.Scenarios;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Core.Tests.Status;
+
+/// <summary>What the status and a plan say about a database's copies.</summary>
+public sealed class CopyProblemTests
+{
+    private static readonly CopyReport Primary = new("db", Primary: true, 1001) { NeededStandbys = 1 };
+    private static readonly CopyReport Replicating = new("db", Primary: false, 1000) { Replicating = true };
+    private static readonly CopyReport Behind = Replicating with { Score = -1000, Replicating = false };
+
+    [Fact]
+    public void A_primary_that_cannot_commit_serves_nobody_and_each_copy_has_its_state_and_remedy()
+    {
+        var view = View((Primary, "cannot-commit db: no write"), (Behind, "copy-behind db: slow"), (null, "copy-needs-rebuild db: old"));
+
+        Assert.Equal(["db on host1: primary, score 1001", "db on host2: secondary, score -1000, behind", "db on host3: needs rebuild"],
+            CopyWords.Copies(view));
+        var outage = Assert.Single(view.Problems, problem => problem.Severity == ProblemSeverity.Critical);
+        Assert.Equal((NodeWarning.CannotCommit, 2), (outage.Code, outage.Causes.Count));
+        Assert.Equal(ServedState.NotServed, Assert.Single(view.Clients).State);
+        Assert.Contains("\"clusterportal-agent rebuild db\"",
+            view.Problems.Single(problem => problem.Code == NodeWarning.CopyNeedsRebuild).Remedy.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("host1", false, true)]
+    [InlineData("host2", false, true)]
+    [InlineData("host3", false, false)]
+    [InlineData("host1", true, false)]
+    [InlineData("host2", true, false)]
+    public void A_plan_that_leaves_no_replicating_standby_says_that_writes_stop(string leaving, bool thirdReplicates, bool stops)
+    {
+        var status = View((Primary, null), (Replicating, null), (thirdReplicates ? Replicating : Behind, null)).Status;
+
+        var forecast = new Forecast(status, new(status.Topology, status.Topology), new(OperationKind.Standby, leaving), new());
+
+        Assert.Equal(stops ? ["db-primary"] : [],
+            forecast.Predict().Outlook.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(impact => impact.Subject));
+    }
+
+    private static ClusterView View(params (CopyReport? Copy, string? Warning)[] nodes)
+    {
+        var player = new Player("""
+            A database.
+            3 nodes
+            fence device for host1, host2, host3
+            group servers of coordinated db
+            group store of primary db-primary, 192.168.2.254
+            store runs with servers
+            start
+            after 3 s
+            """);
+        foreach (var action in player.Actions)
+            player.Do(action);
+        var status = new SimulatedPortal(player.Cluster).Look().Status;
+        var reporting = status.Nodes.Zip(nodes, (node, own) => node with
+        {
+            Report = node.Report! with { Copies = own.Copy is null ? null : [own.Copy], Warnings = own.Warning is { } one ? [one] : [] },
+        });
+        return ClusterView.Of(ClusterView.Judged(status with { Nodes = [.. reporting] }, null));
+    }
+}
