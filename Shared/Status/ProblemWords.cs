@@ -17,7 +17,8 @@ public static class ProblemWords
     {
         ArgumentNullException.ThrowIfNull(view);
         return problem is { Code: ProblemCode.GroupDown or ProblemCode.GroupBlocked }
-            && view.Group(problem.Subject)?.Plan is { Remedies.Count: > 0 } plan
+            && view.Group(problem.Subject) is { Plan: { Remedies.Count: > 0 } plan } group
+            && Diagnosis.CopyRules.RemedyFor(view, group) is null
                 ? plan
                 : null;
     }
