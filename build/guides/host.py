@@ -27,12 +27,15 @@ class Host:
         self.addresses = [word for word in words if word[0].isdigit()]
         self.bmc = next((word[4:] for word in words if word.startswith("bmc=")), None)
         self.folder = lab.folder / "hosts" / name
-        self.disk = self.folder / "disk"
         self.group = Group(f"{lab.name}/{name}")
+
+    @property
+    def disk(self):
+        return self.folder / "disk"
 
     def create(self):
         self.folder.mkdir(parents=True)
-        self.create_disk()
+        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, "4G", stdout=subprocess.DEVNULL)
         gateway = network(self.addresses[0]) + ".1"
         names = "".join(f"{host.addresses[0]} {host.name}\n" for host in self.lab.hosts.values())
         links = [f"auto eth{n}\niface eth{n} inet static\n  address {address}/24\n" for n, address in enumerate(self.addresses)]
@@ -44,8 +47,11 @@ class Host:
         (etc / "hosts").write_text(f"127.0.0.1 localhost\n{gateway} {debian.MIRROR}\n{names}")
         (etc / "network/interfaces").write_text("source /etc/network/interfaces.d/*\nauto lo\niface lo inet loopback\n" + "".join(links))
 
-    def create_disk(self):
-        run(*"mke2fs -q -t ext4 -m 0 -O ^has_journal".split(), self.disk, "4G", stdout=subprocess.DEVNULL)
+    def prepare_for(self, line):
+        """Called before each command of a guide."""
+
+    def settle(self):
+        """Called before a guide cuts the power. A reader is slower than the runner, so edited files have reached the disk by then."""
 
     def links(self):
         """For each network card: the switch's port, its bridge and the card's MAC address."""
@@ -64,9 +70,12 @@ class Host:
                 self.cut_power()
                 self.group.start(self.folder / "console.log", *self.lab.in_router(*self.machine()))
 
-    def machine(self):
+    def environment(self):
         return [*LOGIN, f"lab={self.lab.folder}", f"host={self.name}", f"confined={' '.join(CONFINED)}",
-                "links=" + "\n".join(map(" ".join, self.links())), "unshare", "--cgroup", HERE / "namespaces", "power"]
+                "links=" + "\n".join(map(" ".join, self.links()))]
+
+    def machine(self):
+        return [*self.environment(), "unshare", "--cgroup", HERE / "machine", "power"]
 
     def off(self):
         with self.switch():

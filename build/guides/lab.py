@@ -7,11 +7,13 @@ import sys
 from pathlib import Path
 
 import debian
+from guest import Guest
 from host import HERE, Host
 from page import Failure
 from processes import Group, run, wait_for
 
 REPOSITORY = HERE.parent.parent
+ARCHITECTURE = "arm64" if os.uname().machine == "aarch64" else "amd64"
 CLIENT = {"client": ["172.16.0.10"]}
 
 
@@ -27,7 +29,7 @@ class Lab:
     def load(self):
         file = self.folder / "hosts.json"
         hosts = json.loads(file.read_text()) if file.exists() else {}
-        self.hosts = {name: Host(self, name, words) for name, words in hosts.items()}
+        self.hosts = {name: (Guest if "guest" in " ".join(words) else Host)(self, name, words) for name, words in hosts.items()}
 
     def host(self, name):
         if name not in self.hosts:
@@ -63,11 +65,11 @@ class Lab:
             host.wait()
 
     def offer(self, packages, agent):
-        for file in [HERE / "first-boot", *Path(packages).glob("*_amd64.deb")]:
+        for file in [HERE / "first-boot", *Path(packages).glob(f"*_{ARCHITECTURE}.deb")]:
             shutil.copy(file, self.share)
         package = next(self.share.glob("clusterportal-agent_*"), None)
         if not package:
-            raise Failure(f"{packages} lacks the agent's .deb. Run: ./portal package --arch x64")
+            raise Failure(f"{packages} lacks the agent's .deb. Run: ./portal package")
         if agent:
             tree = self.folder / "package"
             run("dpkg-deb", "--raw-extract", package, tree)

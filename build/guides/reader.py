@@ -8,7 +8,7 @@ import time
 from page import ACTION, Failure, essence
 
 COMMAND_SECONDS = 900
-UNTIL_SECONDS = 120
+UNTIL_SECONDS = 240
 # When recording, how long an awaited output must stay the same: if the guide shows "?", and if it shows something else.
 STEADY_SECONDS = {True: 4, False: 30}
 
@@ -33,6 +33,7 @@ def follow(page, steps, lab, record):
 def act(lab, action, link, name):
     host = lab.host(name)
     if action == "power off":
+        host.settle()
         host.off()
     elif action == "power on":
         host.on()
@@ -42,6 +43,7 @@ def act(lab, action, link, name):
 
 
 def perform(step, host, record):
+    host.prepare_for(step.text)
     until, deadline = step.remark("until"), time.monotonic() + UNTIL_SECONDS
     awaited = re.findall(r'"([^"]+)"', until or "")
     last, since = None, 0
