@@ -23,7 +23,8 @@ internal static class OcfCheckCommand
 
         """;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    /// <summary>ping derives its default timeout from this. The limit itself is the condition's, and arrives as SIGTERM.</summary>
+    private static readonly TimeSpan Announced = TimeSpan.FromSeconds(20);
 
     public static Command Create()
     {
@@ -57,17 +58,18 @@ internal static class OcfCheckCommand
     /// <summary>A start measures once. With its state in a folder of its own, it needs no stop.</summary>
     private static long Measure(OcfResource resource, string tools)
     {
+        using var stop = new StopSignals();
         ScriptFiles.Install(tools, ["attrd_updater"], Recorder);
         var folder = Directory.CreateDirectory($"/run/clusterportal-check/{Environment.ProcessId}").FullName;
         try
         {
             File.Delete(folder + "/value");
             var call = OcfAgent.Call(
-                resource, KindSurroundings.DefaultOcfRoot, Environment.MachineName, nodes: 1, new("start", Timeout, default));
+                resource, KindSurroundings.DefaultOcfRoot, Environment.MachineName, nodes: 1, new("start", Announced, default));
             var environment = call.Environment.ToDictionary(StringComparer.Ordinal);
             foreach (var (name, value) in OcfAgent.ToolsIn(tools).Concat([("HA_RSCTMP", folder), ("HA_VARRUN", folder)]))
                 environment[name] = value;
-            var end = ProgramRun.Run(call with { Environment = environment }, Timeout);
+            var end = ProgramRun.Run(call with { Environment = environment }, Timeout.InfiniteTimeSpan, stop.Token);
             return end.Ok && long.TryParse(AtomicFile.ReadText(folder + "/value"), CultureInfo.InvariantCulture, out var number) ? number
                 : throw new AgentException($"{call} has failed or set no attribute: {end.Reason}");
         }
