@@ -63,7 +63,23 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
         _rows.Add($"{name} | {moves} | {cuts}");
         _cluster.Say(_rows[^1]);
 
-        double Move() => Downtime(() => _cluster.Run("web1", leave), () => _cluster.Run("web1", comeBack));
+        double Move() => Downtime(() => Request(leave, "web1"), () => Request(comeBack, "web2"));
+
+        // heartbeat ignores a request until 10 s after the last move has ended, which is later than the client sees it.
+        void Request(string command, string owner)
+        {
+            var repeatAt = 0;
+            _cluster.Lab.Until(() =>
+            {
+                if (client.Answers.Count >= repeatAt)
+                {
+                    _cluster.Run("web1", command);
+                    repeatAt = client.Answers.Count + 200;
+                }
+
+                return name != "heartbeat" || client.Steady != owner;
+            }, $"{owner} keeps serving after {command}");
+        }
 
         double Downtime(Action cause, Action repair)
         {
@@ -77,7 +93,6 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
             return seconds;
         }
 
-        // heartbeat ignores a request to move for 10 s after the last one.
         void Settle(string node, bool restart = true)
         {
             var answers = name == "heartbeat" ? 200 : 40;
