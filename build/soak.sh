@@ -17,6 +17,8 @@ The verbs with real agents, peers or guests need root.
   machines [MINUTES [SCENE...]]
                     inject faults into real agents in network namespaces (default: 60 minutes);
                     scenes: faults, hosts (firewall, links, addresses, routes, MAC, conditions), serial, jitter, busy
+  guides [NAME [--record]]
+                    follow the manual's guides as written, and check or record the output that they show
   guests [FILTER]   run the tests in booted guests: packages, systemd, networks, cut-over, services (FILTER: part of a test's name)
   starts [COUNT [host|lab]]
                     start the released agent again and again on one CPU, here and in the lab (default: 200 in each)
@@ -49,6 +51,7 @@ soak() {
     pacemaker) soak_pacemaker "$@" ;;
     keepalived) soak_keepalived "$@" ;;
     machines) soak_machines "$@" ;;
+    guides) soak_guides "$@" ;;
     guests) soak_guests "$@" ;;
     clients) soak_clients "$@" ;;
     starts) soak_starts "$@" ;;
@@ -71,8 +74,6 @@ soak_tests() { # project
   install_packages "awscli|runs the AWS script against a mock|test -x /usr/bin/aws" "hcloud-cli|the same for Hetzner|have hcloud"
   install_packages "frr|announces routed VIPs|test -x /usr/lib/frr/bgpd" \
     "conntrackd|carries a gateway's connections over a move|test -x /usr/sbin/conntrackd" \
-    "python3-etcd|Patroni's client for etcd|test -d /usr/lib/python3/dist-packages/etcd" \
-    "patroni|elects the leader that a VIP follows|have patroni" "etcd-server|holds Patroni's state|have etcd" \
     "frr-pythontools|reloads FRR|test -x /usr/lib/frr/frr-reload.py"
   if [[ ${1:-agent.host} =~ ^[Aa]gent\.[Hh]ost ]]; then
     publish_old_agent b75e2ce4 CLUSTERPORTAL_PREVIOUS_AGENT

@@ -125,7 +125,7 @@ static_checks() {
   step "Format, scripts and migrations"
   dotnet format whitespace --folder --verify-no-changes --include Agent/ Client/ Server/ Shared/ tests/ --exclude '**/obj/' '**/bin/'
   shellcheck --external-sources --check-sourced portal build/compose/{*,stand-ins/postgres}.sh Server/Install/node.sh build/lab/*
-  shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine}
+  shellcheck --external-sources .ci/run build/{install-packages,peer-layer,fresh-machine} build/guides/{machine,first-boot,guest-init}
   shellcheck --external-sources --check-sourced build/databases/{run,boot,fence_lab,recording}
   shellcheck build/machines/{boot,qemu-root,client,arm64-init} build/ansible/roles/*/files/*.sh
   shellcheck build/packaging/{link,repository,install.sh,*/setup,agent/cloud/*,server/clusterportal-server}
@@ -159,7 +159,9 @@ run_standard() {
 }
 
 run_computing() {
-  local beside
+  local beside debian
+  { ! is_chosen Journey.Tests || build/guide prepare; } & # now, because it mostly waits for downloads
+  debian=$!
   if is_chosen EndToEnd.Tests; then build_programs; fi # now, so that its "up" does not compile beside running agents
   (
     renice -n 15 -p "$BASHPID" >/dev/null || true # the native compiler takes longer, and often uses only one core
@@ -174,6 +176,7 @@ run_computing() {
     export CLUSTERPORTAL_CLI=$release/cli-$host_arch/clusterportal
   fi
   wait "$beside"
+  wait "$debian"
 }
 
 # It starts in a fraction of the time. Several agents that compile themselves would stall the lab's single processor.
@@ -235,7 +238,6 @@ run_lane() { # projects; it leaves out those that are not chosen
     is_chosen "$project" || continue
     filter=$(filter_of "$project") around=()
     case $project in
-      Journey.Tests) around=("$fresh_machine" with) ;;
       Agent.Host.Tests | Agent.Linux.Tests) if ! in_peer_layer && has_namespaces; then around=("${as_namespace_root[@]}"); fi ;;
     esac
     case $project in

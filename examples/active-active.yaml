@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # Three directors in three racks announce one VIP, and the routers spread the flows over them (ECMP).
 name: active-active
 routing: { daemon: bird }

@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # Two ways to move a VIP in a cloud. Keep the group that suits yours. Untried in a real cloud.
 # Each VIP names its interface, because it lies in none of the guest's own networks. "ip route show default" prints yours, such as ens4.
 name: cloud

@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # MariaDB Galera: every node is a primary, and the VIP is on one of them. Before you apply it: make the node names resolve,
 # set wsrep_on, wsrep_provider, wsrep_cluster_address, binlog_format=row and a bind-address for all addresses,
 # and disable the unit mariadb.

@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # HAProxy runs on lb1 and lb2 all the time, with "bind :80" and "monitor-uri /health". The VIP stays where it answers.
 name: haproxy-pair
 quorum: { policy: witness, witness: witness }

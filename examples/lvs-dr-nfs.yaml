@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS direct routing: one director and two web servers that serve the same document root from NFS. All three vote.
 # Each web server needs the VIP on lo, with ARP for it turned off, as for any direct routing.
 name: lvs-dr-nfs

@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS NAT: clients are in 192.0.2.0/24, the web servers in 198.51.100.0/24. The directors are in both.
 name: lvs-nat
 paths:

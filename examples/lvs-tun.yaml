@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # LVS tunnelling: the web servers are behind a router, in 203.0.113.0/24. Heartbeats cross that router too.
 name: lvs-tun
 paths:

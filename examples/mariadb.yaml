@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # MariaDB with semi-synchronous replication. Before you apply it: install bc, make the node names resolve, and disable the unit mariadb.
 # Give each server the same data with a GTID position, its own server_id, log_bin, log_slave_updates, read_only, and a bind-address
 # for all addresses. The agent's user needs all privileges, locally and from the other nodes.

@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # A VIP stays where the OCF agents ping and ethmonitor find the network in order.
 # Install pacemaker-resource-agents, resource-agents, iputils-ping, iputils-arping and bc.
 name: ocf-conditions

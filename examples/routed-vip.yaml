@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # Two VIPs that move between three racks. BIRD on the owner announces them to its rack's router.
 name: routed-vip
 routing: { daemon: bird }

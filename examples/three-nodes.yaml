@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # Three equal voters for the partition experiment. Any of them may hold the VIP.
 name: three-nodes
 failback: { mode: "on" }       # the VIP returns to host1 when the network heals

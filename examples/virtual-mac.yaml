@@ -1,3 +1,4 @@
+# Experimental: no tested guide sets this example up. See docs/limits.md.
 # A VIP that keeps its MAC address in a failover, for a router that ignores gratuitous ARP.
 name: virtual-mac
 paths:

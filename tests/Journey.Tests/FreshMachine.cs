@@ -1,13 +1,13 @@
 namespace ClusterPortal.Journey.Tests;
 
-/// <summary>The minimal Debian of <c>build/fresh-machine</c> that <c>./portal test</c> has started around these tests.</summary>
+/// <summary>The minimal Debian of <c>build/fresh-machine</c> that <c>./portal test journey</c> has started around these tests.</summary>
 internal static class FreshMachine
 {
     private static readonly string Script = Repository.PathOf("build/fresh-machine");
 
     /// <summary>Where the host sees a file of the machine.</summary>
     public static string PathOf(string file) =>
-        (Environment.GetEnvironmentVariable("FRESH_MACHINE") ?? throw new InvalidOperationException("Run ./portal test all.")) + file;
+        (Environment.GetEnvironmentVariable("FRESH_MACHINE") ?? throw new InvalidOperationException("Run ./portal test journey.")) + file;
 
     /// <summary>Runs a shell line that must succeed, without a terminal.</summary>
     public static string Run(string user, string line) => Tool.Run(Script, "run", user, line).Trim();

@@ -50,6 +50,7 @@ internal sealed class Terminal : IDisposable
     public int WaitForExit()
     {
         Assert.True(_process.WaitForExit(Patience), $"The command does not end:\n{Screen}");
+        _reading.Wait(TimeSpan.FromSeconds(5)); // for its last lines
         return _process.ExitCode;
     }
 

@@ -4,7 +4,7 @@ namespace ClusterPortal.Machines.Tests.Services;
 internal sealed class ProxyHosts : IDisposable
 {
     public const string Vip = "192.0.2.100", SecondVip = "192.0.2.101", Outside = "192.0.2.254";
-    public const int Lb1 = 1, Lb2 = 2, Witness = 3;
+    public const int Lb1 = 1, Witness = 3;
 
     private const string Failed = "failed";
 

@@ -9,17 +9,12 @@ public sealed class WebPairTests(ITestOutputHelper output) : IDisposable
     private readonly ExampleCluster _cluster = new(ExampleCluster.Example("web-nfs"), output);
 
     [RootFact]
-    public void A_power_cut_fails_over_and_back() => Suffer(Fault.PowerCut);
-
-    [RootFact]
-    public void Every_fault_fails_over_and_back() => Suffer(Enum.GetValues<Fault>());
-
-    private void Suffer(params Fault[] faults)
+    public void Every_fault_fails_over_and_back()
     {
         _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
         _cluster.Start();
         using var client = WebServers.Client(_cluster.Lab);
-        foreach (var fault in faults)
+        foreach (var fault in Enum.GetValues<Fault>())
         {
             _cluster.Lab.Until(() => client.Steady == "web1", "web1 does not serve");
             client.Restart();

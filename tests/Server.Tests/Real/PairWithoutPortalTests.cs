@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;
 
-/// <summary>docs/guides/pair.md with real agents and HAProxy. The cluster's observer fails a test in which two hosts answer.</summary>
+/// <summary>What the steps of docs/guides/pair.md do not show. The cluster's observer fails a test in which two hosts answer.</summary>
 [Trait("Suite", "extended")]
 public sealed class PairWithoutPortalTests(ITestOutputHelper output)
 {
@@ -14,18 +14,11 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     private AgentCluster _hosts = null!;
 
     [RootFact]
-    public async Task A_pair_serves_survives_a_hung_proxy_gains_a_witness_and_is_adopted()
+    public async Task A_pair_gains_a_witness_and_is_adopted()
     {
         await using var cluster = new RealCluster();
         _hosts = cluster.Agents;
-        StartProxy(1);
-        StartProxy(2);
-        var secret = StartPair(Init + " --check http://127.0.0.1/health");
-        Assert.Equal("1", Page());
-
-        _hosts.Run(1, $"kill -STOP $(cat {_hosts.PathOf("1.pid")})");
-        _hosts.WaitForOwner(2);
-        Assert.Equal("2", Page());
+        var secret = StartPair();
         Assert.Contains("Revision 3 is on a, b", Agent(3, $"join --witness --node c < {secret}"));
         _hosts.Start(3);
         _hosts.WaitForStatus(3, "3 of 3 votes, 2 needed");
@@ -43,8 +36,8 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         var adopted = await cluster.UntilAsync(s => s.Nodes.All(n => n is { Connected: true, Report: not null }), "all are adopted");
         (await cluster.PutAsync(adopted.Topology with { Description = "adopted" })).Dispose();
         await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == 4), "the portal's revision arrives");
-        Assert.Empty(_hosts.Events(2, EventKind.GroupStopping));
-        Assert.Equal("2", Page());
+        Assert.Empty(_hosts.Events(1, EventKind.GroupStopping));
+        _hosts.WaitForOwner(1);
         Assert.DoesNotContain((await File.ReadAllTextAsync(secret)).Split(':')[1], _hosts.Logs());
     }
 
@@ -52,7 +45,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     public async Task Edits_are_planned_and_never_leave_the_members_apart_in_silence()
     {
         using var hosts = _hosts = new AgentCluster(hosts: 2);
-        StartPair(Init);
+        StartPair();
         var first = Agent(2, "export");
 
         Assert.Contains("vip: VIP 10.88.0.50 restarts on a", Apply(2, first.Replace("Length: 24", "Length: 32"), "--dry-run"));
@@ -97,11 +90,11 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
     }
 
     /// <returns>A copy of the first join secret.</returns>
-    private string StartPair(string init)
+    private string StartPair()
     {
         var secret = _hosts.PathOf("secret");
         _hosts.Wrapper = _ => [];
-        Assert.Matches("(?s)on eth0.*UDP port 694.*split-brain", Agent(1, init));
+        Assert.Matches("(?s)on eth0.*UDP port 694.*split-brain", Agent(1, Init));
         File.Copy($"{_hosts.StateOf(1)}/standalone/join-secret", secret);
         _hosts.Start(1);
         _hosts.WaitForStatus(1, "b DOWN");
@@ -111,15 +104,6 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         Apply(2, Agent(2, "export") + "timing: { deadtimeMs: 8000 }"); // for a busy machine
         return secret;
     }
-
-    private void StartProxy(int host)
-    {
-        File.WriteAllText(_hosts.PathOf($"{host}.cfg"), "frontend web\n mode http\n timeout client 5s\n bind :80\n monitor-uri /health\n"
-            + $" http-request return content-type text/plain string {host}\n");
-        _hosts.Run(host, $"haproxy -n 100 -D -f {_hosts.PathOf($"{host}.cfg")} -p {_hosts.PathOf($"{host}.pid")}");
-    }
-
-    private string Page() => _hosts.Run(_hosts.Network.Client, $"curl -sS --noproxy '*' -m 30 http://{AgentCluster.Vip}/").Trim();
 
     private string Apply(int host, string topology, string flags = "", int? exitCode = 0)
     {

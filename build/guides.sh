@@ -1,0 +1,19 @@
+# shellcheck shell=bash
+# "soak guides": follows each page of the manual that lists its hosts. build/guide is the runner.
+
+soak_guides() { # part of a page's path, options of "build/guide run"
+  local page pages failed=()
+  is_root || fail "The guides' lab needs root."
+  cd "$root" || exit
+  mapfile -t pages < <(grep -rlx --include='*.md' '<!-- lab' README.md docs | grep -F -- "${1:-}" | sort)
+  [ ${#pages[@]} -gt 0 ] || fail "No guide that runs has \"${1:-}\" in its path."
+  install_packages "mmdebstrap|installs the hosts' Debian|have mmdebstrap" "e2fsprogs|makes their disks|have mke2fs" \
+    "user-mode-linux|the guests' kernel|have linux.uml" "openssh-client|runs commands in guests|have ssh" \
+    "python3|runs the guides|test -x /usr/bin/python3" "iproute2|makes the networks|have ip" "openssl|the BMCs' keys|have openssl"
+  [[ " $* " == *" --packages "* ]] || (package --arch "$host_arch")
+  for page in "${pages[@]}"; do
+    step "$page"
+    build/guide run "$page" "${@:2}" </dev/null || failed+=("$page")
+  done
+  [ ${#failed[@]} = 0 ] || fail "These guides do not work as written: ${failed[*]}"
+}

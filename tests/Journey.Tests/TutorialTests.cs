@@ -1,0 +1,32 @@
+using Microsoft.Playwright;
+using Xunit.Abstractions;
+
+namespace ClusterPortal.Journey.Tests;
+
+[Trait("Suite", "extended")]
+public sealed class TutorialTests(ITestOutputHelper output)
+{
+    private const string Cluster = "floating-ip";
+
+    /// <summary>The watchdog needs guests, so it is left to <c>./portal soak guides</c>.</summary>
+    [Fact]
+    public async Task The_tutorial_works_as_written_and_so_does_the_installed_dashboard()
+    {
+        using var lab = new GuideLab("docs/tutorial.md", output);
+        lab.Follow("--until", "Create the cluster");
+        using var forward = lab.Open("forward", "portal", "5443");
+        using var adminLink = lab.Open("sh", "portal", "clusterportal-server admin-link");
+        var link = "https://" + forward.WaitFor(@"127\S+(?=\s)") + adminLink.WaitFor(@"(?<=https://192.0.2.5:5443)\S+(?=\s)");
+
+        await Visit.CheckAsync(link, Cluster, async visit =>
+        {
+            await visit.SeesAsync("h1", "Overview");
+            lab.Follow("--from", "Create the cluster", "--until", "Install the agents");
+            await visit.Page.Locator("h2").GetByRole(AriaRole.Link, new() { Name = Cluster }).ClickAsync();
+            await visit.PressAsync("Create the command for node1");
+            await visit.SeesAsync("main", "curl ");
+        });
+
+        lab.Follow("--from", "Install the agents", "--until", "Add a service and a watchdog");
+    }
+}

@@ -1,0 +1,37 @@
+using System.Text.RegularExpressions;
+
+namespace ClusterPortal.Server.Tests.Manual;
+
+/// <summary>What the manual says about the pages that <c>build/guide</c> runs.</summary>
+public sealed partial class GuideTests
+{
+    private static IEnumerable<ManualPage> Guides =>
+        ManualPage.All.Where(page => page.Text.Contains("\n<!-- lab\n", StringComparison.Ordinal));
+
+    [Theory]
+    [MemberData(nameof(ExampleTests.Examples), MemberType = typeof(ExampleTests))]
+    public void An_example_is_experimental_unless_a_guide_runs_it(string file)
+    {
+        var runs = Guides.SelectMany(page => Command().Matches(page.Text)).Any(line => line.Value.Contains(file, StringComparison.Ordinal));
+        var listed = new ManualPage("docs/limits.md").Text.Split("\n## ")
+            .Single(section => section.StartsWith("Experimental examples\n", StringComparison.Ordinal));
+
+        Assert.Equal(!runs, new ManualPage(file).Text.StartsWith("# Experimental: ", StringComparison.Ordinal));
+        Assert.Equal(!runs, listed.Contains(file, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void No_output_waits_to_be_recorded() => Assert.All(Guides, page => Assert.DoesNotMatch(@"\n *\?\n", page.Text));
+
+    [Theory]
+    [InlineData("README.md", "README.zh-Hans.md")]
+    [InlineData("docs/tutorial.md", "docs/zh-Hans/tutorial.md")]
+    public void A_translation_has_the_same_commands_and_output(string original, string translation) =>
+        Assert.Equal(Steps(original), Steps(translation));
+
+    private static IEnumerable<string> Steps(string page) =>
+        new ManualPage(page).Text.Split("\n\n").Where(block => Command().IsMatch(block));
+
+    [GeneratedRegex(@"^ *[a-z][\w,-]*# .*", RegexOptions.Multiline, 10_000)]
+    private static partial Regex Command();
+}
