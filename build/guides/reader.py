@@ -65,7 +65,8 @@ def execute(host, text):
     # A file, because a daemon that the command starts could keep a pipe open.
     with tempfile.TemporaryFile("a+", errors="replace") as file:
         try:
-            code = subprocess.call(host.command(text), stdin=subprocess.DEVNULL, stdout=file, stderr=file, timeout=COMMAND_SECONDS)
+            code = subprocess.call(host.command(text), stdin=subprocess.DEVNULL, stdout=file, stderr=file, timeout=COMMAND_SECONDS,
+                                   start_new_session=True)  # as a login, and away from the caller's terminal
         except subprocess.TimeoutExpired:
             raise Failure(f"on {host.name}, the command did not end within {COMMAND_SECONDS} s.") from None
         file.seek(0)
