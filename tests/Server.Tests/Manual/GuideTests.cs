@@ -12,7 +12,7 @@ public sealed partial class GuideTests
     [MemberData(nameof(ExampleTests.Examples), MemberType = typeof(ExampleTests))]
     public void An_example_is_experimental_unless_a_guide_runs_it(string file)
     {
-        var runs = Guides.SelectMany(page => Command().Matches(page.Text)).Any(line => line.Value.Contains(file, StringComparison.Ordinal));
+        var runs = Guides.SelectMany(page => Command().Matches(page.Text)).Any(m => m.Value.Contains(file, StringComparison.Ordinal));
         var listed = new ManualPage("docs/limits.md").Text.Split("\n## ")
             .Single(section => section.StartsWith("Experimental examples\n", StringComparison.Ordinal));
 
