@@ -66,6 +66,7 @@ internal sealed class Visit
     private async Task CallInSwaggerAsync(Uri swagger)
     {
         var tab = await Page.RunAndWaitForPopupAsync(() => Page.EvaluateAsync("url => { window.open(url); }", swagger.ToString()));
+        tab.SetDefaultTimeout(60_000); // as for the first page: other tests share the processors
         var call = tab.Locator(".opblock-get:has([data-path='/api/v1/clusters'])");
         await call.Locator(".opblock-summary-control").ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
