@@ -151,7 +151,7 @@ public sealed class ReportedFaultTests
         ("The rules for nodes and quorum read it in all reports together. ScenarioViewTests compares them with the hosts.",
             ["PeerReport: Up", "MembershipReport: Votes VotesNeeded VotesTotal Coordinator ViewInstalled"]),
         ("The rule for sync-unheard compares it between two reports. VipDeliveryTests shows that.", ["TableReport: SyncUnheard"]),
-        ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted"]),
+        ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),
         ("The cut-over shows it, while the cluster has the problem observing.",
