@@ -126,7 +126,9 @@ public sealed class LeaseWitness(AgentProcess process)
     public void Believe(Heartbeat packet)
     {
         ArgumentNullException.ThrowIfNull(packet);
-        _reachPing = packet.ReachesPing && Promise(packet) is not null ? _reachPing.With(packet.Sender) : _reachPing.Without(packet.Sender);
+        _reachPing = packet.ReachesPing && Promise(packet) is not null
+            ? _reachPing.With(packet.Sender)
+            : _reachPing.Without(packet.Sender);
         if (Promise(packet) is { } promise)
             Due(packet.Sender, promise.Due);
     }

@@ -39,7 +39,8 @@ public sealed class DatabaseServerTests
             Run("initdb", "--no-sync", "--locale=C");
             Run("pg_ctl", "start", "-l", folder + "/log", "-o", parameters["start_opts"]);
             var primary = server.Read()!;
-            Assert.Equal((true, 2, 0, false), (primary.IsPrimary, primary.NeededStandbys, primary.ReadyStandbys, server.Processes.AreGone));
+            Assert.Equal((true, 2, 0), (primary.IsPrimary, primary.NeededStandbys, primary.ReadyStandbys));
+            Assert.False(server.Processes.AreGone);
 
             Assert.True(server.Processes.End());
             Assert.False(server.WasShutDown);
