@@ -47,15 +47,6 @@ internal sealed class DeliveryChecker(Cluster cluster)
 
     private bool MaySplit() => cluster.Exemptions.Excuse(Exemption.SplitBrain, cluster.BearsSplits);
 
-    /// <summary>The links decide, unless they allow several partitions.</summary>
-    private bool IsMember(Machine machine)
-    {
-        var cliques = Expectation.QuorateCliques(cluster);
-        return cluster.Exemptions.Excuse(Exemption.CoresChoice, cliques.Count > 1)
-            ? machine.Agent!.Core.Report(machine.Now).Membership is { ViewInstalled: true, MayRun: true }
-            : cliques.Exists(clique => clique.Contains(machine.Index));
-    }
-
     private List<Machine> Drawing(string group) =>
         [.. cluster.AllMachines.Where(machine => machine.Agent?.DrawsCloudTraffic(group) == true)];
 
@@ -100,7 +91,7 @@ internal sealed class DeliveryChecker(Cluster cluster)
             var heard = directors.FindAll(other => links[machine.Index].Contains(other.Index));
             return directors.Contains(machine) && !machine.Standby
                 && !heard.Exists(other => announcing.Contains(other.Name) && Checks(other).Weight > Checks(machine).Weight)
-                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count && IsMember(machine)));
+                && (!Checks(machine).HasNoServer || (heard.Count == directors.Count && machine.Agent!.Lease.Until > machine.Now));
         }
     }
 }

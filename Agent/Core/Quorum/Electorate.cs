@@ -262,7 +262,8 @@ internal sealed class Electorate
     /// </summary>
     private bool AllWhoLoseRightsAreMembers(QuorumRule rule, NodeSet members)
     {
-        if ((State.Agreed.Traits & ~rule.Traits & (QuorumTraits.RunsWithoutQuorum | QuorumTraits.AnyVote)) == QuorumTraits.None)
+        if ((State.Agreed.Traits & ~rule.Traits & (QuorumTraits.RunsWithoutQuorum | QuorumTraits.AnyVote)) == QuorumTraits.None
+            && (State.Agreed.Exclusive || !rule.Exclusive))
             return true;
         foreach (var other in _cluster.Nodes - members)
         {
