@@ -123,7 +123,7 @@ def rebuild_is_refused(admin: Administrator, primary: str, first: str, _: str) -
     # This moves the copy's log far ahead, as if the primary had gone back.
     admin.must(first, f"su - postgres -c '/usr/lib/postgresql/15/bin/pg_resetwal -f -l {timeline}000000FF00000000 {data}'")
     refuses(first, "is ahead of the primary")
-    admin.must(first, f"mv {data} {data}.ahead-{timeline} && clusterportal-agent rebuild db && clusterportal-agent online")
+    admin.must(first, f"mv {data}/global/pg_control {data} && clusterportal-agent rebuild db && clusterportal-agent online")
 
 
 COMMON = [primary_loses_power, primary_crashes, one_standby_lags, only_a_stale_standby_is_left,

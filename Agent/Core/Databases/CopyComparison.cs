@@ -63,6 +63,8 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
             return new(ComparisonResult.Pending, awaited);
         if (record.Stage == PrimaryStage.Accepted)
             return new(answered.Contains(record.Node) ? ComparisonResult.Current : ComparisonResult.Missing, [record.Node]);
+        if (Members.Where(WasPromotedByHand).ToList() is [_, ..] forked)
+            return new(ComparisonResult.Missing, forked);
 
         var ranked = answered.Where(node => RankOf(node) is not null).ToList();
         var best = ranked.FindAll(node => RankOf(node) == ranked.Max(RankOf) && RankOf(node)?.Offset >= record.Floor.Offset);
@@ -135,6 +137,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
 
     private bool HasAnswered(string node, ulong? round) => StateOf(node) is { Role: CopyRole.Secondary, Failed: false }
         && FactsOf(node) is { Phase: CopyPhase.Comparable } facts && facts.Round == (round ?? facts.Round);
+
+    /// <summary>It continues the recorded history, and the last primary has not gone on without it. Clients may have used it.</summary>
+    private bool WasPromotedByHand(string node) => FactsOf(node) is { Phase: CopyPhase.NeedsRebuild } facts
+        && facts.Parent == Record!.Floor.History && MarkOf(node) is { IsCovered: false, LastHistory: null };
 
     private bool IsAbandoned(string node, int depth) => MarkOf(node).LastHistory is { } last && depth > Record!.DepthOf(last);
 

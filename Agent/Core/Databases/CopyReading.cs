@@ -7,7 +7,8 @@ public readonly record struct LogPosition(string History, ulong Offset);
 /// <summary>A standby, as its primary sees it.</summary>
 /// <param name="Node">Null: the database does not name its standbys.</param>
 /// <param name="Applied">Null: it is connected, but does not stream yet.</param>
-public sealed record Follower(string? Node, ulong? Applied);
+/// <param name="MayConfirm">False: a synchronous primary never waits for this one.</param>
+public sealed record Follower(string? Node, ulong? Applied, bool MayConfirm = true);
 
 /// <summary>What a database server says about its copy of the data.</summary>
 /// <param name="Database">One word that all copies of one database share.</param>
@@ -33,10 +34,12 @@ public sealed record CopyReading(string Database, LogPosition Position)
     /// <value>A restart keeps the acknowledged writes.</value>
     public bool IsPersistent { get; init; } = true;
 
+    public bool IsEmpty { get; init; }
+
     /// <value>It can fetch from an archive what the primary has removed from its log.</value>
     public bool HasArchive { get; init; }
 
-    /// <value>As primary, it acknowledges only what a standby has stored.</value>
+    /// <value>As primary, it has synchronous standbys, although some sessions may not wait for them.</value>
     public bool IsSynchronous { get; init; }
 
     /// <value>As primary, it commits only with so many standbys.</value>

@@ -25,9 +25,10 @@ public sealed class CopyTracker(string node)
     public bool IsUnwell { get; private set; }
 
     /// <summary>The server has begun or ended an action, so earlier readings no longer hold.</summary>
-    public void Enter(CopyPhase phase)
+    /// <param name="held">What was found in a copy that needs a rebuild.</param>
+    public void Enter(CopyPhase phase, CopyReading? held = null)
     {
-        (Facts, _keeper, _goal) = (new(phase), new(node), (ulong.MaxValue, Instant.Past));
+        (Facts, _keeper, _goal) = (new(phase, Parent: held?.Parent ?? "-"), new(node), (ulong.MaxValue, Instant.Past));
         (_vacantSince, _unwellSince, IsLate, IsUnwell) = (Instant.Never, Instant.Never, false, false);
     }
 
@@ -45,7 +46,8 @@ public sealed class CopyTracker(string node)
         Facts = reading switch
         {
             _ when holdsRole => new(CopyPhase.Primary),
-            not null when copies.FaultOf(node, reading) is not null => new(CopyPhase.NeedsRebuild),
+            not null when copies.FaultOf(node, reading) is not null => new(CopyPhase.NeedsRebuild, Parent: reading.Parent),
+            { IsEmpty: true, IsRecovering: false } when isVacant && HasLostData(copies.Record, reading) => new(CopyPhase.NeedsRebuild),
             { IsPrimary: false, IsRecovering: false } when isVacant =>
                 new(CopyPhase.Comparable, reading.Position, reading.Parent, copies.Round),
             _ when isVacant || (reading is null && copies.Record is null) => new(CopyPhase.Recovering),
@@ -62,6 +64,10 @@ public sealed class CopyTracker(string node)
             ? [new(PrimaryRecord.KeyOf(copies.Clone), Value: null)]
             : [];
     }
+
+    /// <summary>Of an empty server: it has restarted without its files, and would empty the others.</summary>
+    private bool HasLostData(PrimaryRecord? record, CopyReading reading) =>
+        record is { IsPersistent: true, IsEmpty: false } && record.Node == node && record.DepthOf(reading.Position.History) < 0;
 
     private bool KeepsUp(PrimaryRecord? record, CopyReading reading, Instant now)
     {

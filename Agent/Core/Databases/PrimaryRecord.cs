@@ -28,6 +28,8 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
 
     public bool IsPersistent { get; init; }
 
+    public bool IsEmpty { get; init; }
+
     public ulong OldestLog { get; init; }
 
     /// <value>While it is being promoted: where it leaves the floor's history. Otherwise 0.</value>
@@ -42,6 +44,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
             IsSynchronous = traits.Contains('s', StringComparison.Ordinal),
             IsInMemory = traits.Contains('m', StringComparison.Ordinal),
             IsPersistent = traits.Contains('p', StringComparison.Ordinal),
+            IsEmpty = traits.Contains('e', StringComparison.Ordinal),
             OldestLog = CopyState.Number(oldest),
             End = CopyState.Number(end),
         }
@@ -53,6 +56,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
             IsSynchronous = copy.IsSynchronous,
             IsInMemory = copy.IsInMemory,
             IsPersistent = copy.IsPersistent,
+            IsEmpty = copy.IsEmpty,
             OldestLog = copy.OldestLog,
             End = stage == PrimaryStage.Promoting ? copy.Position.Offset : 0,
         };
@@ -68,7 +72,7 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
 
     internal AttributeValue ToValue(string clone)
     {
-        var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-");
+        var traits = (IsSynchronous ? "s" : "-") + (IsInMemory ? "m" : "-") + (IsPersistent ? "p" : "-") + (IsEmpty ? "e" : "-");
         var places = Forks.Prepend(Floor).Select(place => FormattableString.Invariant($"{place.History}/{place.Offset:x}"));
         return new(KeyOf(clone),
             FormattableString.Invariant($"{Node} {(int)Stage} {Database} {traits} {OldestLog} {End} {string.Join(' ', places)}"));

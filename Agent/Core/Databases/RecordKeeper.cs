@@ -8,15 +8,15 @@ internal sealed class RecordKeeper(string node)
     /// <summary>Every write of the floor is a disk write on every node.</summary>
     private static readonly TimeSpan FloorInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>By stopped copy: the end of this primary's log after that stop.</summary>
+    /// <summary>By copy that confirms no more commits: the end of this primary's log after that was seen.</summary>
     private Dictionary<CopyMark, ulong> _stoppedAt = [];
     private Instant _nextFloor = Instant.Past;
 
     /// <returns>To be stored in this order.</returns>
     public List<AttributeValue> Advance(CopyComparison copies, CopyReading own, Instant now)
     {
-        var others = copies.Nodes.Where(other => other != node).Select(copies.MarkOf).ToLookup(IsConnected);
-        _stoppedAt = others[false].Where(mark => !mark.IsCovered && copies.IsStopped(mark.Node))
+        var others = copies.Nodes.Where(other => other != node).Select(copies.MarkOf).ToLookup(mark => IsConnected(mark, true));
+        _stoppedAt = others[false].Where(mark => !mark.IsCovered && (copies.IsStopped(mark.Node) || IsConnected(mark, false)))
             .ToDictionary(mark => mark, mark => _stoppedAt.GetValueOrDefault(mark, own.Position.Offset));
         var last = copies.Record is { Stage: PrimaryStage.Promoted } known && known.Node == node
             && (known.Database, known.Floor.History, known.IsSynchronous) == (own.Database, own.Position.History, own.IsSynchronous)
@@ -34,11 +34,12 @@ internal sealed class RecordKeeper(string node)
         _nextFloor = now + FloorInterval;
         return [record, .. marks.Select(mark => mark.ToValue())];
 
-        bool IsConnected(CopyMark mark) => own.Followers.Any(follower => follower.Node == mark.Node);
+        bool IsConnected(CopyMark mark, bool mayConfirm) =>
+            own.Followers.Any(one => (one.Node, one.MayConfirm) == (mark.Node, mayConfirm));
     }
 
     /// <summary>What the best standby has. Without one, an asynchronous primary holds writes that no failover may drop.</summary>
     private static ulong Acknowledged(CopyComparison copies, CopyReading own) =>
         own.Followers.Where(follower => follower.Node is null || copies.Nodes.Contains(follower.Node, StringComparer.Ordinal))
-            .Max(follower => follower.Applied) ?? (own.IsSynchronous ? 0 : own.Applied);
+            .Max(follower => follower.Applied) ?? (own is { IsSynchronous: true, NeededStandbys: > 0 } ? 0 : own.Applied);
 }

@@ -41,7 +41,7 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
             throw new AgentException($"Nothing was changed: this copy is ahead of the primary on timeline {timeline} "
                 + $"({PostgresFiles.Lsn(CopyState.Number(offset))} against {PostgresFiles.Lsn(primary.Position.Offset)}), so the primary "
                 + $"has lost writes. To keep them, run standby on the primary's node. To give them up, run standby here, rename "
-                + $"{server.Files.Folder}, and run rebuild again.");
+                + $"{server.Files.Folder}/global/pg_control, and run rebuild again.");
         }
 
         string[] hold = ["hold", Environment.ProcessId.ToString(CultureInfo.InvariantCulture)];

@@ -9,6 +9,18 @@ public sealed class InMemoryComparisonTests
     private static readonly string[] Nodes = ["db1", "db2", "db3"];
 
     [Theory]
+    [InlineData("-mp-", CopyPhase.NeedsRebuild)]
+    [InlineData("-mpe", CopyPhase.Comparable)]
+    [InlineData("-m--", CopyPhase.Comparable)]
+    public void A_primary_that_has_lost_its_files_is_no_candidate(string traits, CopyPhase expected)
+    {
+        var table = new AttributeTable([], [new(PrimaryRecord.KeyOf("db"), $"db1 2 redis {traits} 0 0 recorded/64")]);
+        var tracker = new CopyTracker("db1");
+        tracker.Take(new(table, "db", Nodes), new("redis", new("new", 0)) { IsInMemory = true, IsEmpty = true }, holdsRole: false, new(0));
+        Assert.Equal(expected, tracker.Facts.Phase);
+    }
+
+    [Theory]
     [InlineData(false, 0, 120, 120, "Current db2 db3")]
     [InlineData(true, null, 40, 120, "Current db3")]
     [InlineData(true, null, 120, null, "Current db2")]

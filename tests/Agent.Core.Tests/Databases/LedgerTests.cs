@@ -106,6 +106,29 @@ public sealed class LedgerTests
             CopyRatings.Of(_log.View, copy.Node, copy.Tracker.Facts.Phase, 1, round: null, isLate: false).Veto is null));
     }
 
+    [Fact]
+    public void A_promotion_by_hand_is_not_rolled_back()
+    {
+        _log.Copies.ForEach(_log.Stop);
+        Db2.Forks = [_log.Read(Db2).Position];
+        Db2.Log.Add(-1);
+        _log.Copies.ForEach(_log.Start);
+        Assert.Null(Elect());
+        _log.Accept(Db2);
+        _log.Start(Db2);
+        Assert.Same(Db2, Elect());
+    }
+
+    [Fact]
+    public void A_standby_that_confirms_no_commits_is_not_waited_for()
+    {
+        Db3.IsAsynchronous = true;
+        _log.Settle();
+        _log.Stop(Db3);
+        _log.Stop(Db1);
+        Assert.Same(Db2, Elect());
+    }
+
     private static AttributeValue Without(string part, AttributeValue value) => (part, value.Key.Name, value.Value?.Split(' ')) switch
     {
         ("starts", "#cp-starts-db", _) => value with { Value = null },

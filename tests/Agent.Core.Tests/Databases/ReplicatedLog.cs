@@ -50,7 +50,7 @@ internal sealed class ReplicatedLog
         Assert.True(primary.Log.Take(standby.Log.Count).SequenceEqual(standby.Log), $"{standby.Node} has diverged, and confirms commits");
         standby.Log.AddRange(primary.Log.Skip(standby.Log.Count).Take(rows));
         standby.Forks = [.. primary.Forks.Where(fork => fork.Offset < (ulong)standby.Log.Count)];
-        _acknowledged.UnionWith(standby.Log);
+        _acknowledged.UnionWith(standby.IsAsynchronous ? [] : standby.Log);
     }
 
     public void Start(Copy copy)
@@ -59,7 +59,7 @@ internal sealed class ReplicatedLog
             return;
         if (View.FaultOf(copy.Node, Read(copy)) is not null)
         {
-            copy.Tracker.Enter(CopyPhase.NeedsRebuild);
+            copy.Tracker.Enter(CopyPhase.NeedsRebuild, Read(copy));
             Publish(copy);
             return;
         }
@@ -149,7 +149,7 @@ internal sealed class ReplicatedLog
         IsSynchronous = true,
         NeededStandbys = 1,
         ReadyStandbys = Copies.Count(Streams),
-        Followers = [.. Copies.Where(Streams).Select(one => new Follower(one.Node, (ulong)one.Log.Count))],
+        Followers = [.. Copies.Where(Streams).Select(one => new Follower(one.Node, (ulong)one.Log.Count, !one.IsAsynchronous))],
     };
 
     private static bool Streams(Copy copy) => copy is { Role: CopyRole.Secondary, IsCutOff: false };
@@ -189,6 +189,8 @@ internal sealed class ReplicatedLog
         public LogPosition[] Forks { get; set; } = [];
 
         public bool IsCutOff { get; set; }
+
+        public bool IsAsynchronous { get; set; }
 
         public CopyComparison? Seen { get; set; }
 

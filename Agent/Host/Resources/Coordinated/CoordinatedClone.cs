@@ -84,6 +84,8 @@ internal sealed class CoordinatedClone(OcfResource clone, CoordinatedCopy copy) 
         // The control file alone may show a divergence, also of a server that refuses to start for it.
         if (watch.Hold.Examine(files, watch.Copies, postgres.ReadControlFile()) is { } reason)
             return new(Reading: null, reason);
+        if (watch.Copies is { Primary: { } primary } copies && copies.FactsOf(primary) is null && postgres.CrashedAsPrimary)
+            return new(Reading: null, $"it may have diverged, and the agent of {primary} is too old to tell. Upgrade it, or run rebuild");
         var found = watch.Copies.Record is null && postgres.WasShutDown ? new(Reading: null) : postgres.Inspect(longest);
         return found with { Failure = watch.Hold.Examine(files, watch.Copies, found.Reading) ?? found.Failure };
     }

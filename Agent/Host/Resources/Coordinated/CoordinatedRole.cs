@@ -71,8 +71,8 @@ internal sealed class CoordinatedRole(PrimaryResource role, CoordinatedCopy copy
     }
 
     /// <summary>Such a server passes its monitor while writes fail. It still serves reads, unless the standbys can do better.</summary>
-    private string? FullFolder() => !copy.IsHealthy || copy.Watch.Reading is not { } own
-        || own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys
+    private string? FullFolder() => !copy.IsHealthy
+        || (copy.Watch.Reading is { } own && own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys)
         ? (copy.Agent.Server as PostgresServer)?.Files.FullFolder
         : null;
 
@@ -97,7 +97,7 @@ internal sealed class CoordinatedRole(PrimaryResource role, CoordinatedCopy copy
         var objection = Objection(round);
         if (objection is not null || copy.Agent.Server is not { } server)
             return objection;
-        var (copies, reading) = (watch.Copies, server.Read());
+        var (copies, reading) = (watch.Copies, server.ReadPatiently());
         var comparison = copies.Compare(round, isLate: true);
         if (comparison.Result == ComparisonResult.Unavailable)
             return watch.Store([new(PrimaryRecord.KeyOf(role.Of), Value: null)]) ? null : copy.NoQuorum();
@@ -117,8 +117,11 @@ internal sealed class CoordinatedRole(PrimaryResource role, CoordinatedCopy copy
         if (clone.Ask(TimeSpan.Zero, TimeSpan.Zero, cancellation) is { Condition: not ResourceCondition.Stopped } word)
             return ActionResult.Failed(stop.Failure ?? word.Detail);
         var timeout = TimeSpan.FromMilliseconds(copy.Clone.StartTimeoutMs);
+        // An asynchronous primary may have writes that no standby has, so it gets all of its time.
+        if (copy.Watch.Copies.Record is { IsSynchronous: true } or { IsInMemory: true } && timeout > CopyTracker.RecoveryDeadline)
+            timeout = CopyTracker.RecoveryDeadline;
         if (copy.Client.IsOnline)
-            clone.Start(copy.Agent.Server is null || timeout < CopyTracker.RecoveryDeadline ? timeout : CopyTracker.RecoveryDeadline);
+            clone.Start(timeout);
         return ActionResult.Done;
     }
 }

@@ -73,7 +73,7 @@ internal sealed class CopyWatch(string clone, CopyAgent agent, CopyTurns turns, 
     public bool RecordPromotion()
     {
         using var tracking = _tracking.EnterScope();
-        return agent.Server is not { } server || (server.Read() is { IsPrimary: true } reading
+        return agent.Server is not { } server || (server.ReadPatiently() is { IsPrimary: true } reading
             ? Store(_tracker.Take(Copies, reading, holdsRole: true, LeaseClock.Now))
             : Copies.Record is null);
     }
@@ -84,7 +84,7 @@ internal sealed class CopyWatch(string clone, CopyAgent agent, CopyTurns turns, 
     {
         using var tracking = _tracking.EnterScope();
         (_isPaused, _generation, Reading) = (isPaused, _generation + 1, null);
-        _tracker.Enter(PhaseWithoutReading());
+        _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
         Publish();
     }
 
@@ -119,7 +119,7 @@ internal sealed class CopyWatch(string clone, CopyAgent agent, CopyTurns turns, 
         if (runs)
             Store(_tracker.Take(copies, reading, holdsRole: state.Role == CopyRole.Primary, LeaseClock.Now));
         else
-            _tracker.Enter(PhaseWithoutReading());
+            _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
         Publish();
     }
 

@@ -19,6 +19,9 @@ internal interface IDatabaseServer
     /// <summary>Null: the server does not answer.</summary>
     CopyReading? Read();
 
+    /// <summary>For a promotion, which one slow answer must not fail.</summary>
+    CopyReading? ReadPatiently() => Enumerable.Range(0, 5).Select(_ => Read()).FirstOrDefault(reading => reading is not null);
+
     /// <summary>The OCF agent's own attributes that must agree with the cluster's choice of a primary.</summary>
     IEnumerable<AttributeValue> Endorse(string node) => [];
 }

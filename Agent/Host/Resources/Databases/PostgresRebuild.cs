@@ -38,8 +38,8 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
         Run("install", new("install", "-d", "-m", "700", "-o", server.User, Fresh), Short);
         Run("chown", new("chown", server.User + ":", Fresh), Short);
         Connect("pg_basebackup", LongestCopy, "-D", Fresh, "--checkpoint", "fast");
-        // Settings in the data directory name this node, and must not become the primary's.
-        if (Entries(_data, "*.conf").Concat(Entries(_data, "conf.d")).ToList() is [_, ..] settings)
+        // Settings and certificates in the data directory name this node, and must not become the primary's.
+        if (((string[])["*.conf", "conf.d", "*.crt", "*.key"]).SelectMany(name => Entries(_data, name)).ToList() is [_, ..] settings)
             Run("cp", server.AsUser(["cp", "-a", "-t", Fresh, .. settings]), Short);
         Run("touch", server.AsUser("touch", Path.Combine(Fresh, "standby.signal")), Short);
     }
@@ -67,6 +67,8 @@ internal sealed partial class PostgresRebuild(PostgresServer server, Cancellatio
     /// </summary>
     internal static (string Connection, string? Password) ForBackup(string conninfo)
     {
+        if (conninfo.Contains("sslpassword", StringComparison.Ordinal))
+            throw new AgentException("Other users could read the sslpassword of primary_conninfo. Move it to a connection service file.");
         if (conninfo.StartsWith("postgres", StringComparison.Ordinal))
         {
             var inUri = UriPassword().Match(conninfo).Groups["value"];

@@ -18,11 +18,11 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
         select system_identifier, pg_is_in_recovery(),
           case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_flush_lsn() end, pg_last_wal_replay_lsn(),
           exists (select from pg_stat_wal_receiver where status = 'streaming'), current_setting('restore_command') <> '',
-          case when names = '' or current_setting('synchronous_commit') in ('off', 'local') then '0'
+          case when names = '' then '' when current_setting('synchronous_commit') in ('off', 'local') then '0'
             else coalesce(substring(names from '([0-9]+)[[:space:]]*[(]'), '1') end,
           pg_size_bytes(current_setting('wal_segment_size')), current_setting('recovery_min_apply_delay') <> '0'
         from pg_control_system(), current_setting('synchronous_standby_names') names;
-        select state = 'streaming', sync_state in ('sync', 'quorum'), replay_lsn, application_name from pg_stat_replication limit 40;
+        select state = 'streaming', sync_state, replay_lsn, application_name from pg_stat_replication limit 40;
         """;
 
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(3);
@@ -35,6 +35,10 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
 
     /// <value>False also after a crash, which pgsqlms cannot recover from.</value>
     public bool WasShutDown => ControlData()("Database cluster state") is "shut down" or "shut down in recovery";
+
+    /// <value>Of a server that does not run. A new base backup has the same state.</value>
+    public bool CrashedAsPrimary =>
+        ControlData()("Database cluster state") == "in production" && !File.Exists(Path.Combine(Files.Folder, "backup_label"));
 
     private string Settings => Path.TrimEndingDirectorySeparator(Parameter("pgdata", "/var/lib/pgsql/data"));
 
@@ -75,7 +79,7 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
             return new(clean);
         var (until, port) = (LeaseClock.Now + longest, Port ^ 0x8000);
         var options = string.Create(CultureInfo.InvariantCulture, $"{Parameter("start_opts", "")} -p {port} -c listen_addresses= ")
-            + "-c primary_conninfo=host=/nonexistent";
+            + "-c primary_conninfo=host=/nonexistent -c restore_command=";
         var end = ProgramRun.Run(AsUser("touch", Path.Combine(Files.Folder, "standby.signal")), QueryTimeout);
         if (end.Ok)
             end = ProgramRun.Run(Control("start", "-o", options) with { LeavesDaemon = true }, longest);
@@ -85,7 +89,7 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
             Thread.Sleep(100);
         if (end.Ok && reading is not null && until - LeaseClock.Now is { Ticks: > 0 } left
             && (end = ProgramRun.Run(Control("stop", "-m", "fast"), left)).Ok)
-            return new(reading);
+            return new(reading with { HasArchive = Setting("restore_command").Output.Trim() is not "" });
         Processes.End();
         return new(Reading: null, end.Ok || end.Trouble is not null
             ? (Sentence)$"it has not replayed its log within {longest.TotalSeconds:0} s"
@@ -132,10 +136,11 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
             IsRecovering = last is "",
             IsStreaming = streams == "t",
             HasArchive = archive == "t",
-            IsSynchronous = needs != "0",
+            IsSynchronous = needs != "",
             NeededStandbys = (int)CopyState.Number(needs),
-            ReadyStandbys = followers.Count(row => row is ["t", "t", ..]),
-            Followers = followers.ConvertAll(row => new Follower(row[3], row[0] == "t" ? PostgresFiles.Offset(row[2]) : null)),
+            ReadyStandbys = followers.Count(row => row is ["t", "sync" or "quorum", ..]),
+            Followers = followers.ConvertAll(row => new Follower(
+                row[3], row[0] == "t" ? PostgresFiles.Offset(row[2]) : null, needs is "" || row is not ["t", "async", not "", _])),
         };
     }
 

@@ -23,7 +23,7 @@ internal sealed class RedisServer(OcfResource clone) : IDatabaseServer
         var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
         {
             Environment = environment,
-            Input = "info replication\ninfo persistence\nconfig get min-slaves-to-write\n",
+            Input = "info replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n",
         };
         return Parse(ProgramRun.Run(call, TimeSpan.FromSeconds(3)).Output);
     }
@@ -44,6 +44,7 @@ internal sealed class RedisServer(OcfResource clone) : IDatabaseServer
             IsRecovering = info("loading") != "0",
             IsStreaming = info("master_link_status") == "up",
             IsInMemory = true,
+            IsEmpty = !output.Contains(":keys=", StringComparison.Ordinal),
             IsPersistent = info("aof_enabled") == "1",
             NeededStandbys = info("min_slaves_good_slaves") is null ? 0 : (int)Math.Clamp(Number(lines[^1]), 1, 1_000),
             ReadyStandbys = (int)Number(info("min_slaves_good_slaves")),
