@@ -1,4 +1,3 @@
-# Experimental: no tested guide sets this example up. See docs/limits.md.
 # PostgreSQL on a disk that DRBD replicates between db1 and db2. See docs/guides/drbd.md.
 # Before you apply it: define the DRBD resource "data" on both nodes, with protocol C and the fence-peer handler of that page.
 # Synchronise it, make an ext4 file system on /dev/drbd0 with a database cluster in its directory pg,
