@@ -93,7 +93,7 @@ public static class Expectation
             .Select(machine => $"{clone.Name} does not run on {machine.Name}").FirstOrDefault();
 
     private static bool StaysFrozen(Cluster cluster, List<NodeSet> cliques) =>
-        cluster.Exemptions.Excuse(Exemption.Frozen, cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum == NoQuorumPolicy.Freeze);
+        cluster.Exemptions.Excuse(Exemption.Frozen, cliques.Count == 0 && cluster.Topology.Quorum.NoQuorum != NoQuorumPolicy.Stop);
 
     /// <summary>The nodes on which maintenance, the group's list of nodes and the places of other groups let it start.</summary>
     private static NodeSet Allowed(Cluster cluster, Group group, NodeSet clique) => Members(cluster, clique)

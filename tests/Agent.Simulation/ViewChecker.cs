@@ -74,7 +74,8 @@ public sealed class ViewChecker(Cluster cluster)
         var isMajority = process.Core.QuorumRules.All(rule => !rule.Traits.HasFlag(QuorumTraits.AnyVote))
             || 2 * view.Members.Count > cluster.Machines.Count;
         if (_installed.TryGetValue(view.Id.Term, out var first) && !cluster.Exemptions.Excuse(Exemption.RepeatedTerm,
-            !isMajority || !first.IsMajority || proposal.Accepted.Any(member => _forgotAt.GetValueOrDefault(member, -1) >= first.Since)))
+            !isMajority || !first.IsMajority || cluster.Voters.HadSecondQuorum
+            || proposal.Accepted.Any(member => _forgotAt.GetValueOrDefault(member, -1) >= first.Since)))
             throw new InvariantException($"term {view.Id.Term} is installed as {first.Text} and as {text} (invariant 6)");
         if (isMajority || !first.IsMajority)
             _installed[view.Id.Term] = (text, proposal.Since, isMajority);

@@ -66,6 +66,6 @@ internal sealed class Records(
         _ => RecordState.Unread,
     };
 
-    /// <summary>This node and the absent voters could have been the majority that stored the first record.</summary>
-    private bool MayHaveForgotten() => AreUnknown && quorum.State.Agreed.Quorate(AbsentVoters.With(cluster.Self));
+    /// <summary>An absent voter may have a record. The other members prove nothing: they may have lost their disks too.</summary>
+    private bool MayHaveForgotten() => AreUnknown && quorum.State.Agreed.Votes(AbsentVoters) > 0;
 }
