@@ -104,7 +104,7 @@ public sealed partial class ClusterNode
         _replicas = new Replicas(_step, _cluster, _peers, _quorum, _views, _peerRecords, stored?.Replicas ?? []);
         _coordinator = new Coordinator(
             _step, _cluster, _self, _peers, _quorum, _views, _grants, _groups, _fencer, _removed, _watchdogs, _listening,
-            () => _replicas.Entries);
+            () => _replicas.Entries, () => _attributes!.ToStore?.Table ?? AttributeTable.Empty);
         _attributes = ComposeAttributes(stored?.Attributes ?? AttributeRecord.None);
         _records = new Records(_step, _cluster, _quorum, _views, _replicas, _attributes, stored?.RecordsUnknown ?? true);
         _departure = new Departure(_step, _cluster, _self, _peers, _views, _groups.Table, _groups.Control, _coordinator);

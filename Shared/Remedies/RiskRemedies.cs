@@ -15,6 +15,8 @@ public static class RiskRemedies
     public static Sentence FenceDeviceDown(string node, string devices) =>
         $"The fence device of {node} ({devices}) fails its check. Repair it, or add a second device.";
 
+    public static Sentence LastStandby => $"Add a standby, or bring back or rebuild one that does not replicate.";
+
     public static Sentence LastRealServer => $"Add a real server on another machine, or bring back one that is down or drained.";
 
     public static Sentence Maintenance(string node) => $"{node} is in maintenance, so nothing moves to or from it. End the maintenance.";

@@ -5,7 +5,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Shared.Status;
 
 /// <summary>One node's copy of a coordinated clone, running or not.</summary>
-/// <param name="State">replicating, behind, stopped or needs-rebuild. Null for a primary, without one, and where it is unknown.</param>
+/// <param name="State">replicating, behind, starting, stopped or needs-rebuild. Null for a primary, without one, or if unknown.</param>
 public sealed record CopyView(string Node, string Resource, CopyReport? Running, string? State)
 {
     public static IEnumerable<CopyView> On(ClusterView view, NodeReport report) =>
@@ -17,6 +17,7 @@ public sealed record CopyView(string Node, string Resource, CopyReport? Running,
         select new CopyView(report.Node, name, running, running switch
         {
             _ when WarningDescriptors.Names(report.Warnings, NodeWarning.CopyNeedsRebuild, name) => "needs-rebuild",
+            null when report.Resources.Any(one => one.Resource == name && one.State == GroupState.Starting) => "starting",
             null => "stopped",
             { Replicating: true } => "replicating",
             { Replicating: false } when view.Reports.Any(r => r.Copies?.Any(c => c.Resource == name && c.Primary) == true) => "behind",

@@ -54,7 +54,13 @@ public sealed partial class AgentProcess : IEffectHandler
             _machine.TellConditions();
     }
 
-    void IEffectHandler.Handle(AttributeStatus effect) => _cluster.Attributes.Take(_machine, effect);
+    void IEffectHandler.Handle(AttributeStatus effect)
+    {
+        if (_machine.Copy is { } copy)
+            copy.Take(effect);
+        else
+            _cluster.Attributes.Take(_machine, effect);
+    }
 
     void IEffectHandler.Handle(PersistState effect) => Persist(effect);
 

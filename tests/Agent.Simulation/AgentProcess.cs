@@ -47,7 +47,7 @@ public sealed partial class AgentProcess
         (_filter, _addresses, _programs) = (new SimulatedFilter(machine), new SimulatedAddresses(this), new SimulatedPrograms(this));
         _needs = new HostNeeds(_addresses.Places, () => null);
         _gate = new VipFilterControl(_filter, _addresses, this);
-        _groups = new GroupRunner(_addresses, _gate, _addresses, _programs,
+        _groups = new GroupRunner(_addresses, _gate, _addresses, machine.Copy ?? (IProgramRunner)_programs,
             new RunnerPorts(OnLoop, Answer, (_, _) => { })
             {
                 Serving = Serve,

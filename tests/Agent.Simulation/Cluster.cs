@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Simulation.Databases;
 using ClusterPortal.Agent.Simulation.Hosts;
 using ClusterPortal.Shared.Topology;
 
@@ -30,6 +31,7 @@ public sealed partial class Cluster
         Machines = [.. topology.Nodes.Select((node, index) => new Machine(this, index, node.Name))];
         Attributes = new AttributeChecker(this, new Prng(~seed));
         Drbd = ReplicatedDisk.In(topology) is [var disk] ? new SimulatedDrbd(this, disk) : null;
+        Database = SimulatedDatabase.In(this);
     }
 
     public Scheduler Scheduler { get; } = new();
@@ -64,6 +66,8 @@ public sealed partial class Cluster
     internal AttributeChecker Attributes { get; }
 
     internal SimulatedDrbd? Drbd { get; }
+
+    internal SimulatedDatabase? Database { get; }
 
     internal uint Boots { get; set; }
 

@@ -56,7 +56,7 @@ public sealed partial class Machine
         foreach (var (group, scored) in Eligibility.Of(Topology, PromotionReports))
         {
             var other = sums.GetValueOrDefault(group);
-            sums[group] = Precedes(scored, other) ? scored : other with { Weight = scored.Weight };
+            sums[group] = Precedes(scored, other) || other == default ? scored : other with { Weight = scored.Weight };
         }
 
         Agent.Enqueue(new ConditionsChanged(sums));

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Simulation.Databases;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -18,7 +19,10 @@ public sealed partial class Machine
     /// <value>Its agent skips the data of replica records, as that of 0.3.0 does.</value>
     public bool SkipsReplicaData { get; set; }
 
-    public IReadOnlyList<ConditionReport> PromotionReports => PromotionScores.Of(Topology.Groups, Rate);
+    public IReadOnlyList<ConditionReport> PromotionReports => [.. PromotionScores.Of(Topology.Groups, Rate), .. Copy?.Obstacles ?? []];
+
+    /// <value>Of the current agent process, in a cluster with a simulated database.</value>
+    internal SimulatedCopy? Copy { get; private set; }
 
     public bool Runs(string clone) => Promotables.Any(resource => resource.Name == clone && Kernel.Services.Contains(resource.Identity));
 
@@ -31,7 +35,9 @@ public sealed partial class Machine
 
     private CopyRating Rate(string clone) => cluster.Drbd is { } drbd
         ? CopyRating.Of(drbd.ScoreOf(this), name, Agent?.Replica, drbd.DiskOf(this))
-        : new CopyRating(ScoreOf(clone), []);
+        : Copy?.Rating ?? new CopyRating(ScoreOf(clone), []);
+
+    private SimulatedCopy? NewCopy() => cluster.Database is null ? null : new(cluster, this);
 
     private int? ScoreOf(string clone) => Runs(clone) ? _scores.GetValueOrDefault(clone, BestScore) : null;
 }

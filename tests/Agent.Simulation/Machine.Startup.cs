@@ -17,7 +17,7 @@ public sealed partial class Machine
     {
         if (!Powered || Agent is not null || _predecessor is not null || _starting is { HasEnded: false } || !Declared)
             return;
-        (Leaving, _starting) = (false, new SimulatedStart(cluster, this, Join));
+        (Leaving, Copy, _starting) = (false, NewCopy(), new SimulatedStart(cluster, this, Join));
         _starting.Advance();
     }
 

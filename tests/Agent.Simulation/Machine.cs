@@ -113,7 +113,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
     {
         Agent?.Kill();
         _starting?.HasEnded = true;
-        (Agent, _predecessor) = (null, null);
+        (Agent, _predecessor, Copy) = (null, null, null);
     }
 
     /// <summary>A planned restart: the next process takes the place within the time, and what runs goes on. Nothing happens while something is being started or stopped.</summary>
@@ -124,7 +124,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         var old = Agent;
         old.RemoveParked(); // as the next process does with every VIP that it does not inherit
         old.Kill();
-        Agent = null;
+        (Agent, Copy) = (null, null);
         cluster.Trace.Add(12, index);
         cluster.Trace.Write(name, $"gives its place to another process");
         _predecessor = old;
@@ -132,7 +132,7 @@ public sealed partial class Machine(Cluster cluster, int index, string name)
         {
             if (_predecessor != old)
                 return; // killed on the way
-            _predecessor = null;
+            (_predecessor, Copy) = (null, NewCopy());
             Agent = new AgentProcess(cluster, this, Start() with { Handover = handover });
             Agent.TakeOver(old, handover);
             TellConditions(always: handover.Groups.Any(group => group.Eligibility != default)); // the agent always reports its first look

@@ -20,13 +20,15 @@ const string Usage = """
       --guests: every group is a virtual machine that migrates live
       --drbd: a client writes to a DRBD resource, and every promoted copy must have all acknowledged writes
               that the operator has not given up
+      --database: a client writes to a promotable clone, and every promoted copy must have all acknowledged rows
     --log adds every step of every machine to --seed and --play, --packets every packet.
     """;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 var options = new Dictionary<string, string>(StringComparer.Ordinal);
 for (var i = 0; i < args.Length; i++)
-    options[args[i]] = args[i] is "--log" or "--guests" or "--drbd" or "--packets" or "--speed" ? "" : ++i < args.Length ? args[i] : "";
+    options[args[i]] = args[i] is "--log" or "--guests" or "--drbd" or "--database" or "--packets" or "--speed" ? ""
+        : ++i < args.Length ? args[i] : "";
 try
 {
     return Run();
@@ -46,6 +48,7 @@ int Run()
         NoQuorum = Take("--without-quorum") is { } then ? Enum.Parse<NoQuorumPolicy>(then, ignoreCase: true) : null,
         Guests = Take("--guests") is not null,
         Drbd = Take("--drbd") is not null,
+        Database = Take("--database") is not null,
         Length = TimeSpan.FromMinutes(Take("--minutes") is { } minutes ? Within(Number(minutes), 1, 600, "minutes") : 5),
     };
     var (packets, log) = (Take("--packets") is not null, Take("--log") is not null);

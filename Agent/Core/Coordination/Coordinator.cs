@@ -29,7 +29,7 @@ internal sealed class Coordinator
     public Coordinator(
         StepContext step, ClusterConfig cluster, LocalNode self, PeerTable peers, Electorate quorum, ViewAgreement views,
         LeaseGrants grants, NodeGroups groups, Fencer fencer, RemovedNodes removed, WatchdogRecords watchdogs, Listening listening,
-        Func<ImmutableArray<ReplicaEntry>> replicas)
+        Func<ImmutableArray<ReplicaEntry>> replicas, Func<AttributeTable> attributes)
     {
         (_views, _fencer) = (views, fencer);
         var members = new MemberReports(cluster, self, peers, views, groups.Table);
@@ -49,7 +49,7 @@ internal sealed class Coordinator
             var decisions = new GroupDecisions(cluster, members, orders, proof, copies,
                 new MigrationOrders(cluster, members, orders), new AppendOrders(cluster, members, orders, proof, copies),
                 currentCopies, spread);
-            var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp);
+            var dependencies = new GroupDependencies(step, cluster, members, _report, _wakeUp, attributes);
             return new CoordinatorTerm(
                 views.Accepted.Id, cluster, members, planner, orders, proof, copies, dependencies, decisions, spread, _causes, _report);
         };

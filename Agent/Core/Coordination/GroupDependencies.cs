@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Configuration;
+using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
@@ -7,7 +8,8 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Core.Coordination;
 
 /// <summary>Which other groups a start or stop waits for.</summary>
-internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster, MemberReports members, PlanReport report, WakeUp wakeUp)
+internal sealed class GroupDependencies(
+    StepContext step, ClusterConfig cluster, MemberReports members, PlanReport report, WakeUp wakeUp, Func<AttributeTable> attributes)
 {
     /// <summary>By group: since when its promotion has waited for a copy whose start has not begun.</summary>
     private readonly Dictionary<string, Instant> _awaitsCopySince = new(StringComparer.Ordinal);
@@ -82,7 +84,7 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
         {
             if (!_groups.TryGetValue(constraint.Group, out var other))
                 continue;
-            var first = !GroupOrder.IsOptional(constraint) ? Promotes(group.Declared, other.Declared) && AwaitsCopy(group, other)
+            var first = !GroupOrder.IsOptional(constraint) ? PromotesByScore(group.Declared, other.Declared) && AwaitsCopy(group, other)
                 : other.Declared.OnEveryMember ? members.StateOf(group.Target, other.Name) == GroupState.Starting
                 : other is { Target: >= 0, Started: false } && IsUnderWay(other);
             if (first)
@@ -93,8 +95,9 @@ internal sealed class GroupDependencies(StepContext step, ClusterConfig cluster,
         return null;
     }
 
-    private static bool Promotes(Group group, Group clone) =>
-        clone.OnEveryMember && group.Resources.OfType<PrimaryResource>().Any(primary => clone.Resources.Any(r => r.Name == primary.Of));
+    /// <summary>Where the copies are compared, the comparison waits for those that are starting, and has its own deadline.</summary>
+    private bool PromotesByScore(Group group, Group clone) => clone.OnEveryMember && group.Resources.OfType<PrimaryResource>().Any(role =>
+        clone.Resources.Any(r => r.Name == role.Of) && !new CopyComparison(attributes(), role.Of, []).HasDeadline);
 
     private void PassOnStop(string group, bool forRestart = false)
     {

@@ -42,6 +42,10 @@ public sealed class CopyComparison(AttributeTable table, string clone, IReadOnly
     /// <value>The member that has been ordered to promote its copy.</value>
     internal string? Candidate => Members.FirstOrDefault(node => StateOf(node).Wants == CopyAction.Promote);
 
+    /// <value>It waits for the copies that are starting, up to a deadline. Every copy that has shown itself takes part in it.</value>
+    internal bool HasDeadline =>
+        Record is { HasDeadline: true } && Members.Select(StateOf).All(copy => copy.Facts is not null || copy == CopyState.Stopped);
+
     internal string Clone => clone;
 
     internal IReadOnlyList<string> Nodes => nodes;

@@ -35,6 +35,9 @@ public sealed record PrimaryRecord(string Node, PrimaryStage Stage, string Datab
     /// <value>While it is being promoted: where it leaves the floor's history. Otherwise 0.</value>
     public ulong End { get; init; }
 
+    /// <value>A failover waits only so long for a copy that is starting. An asynchronous one may have writes that no other has.</value>
+    internal bool HasDeadline => IsSynchronous || IsInMemory;
+
     public static AttributeKey KeyOf(string clone) => new(AttributeScope.Cluster, "", AttributeKey.ReservedPrefix + "primary-" + clone);
 
     public static PrimaryRecord? In(AttributeTable table, string clone) => table.Find(KeyOf(clone))?.Value?.Split(' ')

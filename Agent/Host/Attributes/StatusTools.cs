@@ -2,11 +2,12 @@ using System.Globalization;
 using System.Security;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Attributes;
 
-/// <summary>Stands in for the read-only queries of crm_node, crm_resource and crm_mon. They know only coordinated clones.</summary>
+/// <summary>Stands in for crm_node, crm_resource and crm_mon. They know only coordinated clones.</summary>
 internal sealed class StatusTools(AttributeClient client, ClusterTopology? topology, OcfResource own, CancellationToken cancellation)
 {
     private IEnumerable<OcfResource> Clones => (topology?.Groups ?? []).SelectMany(group => group.Resources).OfType<OcfResource>()
@@ -50,7 +51,10 @@ internal sealed class StatusTools(AttributeClient client, ClusterTopology? topol
 
     public ToolAnswer CrmResource(IEnumerable<string> arguments)
     {
-        var given = new ToolArguments(arguments, "-r --resource =", "-g --get-parameter =", "-m --meta", "-Q --quiet");
+        var given = new ToolArguments(arguments, "-r --resource =", "-g --get-parameter =", "-m --meta", "-Q --quiet", "-B --ban",
+            "-N --node =");
+        if (given.Unknown is null && given.Has("-B"))
+            return Ban(given["-r"], given["-N"]);
         if (given.Unknown is not null || given["-g"] is not { } name)
             return ToolAnswer.Unsupported($"crm_resource {given.Unknown ?? "without --get-parameter"}");
         if (given["-r"] != own.Name)
@@ -83,6 +87,14 @@ internal sealed class StatusTools(AttributeClient client, ClusterTopology? topol
         return ToolAnswer.Line(
             string.Join('\n', [$"<{root}>", "<nodes>", .. nodes, "</nodes>", "<resources>", .. copies, "</resources>", $"</{root}>"]));
     }
+
+    /// <summary>The pgsql agent bans its own copy if that is ahead of the next primary.</summary>
+    private ToolAnswer Ban(string? resource, string? node) =>
+        resource != own.Name || !client.Node.Equals(node, StringComparison.OrdinalIgnoreCase)
+            ? ToolAnswer.Unsupported("crm_resource --ban for another copy")
+            : client.Write(new(CopyAttributes.BanKey(own.Name, client.Node), "true"), cancellation) == AttributeOutcome.Done
+            ? ToolAnswer.Done
+            : ToolAnswer.NoQuorum;
 
     private static IEnumerable<string> Copy(OcfResource clone, string node, CopyState copy) => copy.Role == CopyRole.Stopped ? [] :
     [

@@ -14,7 +14,7 @@ internal static class AcceptCopyCommand
         const string description = "Make this node's database the next primary. Writes that only other copies have are lost.";
         var command = new Command("accept-copy", description) { clone, directory };
         command.SetAction(parsed => Console.Out.Write(
-            ControlClient.Ask(parsed.GetRequiredValue(directory), new(CopyCommands.AcceptVerb, parsed.GetValue(clone))).Text));
+            ControlClient.Ask(parsed.GetRequiredValue(directory), new(CoordinatedCopies.AcceptVerb, parsed.GetValue(clone))).Text));
         return command;
     }
 }

@@ -73,7 +73,7 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
     }
 
     private string Ask(params string[] step) =>
-        ControlClient.Ask(state, new(CopyCommands.RebuildVerb, name) { Arguments = step }).Text ?? "";
+        ControlClient.Ask(state, new(CoordinatedCopies.RebuildVerb, name) { Arguments = step }).Text ?? "";
 
     private async Task<bool> UntilAsync(Func<bool> condition, OcfResource clone)
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -32,7 +33,10 @@ internal static class PlacementText
             if (plan.WaitingFor is not { } reason)
                 continue;
             yield return ("waiting", $"{plan.Group} for {reason} {plan.WaitingOn}".TrimEnd() + $": {PlacementWords.Wait(plan)}");
-            foreach (var remedy in plan.Remedies)
+            // That problem has the remedy; the plan knows only of a failing condition.
+            var awaitsCopy = reason == WaitReasons.NoCandidate && view!.Problems.Any(problem => problem.Code == NodeWarning.NoCurrentCopy)
+                && view.Group(plan.Group)!.Declared.Resources.Any(resource => resource is PrimaryResource);
+            foreach (var remedy in awaitsCopy ? [] : plan.Remedies)
                 yield return ("remedy", $"{plan.Group}: {PlacementWords.Remedy(plan, remedy, throughPortal: false)}");
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Resources;

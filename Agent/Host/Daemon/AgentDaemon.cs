@@ -178,7 +178,6 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _fencing.Dispose();
         _machine.Dispose();
         _leftOvers.Dispose();
-        _coordinated.Dispose();
         _programs.Dispose();
         _keeper.Dispose();
         _disk.Dispose();
@@ -278,10 +277,10 @@ internal sealed class AgentDaemon : IAsyncDisposable
 
     private CoordinatedCopies ComposeCoordinated(DaemonParts parts, PromotableCopies copies, string records)
     {
-        var around = new CopySurroundings(new(parts.Identity.Node, PostToLoop), KindSurroundings.DefaultOcfRoot, () => Memory.Topology,
+        var around = new CopySurroundings(new(parts.Identity.Node, copies.Thread, PostToLoop), copies.Thread, () => Memory.Topology,
             Path.Combine(parts.State.ToolFolder, "coordinated"), Path.Combine(records, "copies"), () => _conditions?.LookNow());
         var coordinated = new CoordinatedCopies(around, () => copies.Started?.Read() ?? []);
-        (copies.Coordinated, Events.Flaps.IsCopy) = (coordinated.KindOf, coordinated.IsCopyOrRole);
+        (copies.Coordinated, Events.Flaps.IsCopy) = (coordinated.MachineOf, coordinated.IsCopyOrRole);
         return coordinated;
     }
 

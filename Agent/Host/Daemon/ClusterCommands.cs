@@ -58,8 +58,14 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
             .FirstOrDefault(candidate => candidate.Node == command.Target && candidate.Verdict == "ruled-out");
         return new ControlResponse(true, $"Requested to move {command.Group} to {command.Target}.\n",
             Note: obstacle is null ? null
+                : HasMariaDbPrimary(command.Group)
+                ? $"{command.Group} will not move: the mariadb agent scores no secondary. To switch over, run standby on the primary."
                 : $"{command.Target} cannot run {command.Group} now ({obstacle.Reason}), so it does not move yet.");
     }
+
+    private bool HasMariaDbPrimary(string? group) => status.Topology?.Groups is { } groups
+        && groups.Where(one => one.Name == group).SelectMany(one => one.Resources).OfType<PrimaryResource>().Any(role =>
+            groups.SelectMany(one => one.Resources).Any(clone => clone is OcfResource { Type: "mariadb" } && clone.Name == role.Of));
 
     /// <summary>On the node that is named; else here and wherever the group has failed or is blocked.</summary>
     public ControlResponse Cleanup(AgentCommand command)

@@ -46,8 +46,8 @@ internal sealed class CommandTable(
         new(SoleCopy.Verb, Socket: call => replicas.WriteAlone(call.Request)),
         new(SoleCopy.UnverifiedVerb, Socket: call => replicas.WriteAlone(call.Request)),
         new(SoleCopy.AcceptVerb, Socket: call => replicas.AcceptCopy(call.Request.Group)),
-        new(CopyCommands.AcceptVerb, Socket: call => copies.Command(call.Request.Group, copy => copy.Accept())),
-        new(CopyCommands.RebuildVerb, Socket: call => copies.Command(call.Request.Group, copy => copy.Rebuild(call.Request.Arguments))),
+        new(CoordinatedCopies.AcceptVerb, Socket: call => copies.Accept(call.Request.Group)),
+        new(CoordinatedCopies.RebuildVerb, Socket: call => copies.Rebuild(call.Request.Group, call.Request.Arguments)),
         new("attribute", Socket: call => copies.CrmAttribute(call.Request.Arguments ?? []) is var answer && answer.ExitCode == 0
             ? new(Ok: true, secrets().Clean(answer.Output))
             : new(Ok: false, Error: answer.Error)),

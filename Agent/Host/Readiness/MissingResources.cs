@@ -24,6 +24,15 @@ public static class MissingResources
         var missing = string.Join(", ", resources.Select(r => ResourceKinds.Missing(r) is { } what ? $"{what} ({r.Name})" : null)
             .Concat(devices.Select(d => ProgramRun.Find(d.Agent) is null ? $"{d.Agent} ({d.Name})" : null))
             .OfType<string>().Take(MostListed));
+        foreach (var clone in missing.Length == 0 ? resources.OfType<OcfResource>() : [])
+        {
+            if (PacemakerCalls.BrokenLibrary(clone, KindSurroundings.DefaultOcfRoot) is { } library)
+            {
+                return new(PreflightCheck.Resources, "warn", Sentence.Text(
+                    $"{library} has the syntax error of resource-agents 4.16.0, so {clone.Name} finds no primary. Upgrade that package."));
+            }
+        }
+
         var enabled = string.Join(", ", resources.OfType<SystemdResource>().Where(GroupTakeover.OutlivesAgent)
             .Select(r => r.Unit).Where(SystemdUnit.IsEnabled).Take(MostListed));
         if (missing.Length == 0 && enabled.Length > 0)

@@ -13,6 +13,19 @@ internal static partial class PacemakerCalls
     public static List<string> Of(OcfResource resource) =>
         [.. ResourceKinds.Support(resource).Programs.SelectMany(script => Of(resource, script))];
 
+    /// <summary>
+    /// The shell library through which the agent calls crm_mon, if it leaves a parenthesis open there. Distributions fix that without
+    /// a new version number.
+    /// </summary>
+    public static string? BrokenLibrary(OcfResource resource, string root)
+    {
+        var library = root + "/lib/heartbeat/ocf-shellfuncs";
+        return resource is { Coordinated: true, Type: "redis" or "galera" } && (PromotableCopies.Read(library) ?? "").Split('\n')
+            .Any(line => line.Contains("CIB_file=<(", StringComparison.Ordinal) && !line.Contains(')', StringComparison.Ordinal))
+            ? library
+            : null;
+    }
+
     private static List<string> Of(OcfResource resource, string script)
     {
         var coordinated = resource.Coordinated == true;

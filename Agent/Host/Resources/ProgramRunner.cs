@@ -231,6 +231,7 @@ public sealed partial class ProgramRunner(IKernel kernel, string node, Func<int>
         _end.Cancel();
         foreach (var monitoring in _monitored.Values)
             monitoring.Cancel();
+        Copies?.Dispose();
         foreach (var worker in _workers.Values)
             worker.Dispose();
     }

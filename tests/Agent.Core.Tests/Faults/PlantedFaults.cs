@@ -11,6 +11,7 @@ internal static class PlantedFaults
     [
         .. FailureDetection(), .. Views(), .. Leases(), .. Votes(), .. Orders(), .. Restarts(), .. Services(), .. Places(), .. Hosts(),
         .. Replicas(), .. Attributes(), .. Pairs(), .. Edits(), .. FastPaths(), .. LargeGroups(), .. ReturningNodeFaults.All,
+        .. PromotionFaults.All,
     ];
 
     private static IEnumerable<PlantedFault> FailureDetection() =>

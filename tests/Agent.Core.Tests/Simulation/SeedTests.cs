@@ -41,6 +41,16 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_database_loses_no_row_and_the_remedies_restore_its_copies()
+    {
+        var plans = Enumerable.Range(1, 8).Select(seed => new Plan((ulong)seed) { Database = true, Length = TimeSpan.FromMinutes(2) });
+        var outcomes = plans.AsParallel().Select(plan => SeedRun.Run(plan)).ToList();
+
+        Assert.Empty(outcomes.Where(o => o.Failure is not null).Select(o => $"{o.Plan.Command}: {o.Failure}"));
+        Assert.True(outcomes.Sum(o => o.Moves) > 2 * outcomes.Count, "hardly any failover: the faults prove nothing");
+    }
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         ulong[] seeds = [1, 2, 3, 4, 5, 6, 7, 8];

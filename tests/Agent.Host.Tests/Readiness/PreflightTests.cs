@@ -16,6 +16,18 @@ public sealed class PreflightTests
     };
 
     [Theory]
+    [InlineData("redis", "CIB_file=<(cibadmin -Q \\", true)]
+    [InlineData("redis", "CIB_file=<(cibadmin -Q) \\", false)]
+    [InlineData("pgsqlms", "CIB_file=<(cibadmin -Q \\", false)]
+    public void An_open_parenthesis_before_crm_mon_is_found_for_the_agents_that_it_breaks(string type, string line, bool isBroken)
+    {
+        using var root = new TemporaryFolder();
+        File.WriteAllText(Directory.CreateDirectory(root.Path + "/lib/heartbeat").FullName + "/ocf-shellfuncs", line + "\ncrm_mon\n");
+        Assert.Equal(isBroken,
+            PacemakerCalls.BrokenLibrary(new() { Name = "db", Type = type, Coordinated = true }, root.Path) is not null);
+    }
+
+    [Theory]
     [InlineData("mariadb", "warn", "attrd_updater (db)")]
     [InlineData("conntrackd", "good", "installed")]
     [Trait("Suite", "extended")]

@@ -23,6 +23,7 @@ public sealed class CoordinatedCloneTests : IDisposable
                 [ ! -e deaf ] ;;
             monitor)
                 if [ -e ban ]; then rm ban; crm_resource --ban -r db; fi
+                if [ -e ahead ]; then rm ahead; insist crm_resource -B -r db -N a -Q; fi
                 if [ -e hang ]; then mv hang hangs; while :; do crm_attribute -N b -n seen -v yes; sleep 1; done; fi
                 exit "$(cat role || echo 7)" ;;
         esac
@@ -54,6 +55,11 @@ public sealed class CoordinatedCloneTests : IDisposable
         Assert.Contains("512", _hosts.Command(3, $"attribute long --set {new string('x', 513)}", exitCode: 1), StringComparison.Ordinal);
         File.WriteAllText(_hosts.Own(1, "ban"), "");
         _hosts.WaitForStatus(1, "tool-refused db: crm_resource --ban");
+        File.WriteAllText(_hosts.Own(1, "ahead"), "");
+        _hosts.Until(() => !File.Exists(_hosts.Own(1, "role")), "a banned copy keeps running");
+        _hosts.WaitForStatus(1, "attribute banned-db --node a --delete");
+        _hosts.Command(3, "attribute banned-db --node a --delete");
+        _hosts.WaitForStatus(1, "db on a: secondary, score 10");
 
         File.WriteAllText(_hosts.Own(2, "hang"), "");
         _hosts.Until(() => File.Exists(_hosts.Own(2, "hangs")), "the primary is not monitored");

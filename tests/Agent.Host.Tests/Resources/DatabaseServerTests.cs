@@ -43,13 +43,13 @@ public sealed class DatabaseServerTests
             Assert.False(server.Processes.AreGone);
 
             Assert.True(server.Processes.End());
-            Assert.False(server.WasShutDown);
+            Assert.False(server.ReadControlFile().WasShutDown);
             var (found, failure) = server.Inspect(TimeSpan.FromMinutes(2));
 
             Assert.Null(failure);
             Assert.Equal((primary.Database, "1", false), (found!.Database, found.Position.History, found.IsPrimary));
             Assert.InRange(found.Applied, primary.Position.Offset, ulong.MaxValue);
-            Assert.True(server.WasShutDown);
+            Assert.True(server.ReadControlFile().WasShutDown);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
 

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;
@@ -188,6 +189,7 @@ public sealed class PromotionTests : IDisposable
 
     public void Dispose()
     {
+        _copies.Dispose();
         _kernel.Dispose();
         _folder.Dispose();
     }

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
 

@@ -20,6 +20,8 @@ internal static class HistoryDraw
 
     public static string Draw(Plan plan)
     {
+        if (plan.Database)
+            return DatabaseDraw.Draw(plan);
         var random = new Prng(plan.Seed);
         var cluster = new ClusterDraw(random, plan);
         var tale = new Tale($"Drawn from seed {plan.Seed}.", cluster.Declare(random.Next()));

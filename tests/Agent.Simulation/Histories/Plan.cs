@@ -18,13 +18,16 @@ public sealed record Plan(ulong Seed)
     /// <value>The first group is the primary of a DRBD resource with two or three copies, and a client writes to it.</value>
     public bool Drbd { get; init; }
 
+    /// <value>See <see cref="DatabaseDraw"/>.</value>
+    public bool Database { get; init; }
+
     /// <value>Storms begin until then; the last one is told to its end.</value>
     public TimeSpan Length { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <value>The one command that runs it again.</value>
     public string Command =>
         $"./portal simulate --seed {Seed}{(Nodes is { } nodes ? $" --nodes {nodes}" : "")}{(Policy is { } policy ? $" --policy {policy}" : "")}"
-        + (Guests ? " --guests" : "") + (Drbd ? " --drbd" : "")
+        + (Guests ? " --guests" : "") + (Drbd ? " --drbd" : "") + (Database ? " --database" : "")
         + $"{(NoQuorum is { } then ? $" --without-quorum {then}" : "")}{(Length == TimeSpan.FromMinutes(5) ? "" : $" --minutes {Length.TotalMinutes:0}")}";
 }
 

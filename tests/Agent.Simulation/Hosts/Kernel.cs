@@ -1,5 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
 
 namespace ClusterPortal.Agent.Simulation.Hosts;
 
@@ -49,6 +50,8 @@ public sealed class Kernel
 
     /// <value>The filter is lifted and the agent cannot know yet: docs/dev/protocol.md guarantees nothing for that time.</value>
     public bool Unguarded => Flushed && FlushUnseen && !HasEbpf;
+
+    internal CopyRecord? CopyRecord { get; set; }
 
     internal StartRecords Records { get; } = new();
 

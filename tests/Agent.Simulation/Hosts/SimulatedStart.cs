@@ -30,11 +30,22 @@ internal sealed class SimulatedStart(Cluster cluster, Machine machine, Action<Le
 
     public void Replace(string group, Resource before, Resource after) => machine.Kernel.Records.Replace(group, before, after);
 
-    public void Find(string group, IReadOnlyList<Resource> resources, Action<bool> done) =>
-        _due.Enqueue(() => done(resources.All(IsRunning)));
+    public void Find(string group, IReadOnlyList<Resource> resources, Action<bool> done)
+    {
+        if (machine.Copy is { } copy)
+            copy.Find(group, resources, runs => Run(() => done(runs)));
+        else
+            _due.Enqueue(() => done(resources.All(IsRunning)));
+    }
 
     public void Clear(string group, Resource resource, Action<string?> done)
     {
+        if (machine.Copy is { } copy)
+        {
+            copy.Stop(group, resource, refusal => Run(() => done(refusal?.ToString())));
+            return;
+        }
+
         var takes = !IsRunning(resource) ? TimeSpan.Zero
             : cluster.HostRandom.Between(TimeSpan.Zero, cluster.Speed.StopMax) + cluster.Troubles.Takes;
         var end = _busyUntil[group] = Math.Max(_busyUntil.GetValueOrDefault(group), cluster.Scheduler.Now) + takes.Ticks;

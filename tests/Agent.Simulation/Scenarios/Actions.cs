@@ -16,6 +16,7 @@ internal static class Actions
     {
         var known = new Vocabulary<Stage>();
         MemberEdits.AddActions(known);
+        DatabaseSentences.AddActions(known);
         known.Add("after {time...}", (s, a) => s.Run(Words.Time(a[0])));
         known.Add("start", (s, _) => s.Start());
         known.Add("power on {nodes...}", (s, a) => s.PowerOn(Words.List(a[0])));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Simulation.Databases;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Simulation.Scenarios;
@@ -171,6 +172,10 @@ internal sealed class Declarations
         Resources = [.. group.Resources, .. Enumerable.Range(1, count).Select(i => Resource($"198.51.100.{i}"))],
     });
 
+    /// <summary>The times of examples/postgresql-paf.yaml.</summary>
+    private static Resource AsInGuide(Resource resource, int monitorIntervalMs) =>
+        resource with { StartTimeoutMs = 60_000, StopTimeoutMs = 60_000, MonitorIntervalMs = monitorIntervalMs };
+
     /// <summary>An address by itself, or a kind and a name. The primary role of the clone X is named X-primary.</summary>
     private static Resource Resource(string text) => text.Split(' ') switch
     {
@@ -184,6 +189,10 @@ internal sealed class Declarations
         ["clone", var name] => new SystemdResource { Name = name, Unit = name, OnEveryMember = true },
         ["promotable", var name] => new OcfResource { Name = name, Type = "drbd", OnEveryMember = true, Promotable = true },
         ["coordinated", var name] => (OcfResource)Resource("promotable " + name) with { Type = "pgsqlms", Coordinated = true },
+        ["stateful", var name] =>
+            (OcfResource)AsInGuide(Resource("promotable " + name), 4_000) with { Type = SimulatedDatabase.AgentType },
+        ["database", var name] => (OcfResource)Resource("stateful " + name) with { Coordinated = true },
+        ["role", var name] => AsInGuide(Resource("primary " + name), 3_000),
         ["drbd", var name] => (OcfResource)Resource("promotable " + name) with
         {
             Parameters = new Dictionary<string, string>(StringComparer.Ordinal) { ["drbd_resource"] = name },

@@ -14,6 +14,7 @@ internal static class Expectations
     private static Vocabulary<Stage> Known()
     {
         var known = new Vocabulary<Stage>();
+        DatabaseSentences.AddExpectations(known);
         MemberEdits.AddExpectations(known);
         known.Add("coordinator {node}", (s, a) => Same(a[0], s.Report(a[0]).Membership.Coordinator));
         known.Add("quorum on {nodes...}", (s, a) => Quorum(s, a[0], quorate: true));

@@ -1,4 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
 
 namespace ClusterPortal.Agent.Host.Resources.Coordinated;
 
@@ -11,8 +12,6 @@ internal static class NotifyVariables
         ("promote", CopyMarks.Promotes), ("demote", CopyMarks.Demotes), ("master", CopyMarks.WasPrimary),
         ("promoted", CopyMarks.WasPrimary), ("slave", CopyMarks.WasSecondary), ("unpromoted", CopyMarks.WasSecondary),
     ];
-
-    public static string Verb(CopyAction action) => action.ToString().ToLowerInvariant();
 
     /// <summary>The names lack their prefix, OCF_RESKEY_CRM_meta_.</summary>
     /// <param name="candidates">A node's position here is the number of its copy.</param>
@@ -35,8 +34,8 @@ internal static class NotifyVariables
         var isPre = step.Stage == StepStage.Pre;
         yield return ("notify_type", isPre ? "pre" : "post");
         yield return ("notify_key_type", isPre ? "pre" : "post");
-        yield return ("notify_operation", Verb(step.Action));
-        yield return ("notify_key_operation", Verb(step.Action));
+        yield return ("notify_operation", AgentCall.VerbOf(step.Action));
+        yield return ("notify_key_operation", AgentCall.VerbOf(step.Action));
 
         string Copy(string node) => $"{clone}:{numbered.IndexOf(node)}";
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -9,7 +10,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Resources.Databases;
 
 /// <summary>A PostgreSQL server under the pgsqlms OCF agent, reached with that agent's parameters and defaults.</summary>
-internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
+internal sealed class PostgresServer(OcfResource clone)
 {
     private const int PageBytes = 8_192;
 
@@ -33,13 +34,6 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
 
     public string User => Parameter("system_user", "postgres");
 
-    /// <value>False also after a crash, which pgsqlms cannot recover from.</value>
-    public bool WasShutDown => ControlData()("Database cluster state") is "shut down" or "shut down in recovery";
-
-    /// <value>Of a server that does not run. A new base backup has the same state.</value>
-    public bool CrashedAsPrimary =>
-        ControlData()("Database cluster state") == "in production" && !File.Exists(Path.Combine(Files.Folder, "backup_label"));
-
     private string Settings => Path.TrimEndingDirectorySeparator(Parameter("pgdata", "/var/lib/pgsql/data"));
 
     private ulong Port => CopyState.Number(Parameter("pgport", "5432"));
@@ -54,18 +48,20 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
     [
         new(new(AttributeScope.Transient, node, "cancel_switchover-" + clone.Name), Value: null),
         new(new(AttributeScope.Transient, node, "recover_master-" + clone.Name), "1", IsPrivate: true),
-        new(new(AttributeScope.Permanent, node, "master-" + clone.Name), "1001"),
+        new(CopyAttributes.ScoreKey(clone.Name, node), "1001"),
     ];
 
-    /// <summary>What a copy that does not run has at least. That cannot show that it is too far behind.</summary>
-    public CopyReading? ReadControlFile()
+    public ControlFile ReadControlFile()
     {
         var field = ControlData();
         var offset = Math.Max(PostgresFiles.Offset(field("Latest checkpoint location")) + 1,
             PostgresFiles.Offset(field("Minimum recovery ending location")));
-        return field("Database system identifier") is { } database && Files.Describe(database, offset, segmentBytes: 0) is { } reading
-            ? reading with { HasArchive = true, OldestLog = 0 }
-            : null;
+        var reading = field("Database system identifier") is { } database ? Files.Describe(database, offset, segmentBytes: 0) : null;
+        var state = field("Database cluster state");
+        // A new base backup is "in production" too.
+        return new(reading is null ? null : reading with { HasArchive = true, OldestLog = 0 },
+            state is "shut down" or "shut down in recovery",
+            state == "in production" && !File.Exists(Path.Combine(Files.Folder, "backup_label")));
     }
 
     /// <summary>
@@ -75,7 +71,7 @@ internal sealed class PostgresServer(OcfResource clone) : IDatabaseServer
     public Inspection Inspect(TimeSpan longest)
     {
         // Its last record is that checkpoint, and pgsqlms knows the first primary by this state.
-        if (ControlData()("Database cluster state") == "shut down" && ReadControlFile() is { } clean)
+        if (ControlData()("Database cluster state") == "shut down" && ReadControlFile().Reading is { } clean)
             return new(clean);
         var (until, port) = (LeaseClock.Now + longest, Port ^ 0x8000);
         var options = string.Create(CultureInfo.InvariantCulture, $"{Parameter("start_opts", "")} -p {port} -c listen_addresses= ")

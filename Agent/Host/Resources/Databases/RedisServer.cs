@@ -8,7 +8,7 @@ using ClusterPortal.Shared.Topology;
 namespace ClusterPortal.Agent.Host.Resources.Databases;
 
 /// <summary>Asks a Redis server through the socket and with the password that the redis OCF agent uses.</summary>
-internal sealed class RedisServer(OcfResource clone) : IDatabaseServer
+internal sealed class RedisServer(OcfResource clone)
 {
     /// <summary>A replica confirms its offset every second.</summary>
     private const int LongestSilenceSeconds = 2;

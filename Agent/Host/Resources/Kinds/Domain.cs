@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

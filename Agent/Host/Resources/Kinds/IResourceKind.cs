@@ -1,3 +1,5 @@
+using ClusterPortal.Agent.Core.Execution;
+
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux.Processes;

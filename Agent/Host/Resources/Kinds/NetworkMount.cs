@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Programs;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;

@@ -1,4 +1,6 @@
 using System.Globalization;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -64,6 +66,17 @@ internal static class OcfAgent
             2 or 5 => ResourceWord.NotInstalled(detail),
             _ => ResourceWord.Unknown(detail),
         };
+    }
+
+    public static AgentResult ResultOf(ProgramEnd end)
+    {
+        var word = end switch
+        {
+            { Missing: true } => ResourceWord.NotInstalled(end.Reason),
+            { ExitCode: null } => ResourceWord.Unknown(end.Said is "" ? end.Reason : $"{end.Reason}: {end.Said}"),
+            _ => Read(end),
+        };
+        return new(end.Missing ? null : end.ExitCode, word) { Survivors = end.Survivors };
     }
 
     private static SortedDictionary<string, string> Describe(OcfResource resource, string root, string node, int nodes, ProgramTask task)

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Shared.Contracts;
 
@@ -65,7 +66,7 @@ internal sealed class ProgramKind(Func<ProgramTask, ProgramCall?> call, Func<Pro
         var why = end.Trouble is { } trouble
             ? (Sentence)$"{program}: {WithOutput(trouble, end)}"
             : $"{program} ended with {Explain?.Invoke(end) ?? WithOutput($"exit code {end.ExitCode}", end)}";
-        return ActionResult.Failed(why) with { Interrupted = end.ExitCode is not (>= 0 and < 128), Survivors = end.Survivors };
+        return ActionResult.Failed(why) with { Survivors = end.Survivors };
     }
 
     private static Sentence WithOutput(Sentence what, ProgramEnd end) =>

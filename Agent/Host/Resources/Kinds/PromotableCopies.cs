@@ -2,24 +2,22 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 
 /// <summary>
-/// What a promotable clone and its primary role share on this node, although they belong to different groups. Safe from any thread.
+/// This node's promotable copies, and the scores of those that are not coordinated. Safe from any thread.
 /// </summary>
 /// <param name="toolFolder">For <see cref="PromotionTool"/>. It must allow execution, which /run often does not.</param>
 /// <param name="scoreFolder">Like the copies themselves, their scores outlive the agent but not the boot.</param>
-public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func<ClusterTopology?> topology)
+public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func<ClusterTopology?> topology) : IDisposable
 {
-    /// <summary>Pacemaker's INFINITY.</summary>
-    private const int MostScore = 1_000_000;
-
-    private readonly ConcurrentDictionary<string, Lock> _locks = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, bool> _held = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, bool> _inDoubt = new(StringComparer.Ordinal);
+    /// <summary>A machine is created by its first use on <see cref="Thread"/>.</summary>
+    private readonly ConcurrentDictionary<string, (PromotableHost Host, Lazy<CopyMachine> Machine)> _copies = new(StringComparer.Ordinal);
 
     /// <value>Called before the action that changed a score ends, so that the core has the score before the action's result.</value>
     public Action? ScoreChanged { get; set; }
@@ -33,11 +31,14 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     /// <value>Judges the named clone by its replica record and a new reading of its disk. It may take some seconds.</value>
     public Func<string, CopyRating> Verify { get; set; } = _ => new(Score: null, []);
 
-    /// <value>How a coordinated clone, or its primary role if one is given, is run.</value>
-    internal Func<OcfResource, PrimaryResource?, IResourceKind>? Coordinated { get; set; }
+    internal Func<OcfResource, PrimaryResource?, Lazy<CopyMachine>>? Coordinated { get; set; }
+
+    internal RoutineThread Thread { get; } = new("copies");
+
+    public void Dispose() => Thread.Dispose();
 
     /// <summary>Null: the copy has set none, or something that is not a score.</summary>
-    public int? Score(string clone) => Read(ScoreFile(clone)) is { } text ? Parse(text) : null;
+    public int? Score(string clone) => CopyAttributes.ParseScore(Read(ScoreFile(clone)));
 
     public CopyRating Rate(string clone) => Judge(clone, Score(clone)) with
     {
@@ -47,16 +48,9 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
     internal OcfResource? Find(string clone) => (Started?.Read() ?? []).Concat(topology()?.Groups ?? [])
         .SelectMany(group => group.Resources).OfType<OcfResource>().FirstOrDefault(ocf => ocf.Name == clone && ocf.Promotable == true);
 
-    /// <summary>A primary resource has promoted the copy or found it promoted, in this process or in the one that it replaced.</summary>
-    internal bool IsHeld(string clone) => _held.TryGetValue(clone, out var held) ? held
-        : (Started?.Read() ?? []).SelectMany(group => group.Resources).OfType<PrimaryResource>().Any(role => role.Of == clone);
-
-    /// <summary>A promotion was killed and may still take effect, until the copy has been stopped.</summary>
-    internal bool IsInDoubt(string clone) => _inDoubt.GetValueOrDefault(clone);
-
-    internal void Doubt(string clone, bool inDoubt) => _inDoubt[clone] = inDoubt;
-
-    internal void Hold(string clone, bool held) => _held[clone] = held;
+    /// <summary>Only the clone's own calls say how it runs here. Its role may have found another revision of it.</summary>
+    internal PromotableKind KindOf(OcfResource? clone, PrimaryResource? role, KindSurroundings around) =>
+        new(Thread, clone is null ? null : clone.Coordinated == true ? Coordinated!(clone, role) : MachineOf(clone, role, around), role);
 
     internal void RemoveScore(string clone)
     {
@@ -64,29 +58,10 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
             File.Delete(path);
     }
 
-    /// <summary>One action at a time for each copy, as OCF agents expect.</summary>
-    /// <param name="refused">The result if the tool or the score cannot be written.</param>
-    internal T Act<T>(string clone, Func<T> action, Func<string, T> refused)
+    internal void InstallTool()
     {
-        lock (_locks.GetOrAdd(clone, _ => new Lock()))
-        {
-            var before = Score(clone);
-            try
-            {
-                PromotionTool.Install(toolFolder);
-                Directory.CreateDirectory(scoreFolder);
-                return action();
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return refused(e.Message);
-            }
-            finally
-            {
-                if (Score(clone) != before)
-                    ScoreChanged?.Invoke();
-            }
-        }
+        PromotionTool.Install(toolFolder);
+        Directory.CreateDirectory(scoreFolder);
     }
 
     /// <summary>What Pacemaker tells the agent of a promotable clone, and where the agent finds <see cref="PromotionTool"/>.</summary>
@@ -123,14 +98,17 @@ public sealed class PromotableCopies(string toolFolder, string scoreFolder, Func
         }
     }
 
-    internal static int? Parse(string score) => score.TrimStart('+').ToUpperInvariant() switch
+    /// <summary>Such a copy uses no attributes, so its session never gets a quorum.</summary>
+    private Lazy<CopyMachine> MachineOf(OcfResource clone, PrimaryResource? role, KindSurroundings around)
     {
-        "INFINITY" => MostScore,
-        "-INFINITY" => -MostScore,
-        var text when long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) =>
-            (int)Math.Clamp(number, -MostScore, MostScore),
-        _ => null,
-    };
+        var first = new PromotableHost(this, clone, around);
+        var (host, machine) = _copies.GetOrAdd(clone.Name, (first, new Lazy<CopyMachine>(Create)));
+        if (role is null)
+            host.Clone = clone;
+        return machine;
+
+        CopyMachine Create() => new(first, new AttributeSession(around.Node, Thread, _ => { }));
+    }
 
     private string ScoreFile(string clone) => Path.Combine(scoreFolder, clone + ".score");
 }

@@ -56,11 +56,8 @@ internal static class ResourceKinds
         : Support(resource).Programs.FirstOrDefault(program => ProgramRun.Find(program) is null);
 
     private static IResourceKind Ocf(OcfResource ocf, KindSurroundings around) =>
-        ocf.Coordinated is true && around.Copies?.Coordinated is { } coordinated ? coordinated(ocf, null)
-        : ocf.Promotable is true && around.Copies is { } copies ? new PromotableCopy(ocf, around, copies) : OcfAgent.Of(ocf, around);
+        ocf.Promotable is true && around.Copies is { } copies ? copies.KindOf(ocf, role: null, around) : OcfAgent.Of(ocf, around);
 
-    private static IResourceKind Role(PrimaryResource role, KindSurroundings around) =>
-        around.Copies is { Coordinated: { } coordinated } && around.Copies.Find(role.Of) is { Coordinated: true } clone
-            ? coordinated(clone, role)
-            : new PrimaryRole(role, around, around.Copies ?? throw new ArgumentException("No copies.", nameof(around)));
+    private static PromotableKind Role(PrimaryResource role, KindSurroundings around) =>
+        around.Copies?.KindOf(around.Copies.Find(role.Of), role, around) ?? throw new ArgumentException("No copies.", nameof(around));
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 

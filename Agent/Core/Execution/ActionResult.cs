@@ -1,9 +1,9 @@
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Agent.Host.Resources.Kinds;
+namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>How a start or stop ended.</summary>
-internal sealed record ActionResult
+public sealed record ActionResult
 {
     private ActionResult()
     {
@@ -18,9 +18,6 @@ internal sealed record ActionResult
 
     /// <value>It failed before it could change anything, because this node cannot run the resource.</value>
     public bool DidNothing { get; init; }
-
-    /// <value>Its program did not exit by itself, so the action may still take effect.</value>
-    public bool Interrupted { get; init; }
 
     /// <value>Its processes that outlived SIGKILL.</value>
     public IReadOnlyList<string> Survivors { get; init; } = [];

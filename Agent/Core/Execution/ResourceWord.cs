@@ -1,6 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 
-namespace ClusterPortal.Agent.Host.Resources.Kinds;
+namespace ClusterPortal.Agent.Core.Execution;
 
 /// <summary>What a resource does on this node.</summary>
 public enum ResourceCondition

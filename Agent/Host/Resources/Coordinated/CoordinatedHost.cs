@@ -1,8 +1,11 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Core.Routines;
 using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Coordinated;
@@ -12,28 +15,28 @@ namespace ClusterPortal.Agent.Host.Resources.Coordinated;
 /// <param name="RunFolder">It outlives the agent but not the boot.</param>
 /// <param name="Changed">Tells the core of changed promotion scores before it returns.</param>
 internal sealed record CopySurroundings(
-    AttributeClient Client, string OcfRoot, Func<ClusterTopology?> Topology, string ToolFolder, string RunFolder, Action Changed);
+    AttributeSession Session, RoutineThread Thread, Func<ClusterTopology?> Topology, string ToolFolder, string RunFolder, Action Changed)
+{
+    public AttributeClient Client { get; } = new(Session, Thread);
+}
 
-/// <summary>Runs the OCF agent of a coordinated clone with Pacemaker's variables and tools, one call at a time.</summary>
-internal sealed class CopyAgent(OcfResource clone, CopySurroundings around)
+/// <summary>Runs the OCF agent of a coordinated clone with Pacemaker's variables and tools.</summary>
+internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around) : ICopyHost
 {
     private const string MetaPrefix = "OCF_RESKEY_CRM_meta_";
 
-    private readonly Lock _calling = new();
-    private volatile CancellationTokenSource? _needsQuorum;
-
-    /// <value>As it runs here, which counts for more than a newer revision.</value>
     public OcfResource Clone
     {
         get;
-        set => (field, Server) = (value, ReferenceEquals(field, value) ? Server : IDatabaseServer.Of(value));
+        set => (field, Database) = (value, ReferenceEquals(field, value) ? Database : OffloadedDatabase.Of(value, around.Thread));
     } = clone;
 
-    /// <inheritdoc cref="IDatabaseServer.Of"/>
-    public IDatabaseServer? Server { get; private set; } = IDatabaseServer.Of(clone);
+    public IDatabase? Database { get; private set; } = OffloadedDatabase.Of(clone, around.Thread);
+
+    public IReadOnlyList<string> Nodes => StatusTools.NodesOf(around.Topology(), Clone.Name);
 
     /// <value>The last tool call that was refused since the copy's start.</value>
-    public string? Refused { get; set; }
+    public string? Refused { get; private set; }
 
     /// <value>A revision changes it without a restart.</value>
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Declared.NotifyTimeoutMs ?? Declared.MonitorTimeoutMs);
@@ -41,39 +44,55 @@ internal sealed class CopyAgent(OcfResource clone, CopySurroundings around)
     private OcfResource Declared => around.Topology()?.Groups.SelectMany(group => group.Resources).OfType<OcfResource>()
         .FirstOrDefault(declared => declared.Name == Clone.Name) ?? Clone;
 
-    /// <summary>Ends a call that may be repeating a write for ever, and would hold up the demotion.</summary>
-    public void QuorumLost() => _needsQuorum?.Cancel();
+    private string RecordFile => Path.Combine(around.RunFolder, Clone.Name + ".role");
 
-    /// <param name="step">For an action or a notification.</param>
-    /// <param name="role">For a recurring monitor.</param>
-    public ProgramEnd Run(ProgramTask task, CloneStep? step, CopyRole? role, CancellationToken cancellation)
+    public CopyRecord? LoadRecord() => PromotableCopies.Read(RecordFile)?.Split(' ') is [var role, var since, "."]
+        && Enum.TryParse<CopyRole>(role, out var known) ? new(known, CopyState.Number(since)) : null;
+
+    public void SaveRecord(CopyRecord? record)
     {
-        using var calling = _calling.EnterScope();
-        var isLeaving = step is { Action: CopyAction.Demote or CopyAction.Stop } && step.Has(around.Client.Node, CopyMarks.Acts);
-        var needsQuorum = !isLeaving && (task.Verb is "promote" or "notify" || role is not null);
-        var quorum = _needsQuorum = needsQuorum ? new() : null;
-        if (!around.Client.IsOnline)
-            QuorumLost();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, quorum?.Token ?? default);
+        try
+        {
+            File.Delete(RecordFile);
+            if (record is not null)
+                File.WriteAllText(RecordFile, $"{record.Role} {record.Since} .");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next process probes.
+        }
+    }
+
+    public void Changed() => around.Changed();
+
+    public Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation) =>
+        around.Thread.Offload(() => RunWithTools(call, cancellation));
+
+    private AgentResult RunWithTools(AgentCall call, CancellationToken cancellation)
+    {
+        var ending = call.Verb is "notify" or "promote" ? around.Thread.Ending : default; // they need quorum, which ends with the agent
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, ending);
         try
         {
             ToolProgram.Install(around.ToolFolder);
             Directory.CreateDirectory(around.RunFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            using var tools = new ToolSession(around.RunFolder, around.Client, around.Topology(), Clone, acceptsStale: isLeaving);
-            var end = either.IsCancellationRequested ? new(ExitCode: null, "", "", $"was killed before it finished")
-                : ProgramRun.Run(Call(task, step, role, tools.SocketPath), task.Longest, either.Token);
-            Refused = tools.Refused ?? Refused;
-            return end;
+            using var tools =
+                new ToolSession(around.RunFolder, around.Client, around.Topology(), Clone, call.IsLeaving(around.Client.Node));
+            var program = Call(new(call.Verb, call.Longest, call.Interval), call.Step, call.Role, tools.SocketPath);
+            var end = ProgramRun.Run(program, call.Longest, either.Token);
+            Refused = tools.Refused ?? (call.Verb == "start" ? null : Refused);
+            return OcfAgent.ResultOf(end);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new(ExitCode: null, "", "", $"cannot be run: {e.Message}");
+            return AgentResult.Unfinished($"cannot be run: {e.Message}");
         }
     }
 
     private ProgramCall Call(ProgramTask task, CloneStep? step, CopyRole? role, string socket)
     {
-        var (call, topology) = (OcfAgent.Call(Clone, around.OcfRoot, around.Client.Node, nodes: 1, task), around.Topology());
+        var call = OcfAgent.Call(Clone, KindSurroundings.DefaultOcfRoot, around.Client.Node, nodes: 1, task);
+        var topology = around.Topology();
         var (environment, nodes) = (call.Environment.ToDictionary(StringComparer.Ordinal), StatusTools.NodesOf(topology, Clone.Name));
         foreach (var (name, value) in StatusTools.MetaOf(topology, Declared))
             environment[MetaPrefix + name.Replace('-', '_')] = value;

@@ -1,0 +1,128 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Routines;
+
+namespace ClusterPortal.Agent.Core.Promotion;
+
+/// <summary>Reads a copy's database every second, and carries out what <see cref="CopyTracker"/> makes of that.</summary>
+internal sealed class CopyWatch(ICopyHost host, CopyTurns turns, AttributeSession session)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly CopyTracker _tracker = new(session.Node);
+    private (string? Primary, ulong Round) _seen;
+
+    /// <summary>Rises with each action, which voids the readings and writes that are under way.</summary>
+    private int _generation;
+
+    public bool IsPaused { get; private set; }
+
+    /// <value>The copy starts again at once after its stop, so a comparison should wait for it.</value>
+    public bool IsRestarting { get; set; }
+
+    public CopyHold Hold { get; } = new(session.Node);
+
+    /// <value>The latest one while the server runs.</value>
+    public CopyReading? Reading { get; private set; }
+
+    public CopyPhase Phase => _tracker.Facts.Phase;
+
+    public bool IsLate => _tracker.IsLate;
+
+    public bool IsUnwell => _tracker.IsUnwell;
+
+    public CopyComparison Copies => new(session.Table, host.Clone.Name, host.Nodes);
+
+    private RoutineJob Looks => field ??= new(session.Clock, Look);
+
+    public void Begin()
+    {
+        Resume();
+        Repeat();
+    }
+
+    /// <summary>Before anything that changes the server's role.</summary>
+    public void Pause() => Enter(isPaused: true);
+
+    public void Resume()
+    {
+        Enter(isPaused: false);
+        Looks.Request();
+    }
+
+    /// <summary>After each new table. A failover waits for the next reading.</summary>
+    public void Follow()
+    {
+        var copies = Copies;
+        (var before, _seen) = (_seen, (copies.Primary, copies.Round));
+        if (before != _seen)
+            Looks.Request();
+    }
+
+    public CopyRating Rate(int? score, ulong? round = null, bool? isLate = null) => host.Database is null ? new(score, [])
+        : CopyRatings.Of(Copies, session.Node, Phase, score, round, isLate ?? IsLate);
+
+    /// <summary>For a promotion, which one slow answer must not fail.</summary>
+    public async Routine<CopyReading?> ReadPatiently()
+    {
+        for (var tries = 0; tries < 5 && host.Database is { } database; tries++)
+        {
+            if (await database.Read() is { } reading)
+                return reading;
+        }
+
+        return null;
+    }
+
+    /// <summary>Before clients and standbys reach a new primary, the record names its history.</summary>
+    public async Routine<bool> RecordPromotion() => host.Database is null || (await ReadPatiently() is { IsPrimary: true } reading
+        ? await session.Store(_tracker.Take(Copies, reading, holdsRole: true, session.Clock.Now))
+        : Copies.Record is null);
+
+    private void Enter(bool isPaused)
+    {
+        (IsPaused, _generation, Reading) = (isPaused, _generation + 1, null);
+        _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
+        Publish();
+    }
+
+    private CopyPhase PhaseWithoutReading() => turns.State switch
+    {
+        { Role: CopyRole.Primary } => CopyPhase.Primary,
+        _ when Hold.NeedsRebuild => CopyPhase.NeedsRebuild,
+        { Role: CopyRole.Stopped } when !IsPaused && !IsRestarting => CopyPhase.Stopped,
+        _ => CopyPhase.Recovering,
+    };
+
+    private void Repeat()
+    {
+        Looks.Request();
+        session.Clock.After(Interval, Repeat);
+    }
+
+    private async Routine Look()
+    {
+        if (host.Database is not { } database || IsPaused || session.Access != AttributeAccess.Current)
+            return;
+        var (generation, copies, state) = (_generation, Copies, turns.State);
+        var runs = state is { Role: not CopyRole.Stopped, Failed: false };
+        var reading = runs ? await database.Read() : null;
+        var files = database is IDiskDatabase disk ? await disk.LookAtFiles() : null;
+        // A standby may have followed a promotion that the earlier table does not show.
+        if (generation != _generation || state.Role != turns.State.Role || copies.Record?.Floor.History != Copies.Record?.Floor.History)
+            return;
+        (Reading, var before) = (reading, (IsLate, Hold.Reason is null));
+        if (files is not null)
+            Hold.Review(files, copies, reading);
+        if (!runs)
+            _tracker.Enter(PhaseWithoutReading(), Hold.Reading);
+        var writes = runs ? _tracker.Take(copies, reading, holdsRole: state.Role == CopyRole.Primary, session.Clock.Now) : [];
+        await session.Store(writes.TakeWhile(_ => generation == _generation));
+        Publish();
+        if (before != (IsLate, Hold.Reason is null))
+            host.Changed();
+    }
+
+    private void Publish() => turns.Change(turns.State with { Facts = host.Database is null ? null : _tracker.Facts.ToText() });
+}

@@ -1,0 +1,43 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Core.Promotion;
+
+/// <summary>What the cluster must know of a database, and its OCF agent does not tell.</summary>
+public interface IDatabase
+{
+    /// <summary>Null: the server does not answer.</summary>
+    Routine<CopyReading?> Read();
+
+    /// <summary>The OCF agent's own attributes that must agree with the cluster's choice of a primary.</summary>
+    IEnumerable<AttributeValue> Endorse(string node) => [];
+}
+
+/// <summary>A database that keeps its position on disk and recovers from a crash, as PostgreSQL does.</summary>
+public interface IDiskDatabase : IDatabase
+{
+    Routine<DataFiles> LookAtFiles();
+
+    Routine<ControlFile> ReadControlFile();
+
+    /// <summary>Finds the end of a stopped copy's log by replaying it, out of reach of clients and the primary.</summary>
+    Routine<Inspection> Inspect(TimeSpan longest);
+
+    /// <summary>No process of the server is left.</summary>
+    Routine<bool> HasEnded();
+
+    /// <returns>False: a process may be left.</returns>
+    Routine<bool> Kill();
+}
+
+/// <param name="Stamp">Changes when a server has run or the data was replaced. Null: there is no data.</param>
+/// <param name="FullFolder">Null: the data and the log have room.</param>
+public sealed record DataFiles(string Folder, long? Stamp, string? FullFolder);
+
+/// <param name="Reading">What a copy that does not run has at least. That cannot show that it is too far behind.</param>
+public sealed record ControlFile(CopyReading? Reading, bool WasShutDown, bool CrashedAsPrimary);
+
+/// <summary>What a copy that does not run has on its disk, or why that is unknown.</summary>
+public sealed record Inspection(CopyReading? Reading, Sentence? Failure = null);

@@ -1,0 +1,117 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Core.Promotion;
+
+/// <summary>Starts by promoting a copy and stops by demoting it. A secondary counts as stopped.</summary>
+internal sealed class RoleControl(PrimaryResource role, LocalCopy copy)
+{
+    public async Routine<ActionResult> Start(TimeSpan longest)
+    {
+        if (copy is { IsCoordinated: true, IsHealthy: true, IsPrimary: true })
+        {
+            copy.IsHeld = true;
+            return ActionResult.Done;
+        }
+
+        var election = new CopyElection(copy);
+        var promotion = await election.Check() is { } reason ? ActionResult.Failed(reason)
+            : await copy.Act(CopyAction.Promote, longest, CancellationToken.None, copy.IsCoordinated ? election.Elect : null);
+        copy.Host.Changed();
+        copy.IsHeld = copy.IsPrimary;
+        // The galera agent reports success without promoting if the other primaries have just gone.
+        if (promotion.Ok && role.OnEveryMember)
+            await copy.Verify(CancellationToken.None, Math.Max(1, role.MonitorIntervalMs));
+        return promotion;
+    }
+
+    /// <summary>Where a demotion does not end the role for certain, the copy is stopped.</summary>
+    public async Routine<ActionResult> Stop(TimeSpan longest, CancellationToken cancellation)
+    {
+        if ((await Ask(TimeSpan.FromMilliseconds(role.MonitorTimeoutMs), TimeSpan.Zero,
+            cancellation)).Condition == ResourceCondition.Stopped)
+            return ActionResult.Done;
+        (copy.KeptScore, copy.Watch.IsRestarting) = (copy.State.Failed ? copy.Score : null, true);
+        var result = await (copy.IsCoordinated ? DemoteInTurn(cancellation) : Demote(longest, cancellation))
+            ?? await Recover(cancellation);
+        (copy.KeptScore, copy.Watch.IsRestarting) = (null, false);
+        return result;
+    }
+
+    public async Routine<ResourceWord> Ask(TimeSpan longest, TimeSpan interval, CancellationToken cancellation)
+    {
+        var word = interval > TimeSpan.Zero || !copy.IsCoordinated ? await copy.Monitor(longest, interval, cancellation)
+            : await copy.Refresh(cancellation) ?? copy.Word;
+        if (copy.IsInDoubt)
+            return word;
+        if (copy.HasKilledPromotion)
+            return ResourceWord.Unknown($"the failed promotion of {role.Of} may still take effect");
+        copy.IsHeld = copy.IsPrimary;
+        if (copy.IsHeld && interval > TimeSpan.Zero && await FullFolder() is { } full)
+        {
+            copy.Turns.Change(copy.State with { Failed = true });
+            return ResourceWord.Unknown($"the disk of {full} is full") with { Unreachable = true };
+        }
+
+        return !copy.IsHeld ? ResourceWord.Stopped(copy.IsHealthy ? $"{role.Of} is secondary" : word.Detail)
+            : copy.IsHealthy ? word
+            : ResourceWord.Unknown(word.Detail);
+    }
+
+    /// <summary>A healthy DRBD primary refuses while its device is open, and the caller repeats the demotion.</summary>
+    /// <returns>Null: the copy has to stop.</returns>
+    private async Routine<ActionResult?> Demote(TimeSpan longest, CancellationToken cancellation)
+    {
+        if (copy is { HasKilledPromotion: true, IsPrimary: false })
+            return null;
+        var hadFailed = copy is { IsPrimary: true, IsHealthy: false };
+        var demotion = await copy.Act(CopyAction.Demote, longest, cancellation);
+        return copy.HasKilledPromotion || (hadFailed && !demotion.Ok) ? null : demotion;
+    }
+
+    /// <summary>The other copies have been told of the demotion, so it is not repeated.</summary>
+    /// <returns>Null: the copy has to stop, because it has failed or no monitor shows it demoted.</returns>
+    private async Routine<ActionResult?> DemoteInTurn(CancellationToken cancellation)
+    {
+        var (hadFailed, timeout) = (copy.State.Failed || copy.HasKilledPromotion, TimeSpan.FromMilliseconds(role.StopTimeoutMs));
+        copy.IsInDoubt = true;
+        var isKilled = hadFailed && await copy.TryKill();
+        if (copy.IsPrimary && (await copy.Act(CopyAction.Demote, timeout, cancellation)).Ok && !hadFailed)
+            await copy.Verify(cancellation, Math.Max(1, copy.Clone.MonitorIntervalMs));
+        var isDemoted = !isKilled && copy is { IsInDoubt: false, IsPrimary: false };
+        (copy.IsHeld, copy.DemotedAt) = (false, isDemoted ? copy.Now : Instant.Past);
+        return isDemoted ? ActionResult.Done : null;
+    }
+
+    /// <summary>
+    /// Stops the copy, and starts it as a secondary. If that start fails, misses its deadline or is left out, the clone's monitor reports
+    /// it, and another copy takes over.
+    /// </summary>
+    private async Routine<ActionResult> Recover(CancellationToken cancellation)
+    {
+        var wasInterrupted = copy.HasKilledPromotion;
+        copy.IsInDoubt = true;
+        var stop = await copy.TryKill() ? ActionResult.Done
+            : await copy.Act(CopyAction.Stop, TimeSpan.FromMilliseconds(copy.Clone.StopTimeoutMs), cancellation);
+        if (await copy.Probe(cancellation) is { Condition: not ResourceCondition.Stopped } word)
+            return ActionResult.Failed(stop.Failure ?? word.Detail);
+        var timeout = TimeSpan.FromMilliseconds(copy.Clone.StartTimeoutMs);
+        Instant? deadline = copy.Host.Database is not null && copy.Watch.Copies.Record is { HasDeadline: true }
+            ? copy.Now + CopyTracker.RecoveryDeadline
+            : null;
+        if (copy.IsCoordinated ? copy.Session.IsOnline : wasInterrupted)
+            await new CloneControl(copy).Start(timeout, deadline);
+        if (!copy.IsHealthy && deadline is not null)
+            copy.YieldsUntil = copy.Now + CopyTracker.RecoveryDeadline;
+        return ActionResult.Done;
+    }
+
+    /// <summary>Such a server passes its monitor while writes fail. It still serves reads, unless the standbys can do better.</summary>
+    private async Routine<string?> FullFolder() => copy.Host.Database is IDiskDatabase disk && (!copy.IsHealthy
+        || (copy.Watch.Reading is { } own && own.Followers.Count(follower => follower.Applied is not null) > own.NeededStandbys))
+        ? (await disk.LookAtFiles()).FullFolder
+        : null;
+}

@@ -1,0 +1,43 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Resources.Databases;
+
+/// <summary>A database server as the core sees it. Every call may block, so none runs on the core's thread.</summary>
+internal static class OffloadedDatabase
+{
+    /// <inheritdoc cref="ICopyHost.Database"/>
+    public static IDatabase? Of(OcfResource clone, RoutineThread thread) => clone.Type switch
+    {
+        "pgsqlms" when new PostgresServer(clone) is { Files.Version: null or >= 12 } server => new Postgres(server, thread),
+        "redis" => new Redis(new(clone), thread),
+        _ => null,
+    };
+
+    private sealed class Redis(RedisServer server, RoutineThread thread) : IDatabase
+    {
+        public Routine<CopyReading?> Read() => thread.Offload(server.Read);
+    }
+
+    private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase
+    {
+        public Routine<CopyReading?> Read() => thread.Offload(server.Read);
+
+        public IEnumerable<AttributeValue> Endorse(string node) => server.Endorse(node);
+
+        public Routine<DataFiles> LookAtFiles() =>
+            thread.Offload(() => new DataFiles(server.Files.Folder, server.Files.Stamp?.Ticks, server.Files.FullFolder));
+
+        public Routine<ControlFile> ReadControlFile() => thread.Offload(server.ReadControlFile);
+
+        public Routine<Inspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Inspect(longest));
+
+        public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone);
+
+        public Routine<bool> Kill() => thread.Offload(server.Processes.End);
+    }
+}

@@ -1,0 +1,17 @@
+namespace ClusterPortal.Agent.Core.Tests.Faults;
+
+/// <summary>The rules of the state machine for promotable clones, each broken once.</summary>
+internal static class PromotionFaults
+{
+    public static readonly IReadOnlyList<PlantedFault> All =
+    [
+        new("A database is promoted without the copies that may have later rows", "Databases/CopyComparison.cs",
+            "return best is not [] && isEnough",
+                "if (FAULT) return new(ComparisonResult.Current, answered);\nreturn best is not [] && isEnough"),
+        new("A killed promotion counts as refused", "Promotion/LocalCopy.cs", "HasKilledPromotion |= ",
+            "HasKilledPromotion |= !FAULT && "),
+        new("A recovery in place has no deadline", "Promotion/RoleControl.cs", "Instant? deadline = ", "Instant? deadline = !FAULT && "),
+        new("A failover waits for every copy that is starting", "Coordination/GroupDependencies.cs",
+            "CopyComparison(attributes(),", "CopyComparison(FAULT ? AttributeTable.Empty : attributes(),"),
+    ];
+}

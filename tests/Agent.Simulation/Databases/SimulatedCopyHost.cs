@@ -1,0 +1,144 @@
+using ClusterPortal.Agent.Core.Databases;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Promotion;
+using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Simulation.Databases;
+
+/// <summary>An OCF agent with the exit codes and scores of pgsqlms, and the agent's own questions to the server.</summary>
+internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server, AttributeSession session, IRoutineClock clock)
+    : ICopyHost, IDiskDatabase
+{
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
+
+    public OcfResource Clone => cluster.Database!.Clone;
+
+    public IReadOnlyList<string> Nodes { get; } = [.. cluster.Machines.Select(machine => machine.Name)];
+
+    public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
+
+    public IDatabase? Database => Clone.Coordinated == true ? this : null;
+
+    private int Status => server switch
+    {
+        { Runs: true } => server.IsPrimary ? 8 : 0,
+        _ when server.WasShutDown || Database is null => 7,
+        _ => server.WasPrimary ? 9 : 1,
+    };
+
+    public CopyRecord? LoadRecord() => server.Machine.Kernel.CopyRecord;
+
+    public void SaveRecord(CopyRecord? record) => server.Machine.Kernel.CopyRecord = record;
+
+    public void Changed() => server.Machine.TellConditions();
+
+    public async Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation)
+    {
+        var hangs = server.HangsIn == call.Verb;
+        server.HangsIn = hangs ? null : server.HangsIn;
+        var takes = hangs ? 2 * call.Longest : Moment(300) + (call.Verb == "start" ? server.Slowness : default);
+        int? code = await Spend(takes, call.Longest, cancellation) ? await Act(call, cancellation) : null;
+        if (code is null && call.Verb == "promote")
+            PromoteLater();
+        if (call.Verb != "monitor" || code is not (0 or 8))
+            cluster.Trace.Write(server.Machine.Name, $"OCF {call.Verb} {call.Step?.Stage} {call.Step?.Action}: {code}");
+        var detail = Sentence.Verbatim($"exit status {code}");
+        return new(code, code is 0 or 8 ? ResourceWord.Running(detail) : code is 7 ? ResourceWord.Stopped(detail)
+            : ResourceWord.Unknown(detail));
+    }
+
+    public IEnumerable<AttributeValue> Endorse(string node) => [new(CopyAttributes.ScoreKey(Clone.Name, node), "1001")];
+
+    public Routine<CopyReading?> Read() => Answer(() => server.Runs ? server.Read() : null);
+
+    public Routine<DataFiles> LookAtFiles() => Answer(() => new DataFiles("/data", server.Stamp, server.IsFull ? "/data" : null));
+
+    public Routine<ControlFile> ReadControlFile() =>
+        Answer(() => new ControlFile(server.WasShutDown ? server.Read() : null, server.WasShutDown, Status == 9));
+
+    public async Routine<Inspection> Inspect(TimeSpan longest)
+    {
+        if (server is { WasShutDown: true, WasPrimary: true })
+            return new(server.Read());
+        if (!await Spend(Moment(1_000) + server.Slowness, longest, CancellationToken.None) || server.Runs)
+            return new(Reading: null, Sentence.Verbatim("it has not replayed its log"));
+        server.Replay();
+        return new(server.Read());
+    }
+
+    public Routine<bool> HasEnded() => Answer(() => !server.Runs);
+
+    public Routine<bool> Kill() => Answer(() =>
+    {
+        server.Crash();
+        return true;
+    });
+
+    private async Routine<int> Act(AgentCall call, CancellationToken cancellation)
+    {
+        switch (call.Verb, Status)
+        {
+            case ("monitor", var status):
+                foreach (var member in status == 8 && call.Interval > TimeSpan.Zero ? session.Table.Members : [])
+                    await Rate(member.Node, ScoreOf(member.Node), cancellation);
+                return status;
+            case ("start" or "demote", 7) or ("demote", 8):
+                server.ShutDown();
+                var isFirst = server.WasPrimary && Nodes.All(node => CopyAttributes.ScoreIn(session.Table, Clone.Name, node) is not >= 0);
+                server.Start();
+                if (isFirst)
+                    await Rate(session.Node, 1, cancellation);
+                return 0;
+            case ("promote", 0):
+                server.Promote();
+                return 0;
+            case ("stop", 0 or 7 or 8):
+                server.ShutDown();
+                return 0;
+            default:
+                return (call.Verb, Status) is ("notify", _) or ("start" or "demote", 0) or ("promote", 8) ? 0 : 1;
+        }
+    }
+
+    private int ScoreOf(string node) => node == session.Node ? 1001
+        : cluster.Database!.Standbys.OrderByDescending(one => one.Log.Count).ToList().FindIndex(one => one.Machine.Name == node)
+            is >= 0 and var rank ? 1000 - (10 * rank) : -1000;
+
+    private async Routine Rate(string node, int score, CancellationToken cancellation)
+    {
+        if (CopyAttributes.ScoreIn(session.Table, Clone.Name, node) != score && !cancellation.IsCancellationRequested)
+            await session.Write(new(CopyAttributes.ScoreKey(Clone.Name, node), $"{score}"), cancellation);
+    }
+
+    private void PromoteLater()
+    {
+        var run = server.Stamp;
+        clock.After(Moment(3_000) + Slice, () =>
+        {
+            if (server.Stamp == run && Status == 0)
+                server.Promote();
+        });
+    }
+
+    /// <returns>False: it was killed first.</returns>
+    private async Routine<bool> Spend(TimeSpan time, TimeSpan longest, CancellationToken cancellation)
+    {
+        for (var left = time < longest ? time : longest; left > TimeSpan.Zero && !cancellation.IsCancellationRequested; left -= Slice)
+            await clock.Delay(left < Slice ? left : Slice);
+        return time < longest && !cancellation.IsCancellationRequested;
+    }
+
+    /// <summary>The answer is a moment old when it arrives.</summary>
+    private async Routine<T> Answer<T>(Func<T> look)
+    {
+        await clock.Delay(Moment(20));
+        var answer = look();
+        await clock.Delay(Moment(20));
+        return answer;
+    }
+
+    private TimeSpan Moment(int mostMs) => cluster.HostRandom.Between(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(mostMs));
+}

@@ -1,0 +1,91 @@
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Simulation.Databases;
+
+/// <summary>
+/// PostgreSQL with one synchronous standby, and a client's ledger. Standbys and the client reach the primary through its VIP. A clone that
+/// is not coordinated has the same servers, but nothing compares them, so only the single primary is checked.
+/// </summary>
+internal sealed class SimulatedDatabase
+{
+    public const string AgentType = "ledger";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    private readonly Cluster _cluster;
+    private readonly IpResource _vip;
+    private readonly List<int> _acknowledged = [0];
+    private int _rows;
+
+    private SimulatedDatabase(Cluster cluster, OcfResource clone, List<Resource> resources)
+    {
+        (_cluster, Clone) = (cluster, clone);
+        (Role, _vip) = (resources.OfType<PrimaryResource>().Single(), resources.OfType<IpResource>().First());
+        Servers = [.. cluster.Machines.Select(machine => new SimulatedServer(machine, this))];
+        cluster.Scheduler.After(Interval, Tick);
+    }
+
+    public OcfResource Clone { get; }
+
+    public PrimaryResource Role { get; }
+
+    public List<SimulatedServer> Servers { get; }
+
+    public SimulatedServer? Primary => Servers.Find(server => server.IsPrimary);
+
+    /// <value>Those that are connected to the primary.</value>
+    public IEnumerable<SimulatedServer> Standbys => Primary is { } primary && primary.Machine.Serves(_vip) ? InReachOf(primary) : [];
+
+    public int Acknowledged { get; private set; }
+
+    public static SimulatedDatabase? In(Cluster cluster)
+    {
+        var resources = cluster.Topology.Groups.SelectMany(group => group.Resources).ToList();
+        return resources.Find(one => one is OcfResource { Type: AgentType }) is OcfResource clone ? new(cluster, clone, resources) : null;
+    }
+
+    public void Write(SimulatedServer primary) => primary.Log.Add(++_rows);
+
+    /// <summary>A primary that shuts down sends the rest of its log.</summary>
+    public void Flush() => InReachOf(Primary!).ToList().ForEach(standby => standby.Follow(Primary!));
+
+    public void CheckPromotion(SimulatedServer server)
+    {
+        if (Primary is { } other)
+            throw new InvariantException($"{Clone.Name} is primary on {other.Machine.Name} and on {server.Machine.Name} (invariant 1)");
+        if (!server.Has(_acknowledged))
+            throw new InvariantException(
+                $"{server.Machine.Name} is promoted without {_acknowledged.Except(server.Log).Count()} acknowledged rows");
+    }
+
+    public void Repair() =>
+        Servers.ForEach(server => (server.IsCutOff, server.IsFull, server.Slowness, server.HangsIn) = (false, false, default, null));
+
+    private IEnumerable<SimulatedServer> InReachOf(SimulatedServer primary) => Servers.Where(one =>
+        one is { Runs: true, IsPrimary: false, IsCutOff: false, IsFull: false } && !primary.IsCutOff
+        && _cluster.Network.Open(one.Machine.Index, primary.Machine.Index)
+        && _cluster.Network.Open(primary.Machine.Index, one.Machine.Index));
+
+    private void Tick()
+    {
+        _cluster.Scheduler.After(Interval, Tick);
+        if (Primary is not { IsFull: false } primary || !primary.Machine.Serves(_vip))
+            return;
+        if (Clone.Coordinated != true)
+        {
+            Acknowledged++;
+            return;
+        }
+
+        foreach (var standby in Standbys.Where(_ => !_cluster.HostRandom.OneIn(3)))
+        {
+            standby.Follow(primary);
+            // As in PostgreSQL, a standby confirms an offset, whatever it has there.
+            _acknowledged.AddRange(primary.Log.Take(standby.Log.Count).Skip(_acknowledged.Count));
+        }
+
+        Acknowledged = _acknowledged.Count;
+        if (primary.Log.Count < Acknowledged + 3)
+            Write(primary);
+    }
+}

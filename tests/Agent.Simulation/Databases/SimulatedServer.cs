@@ -1,0 +1,95 @@
+using ClusterPortal.Agent.Core.Databases;
+
+namespace ClusterPortal.Agent.Simulation.Databases;
+
+/// <summary>One node's PostgreSQL server and its disk. A row is a number, and a position counts rows.</summary>
+internal sealed class SimulatedServer(Machine machine, SimulatedDatabase database)
+{
+    private (List<int> Log, LogPosition[] Forks, bool WasPrimary, bool WasShutDown)? _snapshot;
+
+    public Machine Machine => machine;
+
+    public List<int> Log { get; private set; } = [0];
+
+    public LogPosition[] Forks { get; private set; } = [];
+
+    public bool WasPrimary { get; private set; } = machine.Index == 0;
+
+    public bool WasShutDown { get; private set; } = true;
+
+    public long Stamp { get; private set; }
+
+    public bool IsCutOff { get; set; }
+
+    public bool IsFull { get; set; }
+
+    /// <value>How long it takes to replay its log, and to start.</value>
+    public TimeSpan Slowness { get; set; }
+
+    /// <value>
+    /// The OCF agent's next action with that verb does not end. A promotion still takes effect, some time after it was killed.
+    /// </value>
+    public string? HangsIn { get; set; }
+
+    public bool Runs => machine.Kernel.Services.Contains(database.Clone.Identity);
+
+    public bool IsPrimary => machine.Kernel.Services.Contains(database.Role.Identity);
+
+    private LogPosition Position => new($"{Forks.Length + 1}", (ulong)Log.Count);
+
+    public void Start()
+    {
+        machine.Kernel.Services.Add(database.Clone.Identity);
+        (WasPrimary, WasShutDown, Stamp) = (false, false, Stamp + 1);
+    }
+
+    public void Promote()
+    {
+        database.CheckPromotion(this);
+        machine.Kernel.Services.Add(database.Role.Identity);
+        (Forks, WasPrimary) = ([.. Forks, Position], true);
+        database.Write(this); // the end-of-recovery record
+    }
+
+    public void ShutDown()
+    {
+        if (IsPrimary)
+            database.Flush();
+        WasShutDown |= Runs;
+        Crash();
+    }
+
+    public void Crash() => machine.Kernel.Services.ExceptWith([database.Clone.Identity, database.Role.Identity]);
+
+    public void Replay() => (WasPrimary, WasShutDown, Stamp) = (false, true, Stamp + 1);
+
+    /// <summary>Nothing happens to a copy that has diverged.</summary>
+    public void Follow(SimulatedServer primary)
+    {
+        if (!primary.Has(Log))
+            return;
+        Log.AddRange(primary.Log.Skip(Log.Count));
+        Forks = primary.Forks;
+    }
+
+    /// <summary>Each row is written once, after the ones before it.</summary>
+    public bool Has(List<int> rows) => rows.Count <= Log.Count && Log[rows.Count - 1] == rows[^1];
+
+    public void Rebuild(SimulatedServer primary) =>
+        (Log, Forks, WasPrimary, WasShutDown, Stamp) = ([.. primary.Log], primary.Forks, false, false, Stamp + 1);
+
+    public void TakeSnapshot() => _snapshot = ([.. Log], Forks, WasPrimary, WasShutDown);
+
+    public void RestoreSnapshot() => ((Log, Forks, WasPrimary, WasShutDown), _snapshot, Stamp) = (_snapshot!.Value, null, Stamp + 1);
+
+    public CopyReading Read() => new("shop", Position)
+    {
+        Forks = Forks,
+        IsPrimary = IsPrimary,
+        IsStreaming = database.Standbys.Contains(this),
+        IsSynchronous = true,
+        NeededStandbys = 1,
+        ReadyStandbys = IsPrimary ? database.Standbys.Count() : 0,
+        Followers = IsPrimary ? [.. database.Standbys.Select(one => new Follower(one.Machine.Name, (ulong)one.Log.Count))] : [],
+    };
+}

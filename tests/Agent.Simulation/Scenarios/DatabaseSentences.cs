@@ -1,0 +1,75 @@
+using ClusterPortal.Agent.Simulation.Databases;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Simulation.Scenarios;
+
+/// <summary>Faults of a <see cref="SimulatedDatabase"/>, and what its client expects.</summary>
+internal static class DatabaseSentences
+{
+    public static void AddActions(Vocabulary<Stage> known)
+    {
+        known.Add("where the primary is: {action...}", (s, a) =>
+        {
+            if (s.Cluster.Database!.Primary is { } primary)
+                _ = Actions.Do(s, a[0].Replace("NODE", primary.Machine.Name, StringComparison.Ordinal)) ?? throw new FormatException(a[0]);
+        });
+        known.Add("the database crashes on {node}", (s, a) => On(s, a[0]).Crash());
+        known.Add("the database disk of {node} fills up", (s, a) => On(s, a[0]).IsFull = true);
+        known.Add("the database of {node} cannot replicate", (s, a) => On(s, a[0]).IsCutOff = true);
+        known.Add("the database of {node} needs {time...} to start", (s, a) => On(s, a[0]).Slowness = Words.Time(a[1]));
+        known.Add("the next {verb} hangs on {nodes...}", (s, a) => Array.ForEach(Words.List(a[1]), node => On(s, node).HangsIn = a[0]));
+        known.Add("the faults of the database end", (s, _) => s.Cluster.Database!.Repair());
+        known.Add("take a snapshot of the database on {node}", (s, a) => On(s, a[0]).TakeSnapshot());
+        known.Add("restore the database on {node}", (s, a) => On(s, a[0]).RestoreSnapshot());
+        known.Add("an operator follows the remedies", (s, _) => FollowRemedies(s));
+    }
+
+    public static void AddExpectations(Vocabulary<Stage> known)
+    {
+        known.Add("a row is acknowledged within {time...}", (s, a) =>
+        {
+            // Rows that were on their way do not count.
+            var goal = s.Cluster.Database!.Acknowledged + 4;
+            Await(s, a[0], () => s.Cluster.Database.Acknowledged >= goal, () => { });
+        });
+        known.Add("the remedies restore every copy within {time...}", (s, a) =>
+        {
+            var good = 0;
+            Await(s, a[0], () => (good = s.Cluster.Machines.All(machine => IsWell(s, machine)) ? good + 1 : 0) > 40, () =>
+                FollowRemedies(s));
+        });
+    }
+
+    private static SimulatedServer On(Stage stage, string node) => stage.Cluster.Database!.Servers[stage.Cluster.IndexOf(node)];
+
+    private static bool IsWell(Stage stage, Machine machine) => machine.Healthy && stage.Cluster.Database!.Primary is not null
+        && machine.Copy!.Core.Status is { Report.Replicating: not false, Warning: null }
+        && stage.Report(machine.Name).Groups.All(group => group.FailCount == 0
+            && group.State == (group.Group == "servers" || On(stage, machine.Name).IsPrimary ? GroupState.Started : GroupState.Stopped));
+
+    /// <summary>Never accept-copy, which gives rows up.</summary>
+    private static void FollowRemedies(Stage stage)
+    {
+        foreach (var machine in stage.Cluster.Machines.Where(machine => machine.Healthy))
+        {
+            _ = machine.Copy!.Rebuild();
+            foreach (var group in stage.Report(machine.Name).Groups.Where(group =>
+                group.FailCount > 0 || group.State == GroupState.Blocked))
+                machine.Agent!.CleanUp(group.Group);
+        }
+    }
+
+    private static void Await(Stage stage, string time, Func<bool> holds, Action everyFiveSeconds)
+    {
+        for (var (until, turn) = (stage.Cluster.Elapsed + Words.Time(time), 0); !holds(); stage.Run(TimeSpan.FromMilliseconds(500)))
+        {
+            if (stage.Cluster.Elapsed > until)
+                throw new InvariantException(string.Join("; ", stage.Cluster.Machines.Select(Describe)));
+            if (++turn % 10 == 0)
+                everyFiveSeconds();
+        }
+    }
+
+    private static string Describe(Machine machine) => machine is not { Agent: { } agent, Copy.Core.Status: var status } ? "off"
+        : $"{agent.StateOf("servers")}/{agent.StateOf("database")} {status.Warning ?? status.Rating.Veto?.ToString()}";
+}
