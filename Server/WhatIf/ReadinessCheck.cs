@@ -94,6 +94,10 @@ public sealed class ReadinessCheck
             .Where(one => view.ReportOf(one.Successor)?.DeliveryFault(one.Group) is not null)
             .GroupBy(one => one.Successor, one => one.Group, StringComparer.Ordinal)
             .Select(alike => ReadinessRisks.OfDelivery(node, [.. alike], alike.Key)));
+        List<string> stalled = [.. _groups.Where(g => outcome.After.Contains(g.Name) && g.Resources.OfType<PrimaryResource>()
+            .Any(role => Commits.WouldStop(view, role.Of, other => other != node) is not null)).Select(g => g.Name)];
+        if (stalled.Count > 0)
+            _risks.Add(ReadinessRisks.OfLastStandby(node, stalled));
         return true;
     }
 

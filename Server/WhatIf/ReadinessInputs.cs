@@ -40,6 +40,8 @@ public static class ReadinessInputs
 
         foreach (var condition in report.Conditions)
             hash.Add((condition.Group, condition.Name, condition.RulesOut, condition.Weight));
+        foreach (var copy in report.Copies ?? [])
+            hash.Add(copy with { Score = null });
         foreach (var ping in report.Pings)
             hash.Add((ping.Group, ping.Reachable));
         foreach (var device in report.FenceDevices)

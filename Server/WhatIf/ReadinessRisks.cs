@@ -26,6 +26,11 @@ internal static class ReadinessRisks
         Sentence.Text($"If node {node} fails, {Names(services)} would have no real server."),
         Sentence.Text(RiskRemedies.LastRealServer));
 
+    public static ReadinessRisk OfLastStandby(string node, IReadOnlyList<string> groups) => new(
+        ReadinessRisk.Node, node, ReadinessRisk.Outage, groups, NodeWarning.CannotCommit,
+        Sentence.Text($"If node {node} fails, {Names(groups)} would have too few replicating standbys to confirm a commit."),
+        Sentence.Text(RiskRemedies.LastStandby));
+
     public static ReadinessRisk OfRouter(string router, IReadOnlyList<string> groups) => new(
         ReadinessRisk.Router, router, ReadinessRisk.Outage, groups, "single-router",
         Sentence.Text($"If router {router} fails, no node could announce {Names(groups)}."),

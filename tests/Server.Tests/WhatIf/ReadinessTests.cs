@@ -130,6 +130,21 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    public void With_one_replicating_standby_the_loss_of_it_or_of_the_primary_stops_commits()
+    {
+        var clone = new OcfResource { Name = "db", Type = "pgsqlms", OnEveryMember = true, Promotable = true, Coordinated = true };
+        var role = new PrimaryResource { Name = "role", Of = "db" };
+        var store = Vip with { Resources = [role, .. Vip.Resources], Constraints = [new(ConstraintKind.With, "servers")] };
+        var status = All(Healthy(Three with { Groups = [new() { Name = "servers", Resources = [clone] }, store], FenceDevices = [Pdu] }),
+            r => r with { Copies = [new("db", Primary: r.Node == "a", 1) { Replicating = true, NeededStandbys = 1 }] });
+        var degraded = status.With("c", r => r with { Copies = [r.Copies![0] with { Replicating = false }] });
+
+        Assert.Empty(Risks(status));
+        Assert.Equal(["node a: outage of vip, cannot-commit", "node b: outage of vip, cannot-commit"], Risks(degraded));
+        Assert.NotEqual(ReadinessInputs.Of(status, status.Topology), ReadinessInputs.Of(degraded, status.Topology));
+    }
+
+    [Fact]
     public void The_last_working_real_server_on_a_node_is_a_risk()
     {
         var status = Pictures.Healthy(Samples.Topology("c") with { Paths = [Lan, Direct] }, "lb1");
