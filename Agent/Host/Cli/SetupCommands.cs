@@ -43,6 +43,7 @@ internal sealed class SetupCommands
                 stored: null, Console.Out);
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
             Start(state, JoinSecret.ForNew(topology), node);
+            FirstAnswer.Await(state.Path, Console.Out);
             Console.WriteLine($"Copy {state.Standalone.SecretFile} to each other node, and run there: clusterportal-agent join < FILE");
             Console.WriteLine("That file gives root on every node, so delete the copy afterwards.");
             return ExitCodes.Ok;
