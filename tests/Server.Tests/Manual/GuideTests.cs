@@ -23,6 +23,11 @@ public sealed partial class GuideTests
     [Fact]
     public void No_output_waits_to_be_recorded() => Assert.All(Guides, page => Assert.DoesNotMatch(@"\n *\?\n", page.Text));
 
+    /// <summary>A loop ends with the code of its last round. Those that feed a pipe are judged by their output.</summary>
+    [Fact]
+    public void No_loop_hides_a_failed_round() =>
+        Assert.All(Guides, page => Assert.DoesNotMatch(@"(?<!\|\| exit); done\)?( +#.*)?\n", page.Text));
+
     [Theory]
     [InlineData("README.md", "README.zh-Hans.md")]
     [InlineData("docs/tutorial.md", "docs/zh-Hans/tutorial.md")]
