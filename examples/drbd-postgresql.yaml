@@ -32,6 +32,7 @@ groups:
         parameters: { drbd_resource: data }
         startTimeoutMs: 240000
         stopTimeoutMs: 100000
+        monitorTimeoutMs: 60000
         monitorIntervalMs: 5000    # also how often a secondary updates its promotion score
   - name: database
     constraints: [{ kind: with, group: disks }]
@@ -48,4 +49,5 @@ groups:
           socketdir: /var/run/postgresql
         startTimeoutMs: 120000
         stopTimeoutMs: 120000
+        monitorTimeoutMs: 60000    # the monitor can hang while DRBD freezes writes
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }

@@ -34,6 +34,7 @@ public sealed class DatabaseRecipe : Recipe
         Parameters = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["drbd_resource"] = answers.Get(Drbd) },
         StartTimeoutMs = 240_000,
         StopTimeoutMs = 100_000,
+        MonitorTimeoutMs = 60_000,
         MonitorIntervalMs = 5_000,
     };
 
@@ -65,6 +66,7 @@ public sealed class DatabaseRecipe : Recipe
                 },
                 StartTimeoutMs = 120_000,
                 StopTimeoutMs = 120_000,
+                MonitorTimeoutMs = 60_000,
             },
             Vip(answers),
         ],
