@@ -174,7 +174,10 @@ soak_fuzz() { # minutes
 # The tests in guests that boot systemd.
 soak_guests() { # filter
   cd "$root"
-  if [[ ${1:-} == Database* ]]; then # these tests install no package
+  install_for_guides
+  install_packages "nftables|cuts DRBD's link|have nft" "busybox|counts a VIP's owners|have busybox"
+  if [[ ${1:-} =~ ^(Database|WebPair|VirtualMachine|Services) ]]; then
+    (package --arch x64 agent)
     publish_agent
   elif [[ ${1:-} == Standalone* ]]; then
     (package --arch x64 agent ansible)

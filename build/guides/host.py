@@ -28,6 +28,7 @@ class Host:
         self.bmc = next((word[4:] for word in words if word.startswith("bmc=")), None)
         self.folder = lab.folder / "hosts" / name
         self.group = Group(f"{lab.name}/{name}")
+        self.scope = Group(f"{lab.name}/{name}/init.scope")
 
     @property
     def disk(self):
@@ -103,11 +104,14 @@ class Host:
             raise Failure(f"{self.name} is off. Its console: {(self.folder / 'console.log').read_text(errors='replace')[-2000:]}")
 
     def command(self, line):
-        scope = Group(f"{self.lab.name}/{self.name}/init.scope")
-        for pid in scope.read("cgroup.procs").split():
+        return self.scope.command("nsenter", "--target", self.init(), "--all", *LOGIN, *CONFINED, "bash", "-c", "cd\n" + line)
+
+    def init(self):
+        """The process id of its systemd."""
+        for pid in self.scope.read("cgroup.procs").split():
             with contextlib.suppress(OSError):
                 if f"\t{pid}\t1\n" in Path(f"/proc/{pid}/status").read_text():
-                    return scope.command("nsenter", "--target", pid, "--all", *LOGIN, *CONFINED, "bash", "-c", "cd\n" + line)
+                    return pid
         raise Failure(f"{self.name} is not running.")
 
     def copy_disk(self, source, target):

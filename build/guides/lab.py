@@ -17,6 +17,11 @@ ARCHITECTURE = "arm64" if os.uname().machine == "aarch64" else "amd64"
 CLIENT = {"client": ["172.16.0.10"]}
 
 
+def with_control_network(hosts):
+    """Commands reach a guest through its last card."""
+    return {name: [*words, f"10.77.2.{n}"] for n, (name, words) in enumerate(hosts.items(), 11)}
+
+
 class Lab:
     def __init__(self, name):
         if not re.fullmatch(r"\w[\w-]*", name):

@@ -38,10 +38,11 @@ internal sealed class MachineLab : IDisposable
 
     public static string Repository => PortalScript.Repository;
 
+    public static string Cache { get; } =
+        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") ?? $"{Environment.GetEnvironmentVariable("HOME")}/.cache";
+
     /// <summary>The private key that lets root into every guest.</summary>
-    public static string SshKey { get; } = Path.Combine(
-        Environment.GetEnvironmentVariable("XDG_CACHE_HOME") ?? $"{Environment.GetEnvironmentVariable("HOME")}/.cache",
-        "clusterportal-machines/key");
+    public static string SshKey { get; } = Path.Combine(Cache, "clusterportal-machines/key");
 
     /// <summary>Of its network namespace; guest 1 is called this with a 1 appended.</summary>
     public string Name { get; }
@@ -68,9 +69,6 @@ internal sealed class MachineLab : IDisposable
         lock (_portal)
             Must("fence", guest);
     }
-
-    /// <summary>The file of the guest's second disk. Change it only while the guest is off.</summary>
-    public string OwnDisk(int guest) => Path.Combine(Path.GetDirectoryName(SshKey)!, $"labs/{Name}/{guest}.own");
 
     public void PowerOff(int guest) => Must("off", guest);
 

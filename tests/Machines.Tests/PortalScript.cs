@@ -3,14 +3,16 @@ using System.Runtime.CompilerServices;
 
 namespace ClusterPortal.Machines.Tests;
 
-/// <summary>Runs <c>./portal</c> with some more environment variables.</summary>
+/// <summary>Runs <c>./portal</c>, or another script of the repository, with some more environment variables.</summary>
 internal sealed class PortalScript(params (string Name, string Value)[] environment)
 {
     public static string Repository { get; } = Path.GetFullPath(Path.Combine(Source(), "../../.."));
 
+    public string Script { get; init; } = "portal";
+
     public Process Start(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(Repository, "portal"), arguments)
+        var start = new ProcessStartInfo(Path.Combine(Repository, Script), arguments)
         {
             UseShellExecute = false,
             RedirectStandardInput = true,
@@ -37,7 +39,7 @@ internal sealed class PortalScript(params (string Name, string Value)[] environm
     public string Must(params string[] arguments)
     {
         var (code, output, errors) = Run(arguments);
-        Assert.True(code == 0, $"./portal {string.Join(' ', arguments)} ended with {code}:\n{output}\n{errors}");
+        Assert.True(code == 0, $"./{Script} {string.Join(' ', arguments)} ended with {code}:\n{output}\n{errors}");
         return output;
     }
 

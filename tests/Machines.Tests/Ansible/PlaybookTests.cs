@@ -26,7 +26,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
         Controller.InstallCollection();
 
         Play(0, "deploy");
-        using var client = new Client(_lab, () => $"{Client.Get(Vip, "/", patienceMs: 10_000) ?? Failed} {Director()}");
+        using var client = new Client(_lab.Name, () => $"{Client.Get(Vip, "/", patienceMs: 10_000) ?? Failed} {Director()}");
         WaitForBalancing(client);
         Assert.DoesNotMatch("changed=[1-9]", Play(0, "deploy"));
         Patching_upgrades_and_reboots_every_node(client);

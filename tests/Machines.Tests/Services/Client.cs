@@ -5,7 +5,7 @@ using System.Text;
 
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>Asks again and again from the lab's namespace, and records which node answered when.</summary>
+/// <summary>Asks again and again from a network namespace, and records which node answered when.</summary>
 internal sealed class Client : IDisposable
 {
     public const int BeaconPort = 9999;
@@ -16,9 +16,9 @@ internal sealed class Client : IDisposable
     private readonly Task _asking;
 
     /// <param name="ask">Returns the node that answered, or null.</param>
-    public Client(MachineLab lab, Func<string?> ask, int pauseMs = 100) => _asking = Task.Factory.StartNew(() =>
+    public Client(string network, Func<string?> ask, int pauseMs = 100) => _asking = Task.Factory.StartNew(() =>
     {
-        using var inside = new NamespaceThread(lab.Name);
+        using var inside = new NamespaceThread(network);
         while (!_ended.Wait(pauseMs))
         {
             if (inside.Run(ask) is not { } node)
@@ -88,18 +88,18 @@ internal sealed class Client : IDisposable
     }
 
     /// <summary>Records datagrams that guests send over their control network, which no fault cuts.</summary>
-    /// <param name="name">From the sender's number and the datagram.</param>
-    public static Client OfBeacons(MachineLab lab, Func<int, byte[], string> name)
+    /// <param name="name">From the sender's name and the datagram.</param>
+    public static Client OfBeacons(ServiceCluster cluster, Func<string, byte[], string> name)
     {
-        using var inside = new NamespaceThread(lab.Name);
+        using var inside = new NamespaceThread(cluster.Switches);
         var socket = inside.Run(() => new UdpClient(BeaconPort) { Client = { ReceiveTimeout = 500 } });
-        var client = new Client(lab, pauseMs: 0, ask: () =>
+        var client = new Client(cluster.Switches, pauseMs: 0, ask: () =>
         {
             try
             {
                 IPEndPoint? from = null;
                 var datagram = socket.Receive(ref from);
-                return name(from.Address.GetAddressBytes()[3], datagram);
+                return name(cluster.NodeOf(from.Address.GetAddressBytes()[3]), datagram);
             }
             catch (SocketException)
             {

@@ -18,7 +18,7 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
     /// <summary>Longer than a takeover needs, so that one which must not happen would be seen.</summary>
     private static readonly TimeSpan Watch = TimeSpan.FromSeconds(45);
 
-    /// <summary>A hung agent's VIP answers for 14 s, and the client counts as steady for 5 s after its last answer.</summary>
+    /// <summary>Longer than a hung agent's VIP answers, plus the 5 s for which the client then still counts as steady.</summary>
     private static readonly TimeSpan Effect = TimeSpan.FromSeconds(21);
 
     /// <summary>Between a guest's clock, in whole seconds, and this one.</summary>
@@ -26,7 +26,7 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
 
     private static readonly string Log = Path.Combine(MachineLab.Repository, "TestResults/database-soak.log");
 
-    private readonly DatabaseCluster _database = new(output);
+    private readonly GuideDatabase _database = new(output);
     private readonly Random _random =
         new(int.Parse(Environment.GetEnvironmentVariable("PORTAL_SEED") ?? "1", CultureInfo.InvariantCulture));
     private readonly Queue<Kinds> _kinds = [];
@@ -40,7 +40,7 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
         Primary,
     }
 
-    private ExampleCluster Cluster => _database.Cluster;
+    private GuideCluster Cluster => _database.Cluster;
 
     [RootFact]
     public void No_row_is_lost_and_service_returns_whenever_a_current_copy_has_quorum()
@@ -120,11 +120,11 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
     private void GiveUp(DiskFault fault, string survivor, DateTimeOffset cutAt, int acknowledged)
     {
         string? warning = null;
-        Cluster.Lab.Until(() => (warning = Loss(survivor)) is not null || _database.Acknowledged > acknowledged,
+        Cluster.Until(() => (warning = Loss(survivor)) is not null || _database.Acknowledged > acknowledged,
             "the loss is not reported");
         Assert.Equal(acknowledged, _database.Acknowledged);
         fault.Reconnect();
-        Cluster.Lab.Until(() => _database.IsInSync() || _database.Acknowledged > acknowledged, "DRBD does not resynchronise");
+        Cluster.Until(() => _database.IsInSync() || _database.Acknowledged > acknowledged, "DRBD does not resynchronise");
         Assert.Null(AwaitService(() => false));
         Assert.Equal((acknowledged, warning), (_database.Acknowledged, Loss(survivor)));
         Say($"{fault} ({Victim.OnlyCurrentCopy}): down, {warning}");
@@ -187,7 +187,9 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
         if (faults.Length > 2)
             EndMaintenanceFirst(caused);
         caused.ForEach(fault => fault.RepairHardware());
-        caused.ForEach(fault => fault.RepairSoftware());
+        // Maintenance ends with a revision, which a node with a full disk cannot store.
+        foreach (var fault in caused.OrderBy(fault => fault.Kind == Kinds.Maintenance))
+            fault.RepairSoftware();
         Count(faults.Length == 1 ? "single" : "combined");
         return Settle();
     }
@@ -204,7 +206,7 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
     private string? AwaitService(Func<bool> isDue)
     {
         var (since, serving) = (Stopwatch.StartNew(), (string?)null);
-        Cluster.Lab.Until(
+        Cluster.Until(
             () => since.Elapsed > Effect && ((serving = _database.Writer.Steady) is not null || (since.Elapsed > Watch && !isDue())),
             "the service has not returned");
         Assert.False(_database.Mounts.Overlapped, "the disk was mounted on both nodes");
@@ -224,9 +226,9 @@ public sealed partial class DatabaseSoakTests(ITestOutputHelper output) : IDispo
     /// <summary>Service must return by itself. Only then are fail counts cleared, so that the next round has two candidates.</summary>
     private string Settle()
     {
-        Cluster.Lab.Until(() => _database.Writer.Steady is not null, "the service has not returned after the repair");
+        Cluster.Until(() => _database.Writer.Steady is not null, "the service has not returned after the repair");
         string? primary = null;
-        Cluster.Lab.Until(() => Array.TrueForAll(["db1", "db2"], IsReady) && _database.IsInSync()
+        Cluster.Until(() => Array.TrueForAll(["db1", "db2"], IsReady) && _database.IsInSync()
             && (primary = _database.Writer.Steady) is not null, "the cluster is not whole and in sync");
         Assert.False(_database.Mounts.Overlapped, "the disk was mounted on both nodes");
         Assert.Null(Loss(primary!));

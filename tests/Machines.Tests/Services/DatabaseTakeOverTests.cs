@@ -8,16 +8,54 @@ using Xunit.Abstractions;
 namespace ClusterPortal.Machines.Tests.Services;
 
 /// <summary>PostgreSQL on DRBD goes from Pacemaker to the agents and back, by an import of the live CIB, while a client writes.</summary>
-public sealed class DatabaseTakeOverTests(ITestOutputHelper output) : IDisposable
+public sealed class DatabaseTakeOverTests : IDisposable
 {
     private const string Server = "head -n 1 /srv/data/pg/postmaster.pid";
 
-    private static readonly string[] Copies = ["db1", "db2"];
+    private const string Drbd = """
+        cat >/etc/drbd.d/data.res <<'END'
+        resource data {
+          protocol C;
+          disk { fencing resource-and-stonith; c-plan-ahead 0; c-min-rate 0; resync-rate 100M; al-extents 7; }
+          handlers { fence-peer "/usr/sbin/clusterportal-agent drbd-fence-peer disks"; }
+          device /dev/drbd0;
+          disk /dev/ubdb;
+          meta-disk internal;
+          on db1 { address 10.77.1.1:7789; }
+          on db2 { address 10.77.1.2:7789; }
+        }
+        END
+        drbdadm create-md data
+        drbdadm up data
+        """;
 
-    private readonly DatabaseCluster _database = new(output,
-        ("MACHINES_PACKAGES", "pacemaker pacemaker-cli-utils corosync resource-agents psmisc e2fsprogs fence-agents drbd-utils"));
+    private const string Database = """
+        drbdadm wait-connect data
+        drbdadm new-current-uuid --clear-bitmap data/0
+        drbdadm primary data
+        mkfs.ext4 -q /dev/drbd0
+        mount /dev/drbd0 /mnt
+        install -d -o postgres -m 700 /mnt/pg
+        cd /
+        runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb --no-sync --wal-segsize=1 --auth=trust /mnt/pg
+        printf "listen_addresses='*'\nshared_buffers=8MB\nmin_wal_size=2MB\nmax_wal_size=8MB\n" >>/mnt/pg/postgresql.conf
+        echo 'host all all 192.0.2.0/24 trust' >>/mnt/pg/pg_hba.conf
+        echo 'create table rows (n int primary key)' | runuser -u postgres -- /usr/lib/postgresql/15/bin/postgres --single -D /mnt/pg
+        umount /mnt
+        drbdadm secondary data
+        sync
+        """;
 
-    private ExampleCluster Cluster => _database.Cluster;
+    private readonly DatabaseCluster _database;
+
+    public DatabaseTakeOverTests(ITestOutputHelper output)
+    {
+        Cluster = new(ExampleCluster.Example("drbd-postgresql"), output, image:
+            ("MACHINES_PACKAGES", "pacemaker pacemaker-cli-utils corosync resource-agents psmisc e2fsprogs fence-agents drbd-utils"));
+        _database = new(Cluster);
+    }
+
+    private ExampleCluster Cluster { get; }
 
     private static string Cib => $"""
         <configuration><resources>
@@ -39,7 +77,8 @@ public sealed class DatabaseTakeOverTests(ITestOutputHelper output) : IDisposabl
     [RootFact]
     public async Task A_running_DRBD_cluster_is_taken_over_fails_over_and_is_handed_back()
     {
-        _database.Start(StartPacemaker);
+        StartPacemaker();
+        _database.Watch();
         Cluster.Lab.Until(() => _database.Writer.Steady is not null && _database.IsInSync(), "Pacemaker does not serve");
         var (first, findings) = (_database.Writer.Answers[^1], "");
         var (second, server) = (DatabaseCluster.PeerOf(first), Cluster.Run(first, Server));
@@ -51,7 +90,7 @@ public sealed class DatabaseTakeOverTests(ITestOutputHelper output) : IDisposabl
         };
         await new TakeOver(Cluster.Topology, revision: 1, nodes).CheckAsync();
         var handler = findings.Split('"').First(part => part.Contains("drbd-fence-peer", StringComparison.Ordinal));
-        Parallel.ForEach(Copies, node => Cluster.Run(node, SetHandler(handler)));
+        Parallel.ForEach(DatabaseCluster.Copies, node => Cluster.Run(node, SetHandler(handler)));
         CutReplication(first, () => Cluster.Try(first, "cibadmin --query | grep drbd-fence-by-handler") is not null);
 
         await KeepsServingAsync(first, server, new TakeOver(Cluster.Topology, revision: 1, nodes).RunAsync);
@@ -89,7 +128,10 @@ public sealed class DatabaseTakeOverTests(ITestOutputHelper output) : IDisposabl
 
     private void StartPacemaker()
     {
-        Parallel.ForEach(Copies, node =>
+        Cluster.Prepare(node => node == "witness" ? "" : Drbd);
+        Cluster.Run("db1", Database);
+        _database.InstallBeacons();
+        Parallel.ForEach(DatabaseCluster.Copies, node =>
             Cluster.Run(node, $"{SetHandler("/usr/lib/drbd/crm-fence-peer.sh")}\n{Predecessors.PacemakerOn("db", "192.0.2.1")}"));
         Cluster.Lab.Until(() => Cluster.Try("db1", "crm_mon -1 | grep 'Online: . db1 db2'") is not null, "Pacemaker has not started");
         Cluster.Run("db1", $"cibadmin --modify --allow-create --xml-pipe <<'END'\n{Cib}\nEND\ncrm_resource --wait");

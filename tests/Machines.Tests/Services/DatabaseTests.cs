@@ -6,7 +6,7 @@ namespace ClusterPortal.Machines.Tests.Services;
 /// <summary>Each fault once, on the primary.</summary>
 public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
 {
-    private readonly DatabaseCluster _database = new(output);
+    private readonly GuideDatabase _database = new(output);
 
     [RootFact]
     public void No_fault_loses_a_row_or_mounts_the_disk_twice()
@@ -15,14 +15,12 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         var (cluster, writer, mounts) = (_database.Cluster, _database.Writer, _database.Mounts);
         foreach (var fault in Enum.GetValues<Fault>())
         {
-            cluster.Lab.Until(() => writer.Steady is not null && _database.IsInSync(), "DRBD is not in sync");
+            cluster.Until(() => writer.Steady is not null && _database.IsInSync(), "DRBD is not in sync");
             var (from, to) = writer.Steady == "db1" ? ("db1", "db2") : ("db2", "db1");
             writer.Restart();
             mounts.Restart();
             cluster.Cause(fault, from);
-            if (fault == Fault.Partition)
-                cluster.Plug(from, "eth1", plugged: false);
-            cluster.Lab.Until(() => writer.Steady == to, $"{to} has not taken over ({fault})");
+            cluster.Until(() => writer.Steady == to, $"{to} has not taken over ({fault})");
             cluster.AssertOneOwner(DatabaseCluster.Vip);
             cluster.Say($"{fault}: down for {writer.LongestGap.TotalSeconds:F1} s");
 
@@ -33,11 +31,11 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
         }
 
         // DRBD has seen no split-brain. And a primary that loses its secondary goes on alone.
-        cluster.Lab.Until(() => _database.IsInSync(), "DRBD is not in sync");
+        cluster.Until(() => _database.IsInSync(), "DRBD is not in sync");
         var primary = writer.Answers[^1];
         cluster.Cause(Fault.PowerCut, DatabaseCluster.PeerOf(primary));
         writer.Restart();
-        cluster.Lab.Until(() => writer.Steady == primary, $"{primary} does not write without its secondary");
+        cluster.Until(() => writer.Steady == primary, $"{primary} does not write without its secondary");
         cluster.Say($"loss of the secondary: down for {writer.LongestGap.TotalSeconds:F1} s");
     }
 
@@ -46,30 +44,30 @@ public sealed class DatabaseTests(ITestOutputHelper output) : IDisposable
     {
         _database.Start();
         var (cluster, writer) = (_database.Cluster, _database.Writer);
-        cluster.Lab.Until(() => writer.Steady is not null && _database.IsInSync(), "DRBD is not in sync");
+        cluster.Until(() => writer.Steady is not null && _database.IsInSync(), "DRBD is not in sync");
         var (primary, secondary) = (writer.Answers[^1], DatabaseCluster.PeerOf(writer.Answers[^1]));
 
         Expect(NodeWarning.ReplicaDegraded, primary,
-            () => cluster.Plug(secondary, "eth1", plugged: false), () => cluster.Plug(secondary, "eth1", plugged: true));
+            () => cluster.Block(secondary, GuideDatabase.ReplicationPort), () => cluster.Unblock(secondary));
         Expect(NodeWarning.ReplicaSplit, secondary,
             () => cluster.Run(secondary, "drbdadm disconnect data"), () => cluster.Run(secondary, "drbdadm connect data"));
         // A handler that fails leaves the writes suspended.
         const string Handler = "sed -i 's|\"/usr/sbin/clusterportal|\"exit 1; /usr/sbin/clusterportal|' /etc/drbd.d/data.res";
         cluster.Run(primary, Handler);
         Expect(NodeWarning.ReplicaFrozen, primary,
-            () => cluster.Plug(secondary, "eth1", plugged: false), () => cluster.Plug(secondary, "eth1", plugged: true));
+            () => cluster.Block(secondary, GuideDatabase.ReplicationPort), () => cluster.Unblock(secondary));
         _database.AssertNoRowIsLost();
 
         void Expect(string code, string node, Action cause, Action repair)
         {
             cause();
-            cluster.Lab.Until(() => cluster.Warns(node, code), $"{node} does not report {code}");
+            cluster.Until(() => cluster.Warns(node, code), $"{node} does not report {code}");
             cluster.Say(string.Join('\n', cluster.Report(node)!.Warnings));
             repair();
-            cluster.Lab.Until(() => _database.IsInSync() && !cluster.Warns(primary, "replica-") && !cluster.Warns(secondary, "replica-"),
+            cluster.Until(() => _database.IsInSync() && !cluster.Warns(primary, "replica-") && !cluster.Warns(secondary, "replica-"),
                 $"{code} outlives its cause");
             writer.Restart();
-            cluster.Lab.Until(() => writer.Steady == primary, $"{primary} does not write after {code}");
+            cluster.Until(() => writer.Steady == primary, $"{primary} does not write after {code}");
         }
     }
 

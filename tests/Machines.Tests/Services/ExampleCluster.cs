@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -8,20 +6,18 @@ using static ClusterPortal.Machines.Tests.GuestCluster;
 
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>Guests with the names and addresses of a topology, on eth0, and the faults that a node can suffer.</summary>
-internal sealed class ExampleCluster : IDisposable
+/// <summary>Guests with the names and addresses of a topology, on eth0. Where a guide runs, prefer <see cref="GuideCluster"/>.</summary>
+internal sealed class ExampleCluster : ServiceCluster
 {
-    private readonly ITestOutputHelper _output;
     private readonly List<(string Name, string Address)> _hosts;
     private readonly Samples _portal = new();
     private RevisionEnvelope? _revision;
-    private string _bootBeforeFault = "";
 
     /// <param name="others">Guests without an agent.</param>
     public ExampleCluster(ClusterTopology topology, ITestOutputHelper output, (string Name, string Address)[]? others = null,
         (string, string)? image = null)
+        : base(output)
     {
-        _output = output;
         _hosts = [.. topology.Nodes.Select(n => (n.Name, n.Addresses[0].Address)), .. others ?? []];
         Topology = ForLab(topology);
         Lab = new MachineLab(_hosts.Count, image ?? MachineLab.WithServices, ("MACHINES_LIFE", "7200"));
@@ -30,18 +26,24 @@ internal sealed class ExampleCluster : IDisposable
 
     public MachineLab Lab { get; }
 
-    public ClusterTopology Topology { get; private set; }
+    public override string ClientNetwork => Lab.Name;
+
+    public override string Switches => Lab.Name;
+
+    public override string BeaconAddress => "10.77.2.254";
+
+    protected override string VipSwitch => "eth0";
 
     public static ClusterTopology Example(string name) =>
         CanonicalJson.Read(Yaml.ToJson(File.ReadAllText(Path.Combine(MachineLab.Repository, "examples", name + ".yaml"))));
 
     public int GuestOf(string node) => _hosts.FindIndex(h => h.Name == node) + 1;
 
-    public string NodeOf(int guest) => _hosts[guest - 1].Name;
+    public override string NodeOf(int number) => _hosts[number - 1].Name;
 
-    public string Run(string node, string lines) => Lab.Run(GuestOf(node), lines);
+    public override string Run(string node, string lines) => Lab.Run(GuestOf(node), lines);
 
-    public string? Try(string node, string line) => Lab.Try(GuestOf(node), line);
+    public override string? Try(string node, string line) => Lab.Try(GuestOf(node), line);
 
     /// <summary>Names each guest, and runs its lines; all guests at once.</summary>
     public void Prepare(Func<string, string> lines) => Parallel.ForEach(_hosts, host =>
@@ -79,92 +81,22 @@ internal sealed class ExampleCluster : IDisposable
         Lab.Until(() => Try(node, $"{Unit} restart") is not null, $"the agent on {node} does not restart");
     }
 
-    /// <summary>Gives the guest an identity.json as from another enrolment under the node's name.</summary>
-    public void CopyNewIdentity(string node, string target)
-    {
-        using var folder = new TemporaryFolder();
-        StateDirectory.Open(folder.Path).WriteIdentity(_portal.Identity(node));
-        Lab.Copy(GuestOf(node), target, folder["identity.json"]);
-    }
-
-    /// <summary>Returns when all guests have booted again, with their cables plugged in.</summary>
-    public void CutAllPower(Action? meanwhile = null)
-    {
-        Parallel.ForEach(Lab.Guests, Lab.PowerOff);
-        meanwhile?.Invoke();
-        Parallel.ForEach(Lab.Guests, Lab.PowerOn);
-        Lab.Until(() => _hosts.TrueForAll(host => Report(host.Name) is not null), "not all agents run after the power loss");
-    }
-
     public bool HasNewestRevision(string node) => Report(node)?.RevisionNumber == _revision!.Number;
 
     public void Plug(string node, string network, bool plugged) =>
         Ip(["link", "set", $"g{GuestOf(node)}e{network[^1]}", .. plugged ? (string[])["master", network] : ["nomaster"]]);
 
-    /// <summary>Every node is in the view and holds a lease, and none of its groups is on its way.</summary>
-    public void WaitUntilWhole() => Lab.Until(
-        () => Topology.Nodes.All(n => Report(n.Name) is { Membership: { MayRun: true } view } report
-            && view.ViewMembers.Count == Topology.Nodes.Count
-            && report.Groups.All(g => g.State is GroupState.Started or GroupState.Stopped)),
-        "the cluster is not whole");
+    public override void Connect(string node, bool connected) => Plug(node, "eth0", connected);
 
-    public NodeReport? Report(string node) =>
-        Try(node, $"{Unit} status --json") is { } json ? JsonSerializer.Deserialize(json, ContractJson.Default.NodeReport) : null;
+    public override bool IsOn(string node) => Lab.IsOn(GuestOf(node));
 
-    public bool Runs(string node, string group) => Report(node)?.Groups.Any(g => g.Group == group && g.State == GroupState.Started) == true;
+    public override void PowerOff(string node) => Lab.PowerOff(GuestOf(node));
 
-    public bool Warns(string node, string code) => Report(node)?.Warnings.Any(w => w.StartsWith(code, StringComparison.Ordinal)) == true;
+    public override void PowerOn(string node) => Lab.PowerOn(GuestOf(node));
 
-    /// <summary>Whether the node has lost its power since the fault began.</summary>
-    public bool WasOff(string node) => !Lab.IsOn(GuestOf(node)) || BootOf(node) != _bootBeforeFault;
+    public override void Until(Func<bool> condition, string otherwise) => Lab.Until(condition, otherwise);
 
-    public void Cause(Fault fault, string node)
-    {
-        _bootBeforeFault = BootOf(node)!;
-        switch (fault)
-        {
-            case Fault.Standby: Run(node, $"{Unit} standby --no-wait"); break;
-            case Fault.CleanPowerOff: Try(node, "systemctl start --no-block --job-mode=replace-irreversibly poweroff.target"); break;
-            case Fault.PowerCut: Lab.PowerOff(GuestOf(node)); break;
-            case Fault.HungAgent: Run(node, $"systemctl kill --kill-whom=main --signal=STOP {Unit}"); break;
-            case Fault.Partition: Ip("link", "set", $"g{GuestOf(node)}e0", "nomaster"); break;
-        }
-    }
-
-    public void Repair(Fault fault, string node)
-    {
-        var guest = GuestOf(node);
-        if (fault == Fault.CleanPowerOff)
-            Lab.Until(() => !Lab.IsOn(guest), $"{node} has not powered off");
-        // The fence device switches the node on again, with its cable plugged in.
-        if (Topology.FenceDevices.Count == 0 || fault is Fault.Standby or Fault.CleanPowerOff)
-        {
-            switch (fault)
-            {
-                case Fault.Standby: Run(node, $"{Unit} online"); break;
-                case Fault.HungAgent: Run(node, $"systemctl kill --kill-whom=main --signal=CONT {Unit}"); break;
-                case Fault.Partition: Ip("link", "set", $"g{guest}e0", "master", "eth0"); break;
-                default: Lab.PowerOn(guest); break;
-            }
-        }
-
-        Lab.Until(() => Lab.IsOn(guest), $"{node} stays off");
-        Lab.WaitForBoot(guest);
-    }
-
-    /// <summary>Counts the machines that answer a broadcast ARP request.</summary>
-    public void AssertOneOwner(string vip)
-    {
-        var replies = Command("ip", "netns", "exec", Lab.Name, "busybox", "arping", "-b", "-c", "3", "-I", "eth0", vip).Split('\n')
-            .Where(line => line.Contains("reply from", StringComparison.Ordinal));
-        Assert.Single(replies.Select(line => line.Split('[', ']')[1]).Distinct());
-    }
-
-    public void Say(string line) => _output.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {line}");
-
-    public string? BootOf(string node) => Try(node, "cat /proc/sys/kernel/random/boot_id");
-
-    public void Dispose()
+    public override void Dispose()
     {
         Lab.Dispose();
         _portal.Dispose();
@@ -195,15 +127,5 @@ internal sealed class ExampleCluster : IDisposable
         MonitorIntervalMs = resource.MonitorIntervalMs == 0 ? 0 : 60_000,
     };
 
-    private void Ip(params string[] arguments) => Command("ip", ["-n", Lab.Name, .. arguments]);
-
-    private static string Command(string program, params string[] arguments)
-    {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {output}");
-        return output;
-    }
+    private void Ip(params string[] arguments) => Tool.Run("ip", ["-n", Lab.Name, .. arguments]);
 }

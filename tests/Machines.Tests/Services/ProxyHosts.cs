@@ -50,7 +50,7 @@ internal sealed class ProxyHosts : IDisposable
     /// <returns>The figures, as a sentence.</returns>
     public string WithoutFailedRequest(Action work)
     {
-        using var client = new Client(Lab, () => Client.Get(Vip, "/", patienceMs: 5_000) ?? Failed, pauseMs: 50);
+        using var client = new Client(Lab.Name, () => Client.Get(Vip, "/", patienceMs: 5_000) ?? Failed, pauseMs: 50);
         Lab.Until(() => client.Answers.Count >= 10, "the client does not ask");
         work();
         var asked = client.Answers.Count;

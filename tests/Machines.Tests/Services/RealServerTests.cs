@@ -17,7 +17,7 @@ public sealed class RealServerTests(ITestOutputHelper output) : IDisposable
     {
         _cluster.Prepare(node => node switch { "nfs" => WebServers.Nfs, "lb1" => "", _ => WebServers.DirectRouting });
         _cluster.Start();
-        using var client = new Client(_cluster.Lab, () => Client.Get(WebServers.Vip, "/node") ?? "failed");
+        using var client = new Client(_cluster.ClientNetwork, () => Client.Get(WebServers.Vip, "/node") ?? "failed");
         _cluster.Lab.Until(BothServe, "the real servers do not share the requests");
         foreach (var fault in faults)
         {

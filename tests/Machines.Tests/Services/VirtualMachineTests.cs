@@ -47,7 +47,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
             cluster.Lab.Copy(cluster.GuestOf(node.Name), "/root/.ssh", MachineLab.SshKey);
         cluster.Prepare(_ => KvmHosts.Host);
         cluster.Run("kvm1", KvmHosts.Storage);
-        var machine = Client.OfBeacons(cluster.Lab, (guest, sent) => sent is [0] ? Booted : cluster.NodeOf(guest));
+        var machine = Client.OfBeacons(cluster, (host, sent) => sent is [0] ? Booted : host);
         cluster.Start();
         return machine;
     }

@@ -28,7 +28,7 @@ public sealed class WebBenchmark(ITestOutputHelper output) : IDisposable
     public void Downtime_beside_heartbeat_and_Pacemaker()
     {
         _cluster.Prepare(node => node == "nfs" ? WebServers.Nfs : "");
-        using var client = WebServers.Client(_cluster.Lab, pauseMs: 50);
+        using var client = WebServers.Client(_cluster, pauseMs: 50);
 
         _cluster.Start();
         Measure(client, "ClusterPortal", $"{Unit} standby --no-wait", $"{Unit} online");

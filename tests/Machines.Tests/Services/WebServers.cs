@@ -1,6 +1,6 @@
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>Debian's Apache and NFS server, as docs/guides/web-nfs.md sets them up.</summary>
+/// <summary>A client of Apache on NFS, and the servers for an <see cref="ExampleCluster"/>.</summary>
 internal static class WebServers
 {
     public const string Vip = "192.0.2.100";
@@ -22,5 +22,6 @@ internal static class WebServers
         ip address add {Vip}/32 dev lo
         """;
 
-    public static Client Client(MachineLab lab, int pauseMs = 100) => new(lab, () => Services.Client.Get(Vip, "/node"), pauseMs);
+    public static Client Client(ServiceCluster cluster, int pauseMs = 100) =>
+        new(cluster.ClientNetwork, () => Services.Client.Get(Vip, "/node"), pauseMs);
 }

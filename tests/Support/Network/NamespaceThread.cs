@@ -12,6 +12,7 @@ public sealed partial class NamespaceThread : IDisposable
     private readonly BlockingCollection<Action> _work = new(64);
     private readonly Thread _thread;
 
+    /// <param name="name">Or the absolute path of a namespace without a name.</param>
     public NamespaceThread(string name)
     {
         _thread = new Thread(() => Live(name)) { IsBackground = true, Name = name };
@@ -51,7 +52,7 @@ public sealed partial class NamespaceThread : IDisposable
     private void Live(string name)
     {
         ExceptionDispatchInfo? refused = null;
-        using (var handle = File.OpenHandle($"/run/netns/{name}"))
+        using (var handle = File.OpenHandle(Path.Combine("/run/netns", name)))
         {
             if (SetNamespace(handle, CloneNewNet) != 0)
                 refused = ExceptionDispatchInfo.Capture(new Win32Exception(Marshal.GetLastPInvokeError()));
