@@ -53,7 +53,7 @@ public static class ActionsApi
 
         actions.MapPost("/plan", Plan).WithSummary("Predict what an action would stop, restart or move")
             .WithDescription("The same as dryRun=true on the action, which portals before 0.3.0 ignore. Here they answer 404.")
-            .RequireAuthorization(Roles.Operator).Produces<TopologyPlan>()
+            .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>()
             .WithMetadata(new BodyExample("""{ "kind": "standby", "node": "lb1" }"""));
 
         actions.MapPost("/demonstration", Demonstrate).WithSummary("Cause or repair a fault in the demo: kill, start, cut, plug, kill-agent").RequireAuthorization(Roles.Operator)
@@ -73,7 +73,7 @@ public static class ActionsApi
             .Produces<ClusterOperation>(StatusCodes.Status202Accepted).Produces<TopologyPlan>();
         operations.MapPost("/{operation:guid}/cancel/plan", PlanCancel).WithSummary("Predict what a cancellation would interrupt")
             .WithDescription("The same as dryRun=true on cancel, which portals before 0.4.0 ignore. Here they answer 404.")
-            .RequireAuthorization(Roles.Operator).Produces<TopologyPlan>();
+            .RequireAuthorization(Roles.Operator).WithMetadata(new ChangesNothing()).Produces<TopologyPlan>();
     }
 
     /// <summary>202 with the place where its progress is told.</summary>

@@ -17,6 +17,9 @@ public sealed record WantsIfMatch(bool OrNew = false);
 /// <summary>The endpoint honours an Idempotency-Key.</summary>
 public sealed record TakesIdempotencyKey;
 
+/// <summary>The endpoint is a dry run in any case.</summary>
+public sealed record ChangesNothing;
+
 /// <summary>The endpoint keeps why something is changed.</summary>
 public sealed record TakesReason;
 

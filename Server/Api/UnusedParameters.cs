@@ -23,7 +23,8 @@ internal static class UnusedParameters
             .Except(http.Request.RouteValues.Keys, StringComparer.OrdinalIgnoreCase);
         var unused = http.Request.Query.Keys.Except(used, StringComparer.OrdinalIgnoreCase).ToList();
         if (unused.Find(name => string.Concat(name.Where(char.IsLetter)).Equals("dryRun", StringComparison.OrdinalIgnoreCase)
-            && http.Request.Query[name].ToString().ToUpperInvariant() is not ("FALSE" or "0")) is not null)
+            && http.Request.Query[name].ToString().ToUpperInvariant() is not ("FALSE" or "0")) is not null
+            && endpoint.GetMetadata<ChangesNothing>() is null)
         {
             var advice = used.Contains("dryRun", StringComparer.OrdinalIgnoreCase) ? "Write dryRun=true." : "This route has no dry run.";
             return Problems.Invalid($"Nothing was changed. {advice}", "/dryRun", "unknown-parameter").ExecuteAsync(http);

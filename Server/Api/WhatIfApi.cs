@@ -14,6 +14,7 @@ public static class WhatIfApi
     {
         var cluster = api.MapGroup("/clusters/{cluster}").WithTags("What if");
         cluster.MapPost("/preview", Preview).WithSummary("Predict the effect of a failure or a change").RequireAuthorization(Roles.Viewer)
+            .WithMetadata(new ChangesNothing())
             .WithDescription("Runs the agents' logic from the current state with lost nodes, cut links, failed real servers or another topology. Changes nothing.")
             .WithMetadata(new BodyExample("""{ "nodesLost": ["lb1"], "cuts": [{ "from": "lb2", "to": "web1" }], "seconds": 60 }"""));
         cluster.MapGet("/readiness", Readiness).WithSummary("Whether the cluster would survive any single failure")

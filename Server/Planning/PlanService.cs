@@ -16,7 +16,7 @@ namespace ClusterPortal.Server.Planning;
 /// <summary>Says what a change would do before it is made. Changes nothing.</summary>
 public sealed class PlanService(
     TopologyService topologies, WhatIfService whatIf, ReadinessService readiness, EventStore events, LiveClusters live, AgentReview agents,
-    Situations situations, TimeProvider time)
+    Situations situations, OperationStore operations, TimeProvider time)
 {
     private const int MostLateness = 20;
 
@@ -68,6 +68,8 @@ public sealed class PlanService(
     {
         if (live.Find(cluster) is not { } there)
             return Answers.NoCluster<TopologyPlan>(cluster);
+        if (await operations.FindAsync(there.Head.Id, operation, cancellationToken) is null)
+            return Answers.Not<TopologyPlan>(Codes.NotFound, $"Cluster \"{cluster}\" has no operation {operation}.");
         var situation = await situations.OfAsync(there, cancellationToken);
         if (Previous(there, situation, operation) is not { } previous)
             return Answers.Ok(new TopologyPlan([], []) { Consent = TopologyPlan.NoImpact });

@@ -128,18 +128,20 @@ internal sealed class ResourceImport(ImportContext context, Cib cib, ClusterOpti
     private void AskAboutUnsupported(Primitive primitive, Sentence why)
     {
         primitive.Element.Warn(why);
-        Decide(primitive,
+        Decide(primitive, required: true,
             $"{primitive.Id} cannot work without Pacemaker. Disable it, which also stops what depends on it, or run it anyway?");
     }
 
     private void AskAboutUnknown(Primitive primitive)
     {
         primitive.Element.Warn($"{primitive.Agent.Type} is not known to promote without Pacemaker. Test its failover.");
-        Decide(primitive, $"{primitive.Id} may need Pacemaker's tools. Disable it, which also stops what depends on it, or run it anyway?");
+        Decide(primitive, required: false,
+            $"{primitive.Id} may need Pacemaker's tools. Disable it, which also stops what depends on it, or run it anyway?");
     }
 
-    private void Decide(Primitive primitive, Sentence question) => primitive.IsDisabled = context.Ask(
-        "unsupported." + primitive.Id, ImportQuestionKind.Choice, question, required: true, choices: ["disable", "run"]) is "disable";
+    private void Decide(Primitive primitive, bool required, Sentence question) => primitive.IsDisabled = context.Ask(
+        "unsupported." + primitive.Id, ImportQuestionKind.Choice, question, required, required ? null : "run",
+            ["disable", "run"]) is "disable";
 
     /// <summary>The meta attributes that need no translation. Those that nothing reads are warned about.</summary>
     private void AccountForMeta(Primitive primitive)

@@ -49,6 +49,17 @@ public sealed class ActionInputTests(PortalFixture portal) : PlayedCluster(porta
     }
 
     [Fact]
+    public async Task A_route_that_changes_nothing_accepts_a_dry_run()
+    {
+        Assert.Equal(HttpStatusCode.OK, (await PostAsync("/actions/plan?dryRun=true", new { kind = "standby", node = "lb1" })).Item1);
+        Assert.Equal(HttpStatusCode.OK, (await PostAsync("/preview?dryRun=true", new { })).Item1);
+    }
+
+    [Fact]
+    public async Task An_unknown_operation_has_no_plan_for_its_cancellation() =>
+        Assert.Equal(HttpStatusCode.NotFound, (await PostAsync($"/operations/{Guid.NewGuid()}/cancel/plan?dryRun=true", new { })).Item1);
+
+    [Fact]
     public async Task Every_action_answers_a_form_with_415()
     {
         using var admin = Portal.Admin();

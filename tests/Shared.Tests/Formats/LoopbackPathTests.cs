@@ -62,6 +62,8 @@ public sealed class LoopbackPathTests
             Assert.Equal("error", Severity(TopologyRules.CheckChange(topology, stored: Sound)));
             Assert.Equal("warning", Severity(TopologyRules.CheckChange(topology with { Description = "edited" }, stored: topology)));
             Assert.Equal("warning", Severity(TopologyRules.Check(topology)));
+            var withAnother = topology with { Paths = [.. topology.Paths, path with { Name = "other", Interface = "eth9" }] };
+            Assert.Equal("warning", Severity(TopologyRules.CheckChange(withAnother, stored: null)));
         });
         Assert.Null(Severity(TopologyRules.CheckChange(faulty[0] with { Nodes = [Sound.Nodes[0]] }, stored: null)));
 

@@ -81,6 +81,15 @@ public class PcsImportTests
         Assert.DoesNotContain("hunter2", string.Concat(import.Report.Lines), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_promotable_agent_of_the_site_runs_with_a_warning()
+    {
+        var import = PacemakerImport.Crm("primitive db ocf:site:store\nms db-clone db");
+        Assert.Contains(import.Report.Questions, q => q is { Key: "unsupported.db", Required: false, Suggested: "run" });
+        Assert.Contains("is not known to promote", string.Concat(import.Report.Lines), StringComparison.Ordinal);
+        Assert.False(import.Group("db").Disabled);
+    }
+
     [Theory]
     [InlineData("suse:SAPHana")]
     [InlineData("heartbeat:mysql")]
