@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
@@ -157,7 +158,7 @@ public sealed class PlanService(
                 await readiness.AfterAsync(status, before, after, outcome.Answer.Groups, cancellationToken), status.Readiness),
             Notes = [.. Unfinished(newest, draft is not null && refusal is null), .. outcome.Answer.Notes, .. planner.Restarts(),
                 .. Unstaged(staging), .. LongLeases(timing), .. plan.Notes, .. AnycastNotes.Of(before, after),
-                .. VirtualMacNotes.Of(before, after)],
+                .. VirtualMacNotes.Of(before, after), .. Drains.Notes(planner.Hurt(), after)],
         };
     }
 

@@ -12,15 +12,16 @@ public static class Allowance
     /// <summary>Anything. It is the default.</summary>
     public const string Stop = "stop";
 
-    /// <summary>The least allowance that covers these impacts.</summary>
+    /// <summary>The least allowance that names these impacts.</summary>
     public static string NeededFor(IReadOnlyList<Impact> impacts)
     {
         ArgumentNullException.ThrowIfNull(impacts);
         return impacts.Any(Lasts) ? Stop : impacts.Count > 0 ? Interruption : None;
     }
 
+    /// <summary>A reset of connections is only a warning, because scripts for 0.3.0 cause one under any allowance.</summary>
     public static IReadOnlyList<Impact> Exceeding(string allowed, IReadOnlyList<Impact> impacts) =>
-        [.. impacts.Where(impact => allowed == None || (allowed == Interruption && Lasts(impact)))];
+        [.. impacts.Where(impact => allowed == None ? impact.Effect != ImpactEffect.Reset : allowed == Interruption && Lasts(impact))];
 
     private static bool Lasts(Impact impact) => impact.Effect is ImpactEffect.Stop or ImpactEffect.Fence;
 }

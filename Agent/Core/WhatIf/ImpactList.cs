@@ -1,4 +1,5 @@
 using System.Net;
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -77,7 +78,8 @@ internal sealed class ImpactList(ClusterView view, TopologyDelta delta, ChangeOu
     /// <summary>The connections that break although their service stays.</summary>
     private IEnumerable<Impact> Resets() =>
         from service in (delta.Services().Count == 0 ? [] : new TableChange(view, delta.Before, delta.After).Hurt(leaving: _ => null))
-            .Where(hurt => hurt.RealServer is not null).GroupBy(hurt => hurt.Service, StringComparer.Ordinal)
+            .Where(hurt => hurt.RealServer is not null && Drains.SecondsFor(hurt, delta.After) == 0)
+            .GroupBy(hurt => hurt.Service, StringComparer.Ordinal)
         let servers = string.Join(", ", service.Select(hurt => hurt.RealServer).Take(MostServers))
         let open = service.Sum(hurt => hurt.Connections)
         select new Impact(ImpactKind.Service, service.Key, ImpactEffect.Reset, Sentence.Text(

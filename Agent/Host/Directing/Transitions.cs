@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Ipvs;
 
@@ -15,11 +16,6 @@ public sealed record Drained(DeclaredService Service, IpvsDestinationKey Server,
 /// <param name="notes">Since when: a restarted agent goes on where it was.</param>
 public sealed class Transitions(DirectorNotes notes)
 {
-    private const int DrainSeconds = 300;
-
-    /// <summary>A UDP flow does not end while its client sends, so only the replies that are under way are waited for.</summary>
-    private const int UdpDrainSeconds = 2;
-
     private readonly SortedDictionary<string, long> _leaving = notes.Leaving;
     private readonly SortedDictionary<string, long> _returning = notes.Returning;
 
@@ -84,7 +80,7 @@ public sealed class Transitions(DirectorNotes notes)
             var key = Place(declared, server);
             var since = new Instant(_leaving.TryGetValue(key, out var began) ? began : _leaving[key] = now.Ticks);
             var (count, at) = connections(server);
-            var limit = TimeSpan.FromSeconds(declared.Service.DrainSeconds ?? (declared.IsUdp ? UdpDrainSeconds : DrainSeconds));
+            var limit = TimeSpan.FromSeconds(Drains.SecondsFor(declared.Service));
             var reason = hasFailed?.Invoke(server) == true ? "failed" : now - since >= limit ? "deadline"
                 : at > since && count == 0 ? "ended" : null;
             if (reason is null)

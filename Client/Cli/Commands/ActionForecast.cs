@@ -21,16 +21,17 @@ internal static class ActionForecast
         var request = body.DeepClone();
         request["kind"] = kind;
         return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request, since: "0.3.0"),
-            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body }, impact => IsNamed(kind, body, impact));
+            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body }, impact => IsNamed(kind, body, impact),
+            mayAsk: kind != OperationKind.Cleanup);
     }
 
     /// <inheritdoc cref="StartAsync"/>
     public static Task<JsonNode?> CancelAsync(Session session, string cluster, Guid operation) =>
         RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null, since: "0.4.0"),
-            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), _ => false);
+            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), _ => false, mayAsk: false);
 
     private static async Task<JsonNode?> RunAsync(
-        Session session, Func<Task<Forecast?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed)
+        Session session, Func<Task<Forecast?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed, bool mayAsk)
     {
         if (session.Args.GetValue(Consent.DryRunOption) && await plan() is { } shown)
         {
@@ -49,7 +50,7 @@ internal static class ActionForecast
             foreach (var note in forecast.Plan.Notes)
                 Terminal.Note("Note: " + note);
             Warn(session, forecast.Plan);
-            await Consent.ObtainAsync(session, forecast, isNamed);
+            await Consent.ObtainAsync(session, forecast, isNamed, mayAsk);
             return forecast;
         }
     }

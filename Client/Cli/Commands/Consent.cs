@@ -14,12 +14,13 @@ namespace ClusterPortal.Client.Cli.Commands;
 internal static class Consent
 {
     private const int MostPlans = 3;
+    private const int PauseSeconds = 10;
 
     public static readonly Option<bool> YesOption = new("--yes", "-y") { Description = "Do not ask before service is interrupted." };
 
     public static readonly Option<string> AllowOption = new Option<string>("--allow")
     {
-        Description = "Instead of asking, exit with 7 if the effect is worse than this. An interruption is a restart, move or reset.",
+        Description = "Instead of asking, exit with 7 if the effect is worse than this. An interruption is a restart or a move.",
     }.AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
 
     public static readonly Option<bool> DryRunOption = new("--dry-run") { Description = "Show the plan, and change nothing." };
@@ -64,21 +65,34 @@ internal static class Consent
 
     /// <summary>Returns if the command may go on.</summary>
     /// <param name="isNamed">The impacts that the command itself asks for, such as the move of a group.</param>
-    public static async Task ObtainAsync(Session session, Forecast forecast, Func<Impact, bool>? isNamed = null)
+    /// <param name="mayAsk">False: 0.3.0 ran this command without a question.</param>
+    public static async Task ObtainAsync(Session session, Forecast forecast, Func<Impact, bool>? isNamed = null, bool mayAsk = true)
     {
         Enforce(session, forecast);
         PrintObjections(forecast);
         foreach (var impact in PlanView.Impacts(forecast).Concat(PlanView.Messages(forecast.Plan.LatentImpacts)))
             Terminal.Note("warning: " + impact);
+        var unnamed = forecast.Plan.Impacts.Concat(forecast.Plan.LatentImpacts).Where(impact => isNamed?.Invoke(impact) != true).ToList();
         var isSurprising = forecast.Objections.Count + forecast.Plan.Caveats.Count > 0
-            || forecast.Plan.Impacts.Concat(forecast.Plan.LatentImpacts).Any(impact => isNamed?.Invoke(impact) != true)
+            || unnamed.Except(forecast.Plan.LatentImpacts).Any(impact => impact.Effect != ImpactEffect.Reset)
             || (!forecast.HasImpacts && forecast.Plan.Moves.Any(move => move.From is not null));
-        if (isSurprising)
+        if (isSurprising && mayAsk)
             await AskAsync(session);
+        else if (isSurprising || unnamed.Count > 0)
+            await PauseAsync(session);
+    }
+
+    /// <summary>After a warning that an earlier release did not give. A question would stop a script that runs on a terminal.</summary>
+    public static async Task PauseAsync(Session session)
+    {
+        if (!Asks(session))
+            return;
+        Terminal.Note($"Press Ctrl-C within {PauseSeconds} s to change nothing. --yes skips this wait.");
+        await Task.Delay(TimeSpan.FromSeconds(PauseSeconds), session.Cancel);
     }
 
     /// <summary>Returns unless a person at a terminal declines.</summary>
-    public static async Task AskAsync(Session session)
+    private static async Task AskAsync(Session session)
     {
         if (Asks(session) && !await Terminal.ConfirmAsync("Continue?", session.Cancel))
             throw new CliException(ExitCode.Failed, "Cancelled. Nothing was changed. --yes skips the question.");

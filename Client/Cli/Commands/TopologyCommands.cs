@@ -59,7 +59,7 @@ internal static class TopologyCommands
 
             Warn(session, change.Forecast, change.File);
             if (change.Forecast.Plan.Problems.Any(problem => problem.Code == TopologyPlan.DuplicateCluster))
-                await Consent.AskAsync(session);
+                await Consent.PauseAsync(session);
             var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
             Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
             Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);

@@ -40,12 +40,15 @@ public sealed class CliUser : IDisposable
     }
 
     /// <summary>Runs a command on a pseudo-terminal, answers its question, and returns its exit code.</summary>
-    public async Task<int> AnswerAsync(string answer, params string[] arguments)
+    public Task<int> AnswerAsync(string answer, params string[] arguments) => TypeAsync("Continue? [y/N]", answer + "\n", arguments);
+
+    /// <summary>The same with any keys, once the command has printed the prompt.</summary>
+    public async Task<int> TypeAsync(string prompt, string keys, params string[] arguments)
     {
         var line = string.Join(' ', Program.Concat(arguments).Select(word => $"'{word}'"));
         using var command = new RunningCommand(["script", "--quiet", "--return", "--command", line, "/dev/null"], Variables);
-        await command.PrintedAsync("Continue? [y/N]");
-        await command.Process.StandardInput.WriteAsync(answer + "\n");
+        await command.PrintedAsync(prompt);
+        await command.Process.StandardInput.WriteAsync(keys);
         await command.Process.WaitForExitAsync().WaitAsync(Wait.Patience);
         return command.Process.ExitCode;
     }

@@ -1,6 +1,8 @@
+using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Planning;
@@ -83,9 +85,10 @@ public sealed class ImpactKindTests
     }
 
     [Theory]
-    [InlineData(0, "")]
-    [InlineData(3, "http reset")]
-    public void The_removal_of_a_server_resets_its_connections(uint open, string expected)
+    [InlineData(0, 0, "")]
+    [InlineData(3, null, "")]
+    [InlineData(3, 0, "http reset")]
+    public void The_removal_of_a_server_resets_its_connections_only_without_a_drain(uint open, int? drain, string expected)
     {
         var http = Sample.VirtualServices[0];
         var report = Pictures.Report(Sample, "lb1", "lb1").Serving().Directing(http);
@@ -93,8 +96,11 @@ public sealed class ImpactKindTests
         row = row with { Destinations = [.. row.Destinations.Select(d => d with { ActiveConnections = open })] };
         var status = Pictures.Healthy(Sample, "lb1").With("lb1", _ => report with { Table = report.Table with { Services = [row] } });
 
-        var fewer = Sample with { VirtualServices = [http with { RealServers = [http.RealServers[0]] }] };
+        var fewer = Sample with { VirtualServices = [http with { RealServers = [http.RealServers[0]], DrainSeconds = drain }] };
         Assert.Equal(expected, Effects(Predict(status, fewer).Impacts));
+        Assert.Null(new Consent(Allowance.None).Refusal(Predict(status, fewer)));
+        var notes = Drains.Notes(new TableChange(ClusterView.Of(status), Sample, fewer).Hurt(_ => null), fewer);
+        Assert.Equal(drain is null, notes.Any(note => note.Contains("is drained for up to 300 s", StringComparison.Ordinal)));
     }
 
     [Fact]
