@@ -60,11 +60,13 @@ internal sealed class DaemonConfig(uint localAs, uint peerAs, IReadOnlyList<IPAd
         }
     }
 
-    /// <param name="forwards">Whether the host forwards "ipv4" or "ipv6" now.</param>
-    public IEnumerable<string> FrrFile(Func<string, bool> forwards)
+    /// <param name="forwards">Whether the host forwards "ipv4" or "ipv6" now. Null: the file is for another host.</param>
+    public IEnumerable<string> FrrFile(Func<string, bool>? forwards)
     {
-        yield return "! Forwarding as this host has it now. FRR sets it at each start and reload; without these, a reload turns it on.";
-        yield return $"{(forwards("ipv4") ? "" : "no ")}ip forwarding\n{(forwards("ipv6") ? "" : "no ")}ipv6 forwarding";
+        yield return forwards is null
+            ? "! A reload of this file turns IP forwarding on. To keep the node's own setting, run routing-config on that node."
+            : "! Forwarding as this host has it now. FRR sets it at each start and reload; without these, a reload turns it on.\n"
+                + $"{(forwards("ipv4") ? "" : "no ")}ip forwarding\n{(forwards("ipv6") ? "" : "no ")}ipv6 forwarding";
         yield return VipEntries(Policy);
         yield return $"route-map {Policy}-in deny 10\nexit\nrouter bgp {localAs}";
         yield return $" bgp router-id {routerId}\n no bgp ebgp-requires-policy\n no bgp default ipv4-unicast\n timers bgp 3 9";

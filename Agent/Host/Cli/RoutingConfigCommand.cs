@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Standalone;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -40,7 +41,8 @@ internal static class RoutingConfigCommand
                 throw new AgentException("--existing is only for frr without --peer. The other output does not depend on your file.");
             var config = new DaemonConfig(own, other, routers, id, bfd: !parsed.GetValue(noBfd));
             Console.WriteLine(string.Join('\n',
-                isBird ? config.Bird() : routers.Count > 0 ? config.FrrFile(Forwards) : JoinFrr(config, own, file)));
+                isBird ? config.Bird() : routers.Count > 0 ? config.FrrFile(ThisHost.Has(id!) ? Forwards : null)
+                    : JoinFrr(config, own, file)));
             return ExitCodes.Ok;
         });
         return command;

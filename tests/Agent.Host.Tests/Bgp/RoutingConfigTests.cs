@@ -32,6 +32,14 @@ public sealed class RoutingConfigTests
             Assert.Throws<InvalidOperationException>(() => Print("")).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", true)]
+    [InlineData("203.0.113.77", false)]
+    public void Only_a_file_for_this_host_states_its_forwarding(string id, bool isStated) => Assert.Equal(isStated,
+        Tool.Run("env",
+            [.. AgentProgram.Command, .. $"routing-config frr --as 1 --peer-as 2 --peer 192.0.2.1 --router-id {id}".Split(' ')])
+            .Contains("ip forwarding", StringComparison.Ordinal));
+
     private static string Print(string existing) => Tool.Feed(existing, "env",
         [.. AgentProgram.Command, "routing-config", "frr", "--as", "1", "--existing", "/dev/stdin"]);
 
