@@ -10,6 +10,13 @@ public static class AgentCommandLine
     public static async Task<int> InvokeAsync(IReadOnlyList<string> arguments, TimeProvider time)
     {
         var parsed = Build(time).Parse(arguments);
+        // The parser's errors quote the arguments.
+        if (parsed.Errors.Count > 0 && arguments.Any(word => word.Contains(JoinSecretText.Prefix, StringComparison.Ordinal)))
+        {
+            await Console.Error.WriteLineAsync(JoinSecretText.Usage);
+            return ExitCodes.Usage;
+        }
+
         if (parsed.Errors.Count > 0)
         {
             foreach (var error in parsed.Errors)

@@ -19,7 +19,7 @@ internal static class AgentStart
     public static AgentException NotEnrolled(StateDirectory state)
     {
         var damage = state.Damage.Count > 0 ? $" ({string.Join("; ", state.Damage)})" : "";
-        return new AgentException($"{state.Path} holds no identity{damage}. Enrol first: clusterportal-agent enroll --portal URL "
-            + $"--token TOKEN --state-dir {state.Path}\nWithout a portal, run init or join.", ExitCodes.NotEnrolled);
+        return state.NotEnrolled($"{state.Path} holds no identity{damage}. Enrol first: clusterportal-agent enroll --portal URL "
+            + $"--token TOKEN --state-dir {state.Path}\nWithout a portal, run init or join.");
     }
 }

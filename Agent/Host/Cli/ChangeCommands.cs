@@ -1,10 +1,8 @@
 using System.CommandLine;
-using System.Text;
 using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -69,14 +67,12 @@ internal sealed class ChangeCommands
         var held = JoinSecret.Of(state);
         if (state.ReadIdentity() is { Node: var self } && held.Topology.Nodes.All(node => node.Name != self))
             throw new AgentException($"{self} has been removed from the cluster. Run this on {held.Topology.Nodes[0].Name}.");
-        var next = new MemberChange(held, Members.ThroughAgent(state.Path), Console.Out)
+        new MemberChange(held, Members.ThroughAgent(state.Path), Console.Out)
         {
             Allow = parsed.GetValue(_allow),
             Without = parsed.GetValue(_without) ?? [],
             IsDryRun = parsed.GetValue(_dryRun),
         }.Apply(draft(state, held.Topology));
-        if (!parsed.GetValue(_dryRun)) // the next host to join needs the members' present addresses
-            AtomicFile.Write(state.Standalone.SecretFile, Encoding.ASCII.GetBytes(held.With(next).Write()));
         return ExitCodes.Ok;
     }
 }

@@ -64,7 +64,7 @@ internal sealed class SetupCommands
         {
             var state = Unused(parsed);
             if (!Console.IsInputRedirected)
-                throw new AgentException("Give the join secret on standard input: clusterportal-agent join < FILE", ExitCodes.Usage);
+                throw new AgentException(JoinSecretText.Usage, ExitCodes.Usage);
             var secret = JoinSecret.Parse(TopologyInput.ReadText("-"));
             var (current, node, standby) = Joining.Run(secret, parsed.GetValue(_node), parsed.GetValue(witness), Console.Out);
             Start(state, current, node, standby);

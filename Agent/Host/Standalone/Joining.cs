@@ -24,6 +24,8 @@ internal static class Joining
             secret = newest.Revision.Number > secret.Revision.Number ? secret.With(newest.Revision) : secret;
         else if (node is null || (hasUnicast && !predecessors.Contains(PredecessorProcess.LinuxHa, StringComparer.Ordinal)))
             throw Unanswered(secret.Topology, others, hasUnicast); // beside heartbeat, which has the port, no agent answers
+        else
+            output.WriteLine("warning: The secret was not verified, because no member can answer. Check that status shows the peers up.");
         var topology = relay.Topology = secret.Topology;
         if (ThisHost.NodeIn(topology, named) is { } member)
         {

@@ -263,6 +263,8 @@ public sealed class AgentMemory
             LostEdits.Note(choice?.Displaced ?? held, revision);
             if (held.Hash != revision.Hash)
                 _state.Standalone.Keep(held);
+            if (Keys is { } keys)
+                _state.Standalone.RenewSecret(keys, revision);
         }
 
         (Revision, _declared) = (revision, judged.Topology);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -26,6 +27,22 @@ public sealed class StandaloneState(string folder)
     {
         Directory.CreateDirectory(folder);
         AtomicFile.Write(KeyFile, key);
+    }
+
+    public void WriteSecret(KeyRing keys, RevisionEnvelope revision) =>
+        AtomicFile.Write(SecretFile, Encoding.ASCII.GetBytes(JoinSecretText.Write(ReadKey(), keys, revision)));
+
+    /// <summary>With each revision, because the next host to join needs the members' present addresses and ports.</summary>
+    public void RenewSecret(KeyRing keys, RevisionEnvelope revision)
+    {
+        try
+        {
+            WriteSecret(keys, revision);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The other members have a secret too.
+        }
     }
 
     /// <summary>A portal signs from now on.</summary>

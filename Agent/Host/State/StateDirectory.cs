@@ -96,6 +96,20 @@ public sealed partial class StateDirectory
 
     public AgentIdentity? ReadIdentity() => Told(AtomicFile.ReadJson(IdentityFile, StateJson.Default.AgentIdentity));
 
+    /// <summary>To another user, the directory of an enrolled node looks empty.</summary>
+    internal AgentException NotEnrolled(string advice)
+    {
+        try
+        {
+            _ = Directory.GetFileSystemEntries(Path);
+            return new(advice, ExitCodes.NotEnrolled);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return new($"You have no permission to read {Path}. Run this as root.", ExitCodes.NotEnrolled);
+        }
+    }
+
     public KeyRing? ReadKeyRing() => Told(AtomicFile.ReadJson(KeyRingFile, ContractJson.Default.KeyRing));
 
     public HeartbeatKey[]? ReadRetiredKeys() => Told(AtomicFile.ReadJson(RetiredKeysFile, StateJson.Default.HeartbeatKeyArray));
