@@ -48,6 +48,7 @@ def dropping(table: str, *matches: str):
 
 
 crash = lasting("kill -KILL $(head -n 1 {pid_file})")
+hang = lasting("server=$(head -n 1 {pid_file}); kill -STOP $server $(cat /proc/$server/task/$server/children)")
 standby = lasting("clusterportal-agent standby --no-wait", "clusterportal-agent online")
 blocked_replication = dropping("replication", "ip saddr 192.0.2.0/24 ip daddr 192.0.2.0/24 tcp sport {port}")
 full_disk = lasting("fallocate -l $(($(df -B1 --output=avail / | tail -n 1) - 1000000)) /filler && ! cat /dev/zero >>/filler",

@@ -1,6 +1,6 @@
 """Fixed sequences of faults. Each gets the primary and the two standbys of a healthy cluster."""
 from administrator import NODES, Administrator
-from faults import blackout, blocked_replication, crash, full_disk, power_loss, shutdown, standby
+from faults import blackout, blocked_replication, crash, full_disk, hang, power_loss, shutdown, standby
 from page import Failure
 
 
@@ -12,6 +12,11 @@ def primary_loses_power(admin: Administrator, primary: str, *_: str) -> None:
 def primary_crashes(admin: Administrator, primary: str, *_: str) -> None:
     with crash(admin, primary):
         admin.await_writes()
+
+
+def primary_hangs(admin: Administrator, primary: str, *_: str) -> None:
+    with hang(admin, primary):
+        admin.until("writes succeed", admin.writes(), 60)
 
 
 def crash_during_a_query(admin: Administrator, primary: str, *_: str) -> None:
@@ -126,7 +131,7 @@ def rebuild_is_refused(admin: Administrator, primary: str, first: str, _: str) -
     admin.must(first, f"mv {data}/global/pg_control {data} && clusterportal-agent rebuild db && clusterportal-agent online")
 
 
-COMMON = [primary_loses_power, primary_crashes, one_standby_lags, only_a_stale_standby_is_left,
+COMMON = [primary_loses_power, primary_crashes, primary_hangs, one_standby_lags, only_a_stale_standby_is_left,
           former_primary_boots_as_the_next_one_dies, standbys_shut_down_first, stale_copy_is_accepted]
 STORIES = {
     "redis": COMMON,

@@ -11,6 +11,10 @@ public interface IDatabase
     /// <summary>Null: the server does not answer.</summary>
     Routine<CopyReading?> Read();
 
+    /// <summary>Ends a failed server that its OCF agent could not stop in time.</summary>
+    /// <returns>False: the OCF agent has to stop it.</returns>
+    Routine<bool> Kill();
+
     /// <summary>The OCF agent's own attributes that must agree with the cluster's choice of a primary.</summary>
     IEnumerable<AttributeValue> Endorse(string node) => [];
 }
@@ -27,9 +31,6 @@ public interface IDiskDatabase : IDatabase
 
     /// <summary>No process of the server is left.</summary>
     Routine<bool> HasEnded();
-
-    /// <returns>False: a process may be left.</returns>
-    Routine<bool> Kill();
 }
 
 /// <param name="Stamp">Changes when a server has run or the data was replaced. Null: there is no data.</param>

@@ -124,7 +124,7 @@ internal sealed class LocalCopy
     /// <returns>False: only the OCF agent can stop it.</returns>
     public async Routine<bool> TryKill()
     {
-        if (Host.Database is not IDiskDatabase disk || !await disk.Kill())
+        if (Host.Database is not { } database || !await database.Kill())
             return false;
         (IsInDoubt, IsHeld, HasKilledPromotion, Word) = (false, false, false, ResourceWord.Stopped($"not running"));
         MarkStopped();

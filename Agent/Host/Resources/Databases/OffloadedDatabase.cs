@@ -21,6 +21,8 @@ internal static class OffloadedDatabase
     private sealed class Redis(RedisServer server, RoutineThread thread) : IDatabase
     {
         public Routine<CopyReading?> Read() => thread.Offload(server.Read);
+
+        public Routine<bool> Kill() => thread.Offload(server.KillIfHung);
     }
 
     private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase

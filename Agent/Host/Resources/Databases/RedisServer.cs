@@ -3,6 +3,8 @@ using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Linux.Processes;
+using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;
@@ -13,19 +15,42 @@ internal sealed class RedisServer(OcfResource clone)
     /// <summary>A replica confirms its offset every second.</summary>
     private const int LongestSilenceSeconds = 2;
 
-    public CopyReading? Read()
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    private string RunFolder => Parameter("rundir", "/var/run/redis");
+
+    public CopyReading? Read() => Parse(Query().Output);
+
+    /// <summary>Each action of the OCF agent would wait for it until its timeout. A server that answers gets to save its data.</summary>
+    /// <returns>True: it hung, and has ended.</returns>
+    public bool KillIfHung()
+    {
+        var file = Path.Combine(RunFolder, Parameter("pidfile_name", "redis-server.pid"));
+        if (Query() is not { ExitCode: null, Missing: false }
+            || !int.TryParse(PromotableCopies.Read(file), provider: null, out var process)
+            || !Runs(process))
+            return false;
+        ProcessSignal.Send(process, Signal.Kill);
+        return Polling.Until(() => !Runs(process), Patience, TimeSpan.FromMilliseconds(50));
+    }
+
+    /// <summary>The PID file may be stale.</summary>
+    private bool Runs(int process) => MountTable.Text(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/cmdline")) is { } line
+        && Path.GetFileName(line.Split(' ', '\0')[0]) == Path.GetFileName(Parameter("bin", "redis-server"));
+
+    private ProgramEnd Query()
     {
         var file = Parameter("config", File.Exists("/etc/redis.conf") ? "/etc/redis.conf" : "/etc/redis/redis.conf");
         var environment = (PromotableCopies.Read(file) ?? "").Split('\n', StringSplitOptions.TrimEntries)
             .Select(line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(words => words is ["requirepass", _])
             .TakeLast(1).ToDictionary(_ => "REDISCLI_AUTH", words => words[1], StringComparer.Ordinal);
-        var socket = Path.Combine(Parameter("rundir", "/var/run/redis"), Parameter("socket_name", "redis.sock"));
+        var socket = Path.Combine(RunFolder, Parameter("socket_name", "redis.sock"));
         var call = new ProgramCall(Parameter("client_bin", "/usr/bin/redis-cli"), "-s", socket)
         {
             Environment = environment,
             Input = "info replication\ninfo persistence\ninfo keyspace\nconfig get min-slaves-to-write\n",
         };
-        return Parse(ProgramRun.Run(call, TimeSpan.FromSeconds(3)).Output);
+        return ProgramRun.Run(call, Patience);
     }
 
     internal static CopyReading? Parse(string output)
