@@ -81,10 +81,12 @@ public class PcsImportTests
         Assert.DoesNotContain("hunter2", string.Concat(import.Report.Lines), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_promotable_agent_of_the_site_runs_with_a_warning()
+    [Theory]
+    [InlineData("site:store")]
+    [InlineData("mssql:ag")]
+    public void An_unknown_promotable_agent_runs_with_a_warning(string agent)
     {
-        var import = PacemakerImport.Crm("primitive db ocf:site:store\nms db-clone db");
+        var import = PacemakerImport.Crm($"primitive db ocf:{agent}\nms db-clone db");
         Assert.Contains(import.Report.Questions, q => q is { Key: "unsupported.db", Required: false, Suggested: "run" });
         Assert.Contains("is not known to promote", string.Concat(import.Report.Lines), StringComparison.Ordinal);
         Assert.False(import.Group("db").Disabled);
@@ -93,7 +95,6 @@ public class PcsImportTests
     [Theory]
     [InlineData("suse:SAPHana")]
     [InlineData("heartbeat:mysql")]
-    [InlineData("mssql:ag")]
     public void An_agent_that_cannot_work_needs_a_decision(string agent)
     {
         var text = $"primitive db ocf:{agent}\nms db-clone db";
