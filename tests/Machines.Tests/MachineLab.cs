@@ -33,7 +33,8 @@ internal sealed class MachineLab : IDisposable
 
     /// <summary>For a larger image, with the services that clusters run.</summary>
     public static (string Name, string Value) WithServices { get; } =
-        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server");
+        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server "
+        + "resource-agents fence-agents libvirt-daemon-system libvirt-clients qemu-system-x86 drbd-utils ocfs2-tools");
 
     public static string Repository => PortalScript.Repository;
 
