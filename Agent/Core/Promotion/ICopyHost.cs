@@ -19,26 +19,22 @@ public interface ICopyHost
     TimeSpan NotifyTimeout { get; }
 
     /// <value>Null: the cluster has only the OCF agent's exit codes and scores.</value>
-    IDatabase? Database => null;
+    IDatabase? Database { get; }
 
     /// <summary>What the agent's previous process in this boot knew. Null: only a probe can tell.</summary>
     CopyRecord? LoadRecord();
 
     /// <param name="record">Null: the copy is stopped, has failed or is changing its role.</param>
-    void SaveRecord(CopyRecord? record)
-    {
-    }
+    void SaveRecord(CopyRecord? record);
 
     /// <param name="cancellation">Kills the OCF agent.</param>
     Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation);
 
     /// <summary>Why the replica record of a DRBD disk forbids a promotion; null: it does not.</summary>
-    async Routine<Sentence?> VerifyReplica() => null;
+    Routine<Sentence?> VerifyReplica();
 
     /// <summary>Tells the node of a changed rating or hold before it returns, and so ahead of the result that it explains.</summary>
-    void Changed()
-    {
-    }
+    void Changed();
 }
 
 /// <summary>

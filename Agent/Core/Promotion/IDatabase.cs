@@ -16,7 +16,7 @@ public interface IDatabase
     Routine<bool> Kill();
 
     /// <summary>The OCF agent's own attributes that must agree with the cluster's choice of a primary.</summary>
-    IEnumerable<AttributeValue> Endorse(string node) => [];
+    IEnumerable<AttributeValue> Endorse(string node);
 }
 
 /// <summary>A database that keeps its position on disk and recovers from a crash, as PostgreSQL does.</summary>

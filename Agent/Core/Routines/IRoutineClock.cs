@@ -9,11 +9,14 @@ public interface IRoutineClock
 
     /// <summary>Also without a delay, the action runs only after the caller has returned.</summary>
     void After(TimeSpan delay, Action action);
+}
 
-    Routine Delay(TimeSpan delay)
+public static class RoutineClock
+{
+    public static Routine Delay(this IRoutineClock clock, TimeSpan delay)
     {
         var wait = new Routine();
-        After(delay, wait.Complete);
+        clock.After(delay, wait.Complete);
         return wait;
     }
 }

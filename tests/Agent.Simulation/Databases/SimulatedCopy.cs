@@ -35,8 +35,6 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
     public IEnumerable<ConditionReport> Obstacles =>
         PromotionScores.WithoutAttributes(_machine.Topology.Groups, _session.Access).Concat(Core.Status.Holds(_machine.Topology.Groups));
 
-    private IRoutineClock Clock => this;
-
     public void After(TimeSpan delay, Action action) => _cluster.Scheduler.After(delay, () =>
     {
         if (_machine.Copy == this && _machine.Agent is { } agent)
@@ -79,7 +77,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
         Post(group, done, async () =>
         {
             for (var until = Now + TimeSpan.FromMilliseconds(resource.StopTimeoutMs); Now < until;
-                await Clock.Delay(TimeSpan.FromSeconds(0.5)))
+                await this.Delay(TimeSpan.FromSeconds(0.5)))
             {
                 await Core.Stop(resource as PrimaryResource, until - Now, CancellationToken.None);
                 if (await Ask(resource) is not { Condition: ResourceCondition.Stopped })
@@ -162,7 +160,7 @@ internal sealed class SimulatedCopy : IProgramRunner, IRoutineClock
         using var end = new CancellationTokenSource();
         for (var isNew = _watched.TryAdd(resource.Name, end); isNew && !end.IsCancellationRequested;)
         {
-            await Clock.Delay(TimeSpan.FromMilliseconds(resource.MonitorIntervalMs));
+            await this.Delay(TimeSpan.FromMilliseconds(resource.MonitorIntervalMs));
             var word =
                 await _queues[group].Run(async () => end.IsCancellationRequested ? null : await Ask(resource, intervalMs, end.Token));
             if (word is not null && !end.IsCancellationRequested)

@@ -33,6 +33,8 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
 
     public void SaveRecord(CopyRecord? record) => server.Machine.Kernel.CopyRecord = record;
 
+    public async Routine<Sentence?> VerifyReplica() => null;
+
     public void Changed() => server.Machine.TellConditions();
 
     public async Routine<AgentResult> Run(AgentCall call, CancellationToken cancellation)

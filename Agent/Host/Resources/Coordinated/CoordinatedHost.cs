@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Coordinated;
@@ -62,6 +63,8 @@ internal sealed class CoordinatedHost(OcfResource clone, CopySurroundings around
             // The next process probes.
         }
     }
+
+    public async Routine<Sentence?> VerifyReplica() => null;
 
     public void Changed() => around.Changed();
 

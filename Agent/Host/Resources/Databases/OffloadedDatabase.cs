@@ -23,6 +23,8 @@ internal static class OffloadedDatabase
         public Routine<CopyReading?> Read() => thread.Offload(server.Read);
 
         public Routine<bool> Kill() => thread.Offload(server.KillIfHung);
+
+        public IEnumerable<AttributeValue> Endorse(string node) => [];
     }
 
     private sealed class Postgres(PostgresServer server, RoutineThread thread) : IDiskDatabase

@@ -15,11 +15,23 @@ internal sealed class PromotableHost(PromotableCopies copies, OcfResource clone,
 
     public IReadOnlyList<string> Nodes => [around.Node];
 
+    public IDatabase? Database => null;
+
     public TimeSpan NotifyTimeout => TimeSpan.FromMilliseconds(Clone.MonitorTimeoutMs);
 
     /// <summary>The record of started resources says all that a probe cannot: whether the cluster has promoted the copy.</summary>
     public CopyRecord? LoadRecord() => (copies.Started?.Read() ?? []).SelectMany(group => group.Resources)
         .Any(resource => resource is PrimaryResource role && role.Of == Clone.Name) ? new(CopyRole.Primary, Since: 0) : null;
+
+    public void SaveRecord(CopyRecord? record)
+    {
+        // The program runner keeps that record.
+    }
+
+    public void Changed()
+    {
+        // Only a call of the OCF agent changes the score, and Run reports that.
+    }
 
     public Routine<Sentence?> VerifyReplica() => copies.Thread.Offload(() => copies.Verify(Clone.Name).Objection(Clone.Name));
 
