@@ -20,6 +20,7 @@ public sealed class ContractTests(PortalFixture portal)
     {
         ["GET /api/v1/clusters/{cluster}/operations/{operation}"] = HttpStatusCode.NotFound,
         ["POST /api/v1/clusters/{cluster}/operations/{operation}/cancel"] = HttpStatusCode.NotFound,
+        ["POST /api/v1/clusters/{cluster}/operations/{operation}/cancel/plan"] = HttpStatusCode.NotFound,
         ["POST /api/v1/sign-in"] = HttpStatusCode.Unauthorized,
         ["POST /api/v1/enroll"] = HttpStatusCode.BadRequest, // the example's key is none
         ["POST /api/v1/clusters"] = HttpStatusCode.Conflict, // a spoiled one was good enough
