@@ -120,7 +120,8 @@ public sealed partial class AgreementTests(ITestOutputHelper output)
     /// A scenario counts up to such a line.
     /// </summary>
     [GeneratedRegex(
-        "cannot|stops take|takes up to|fencing takes|boot again|freeze the agent|kill the agent|stands still|the network (loses|delays)"
+        "cannot|stops take|takes up to|the next \\w+ hangs|fencing takes|boot again|freeze the agent|kill the agent|stands still"
+        + "|the network (loses|delays)"
         + "|first version|has no gate|the disk of|a clone of|the portal|no portal|publish:|revise on|by seed|started by hand",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 600_000)]
     private static partial Regex Unreported();
