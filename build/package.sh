@@ -166,6 +166,7 @@ stage_agent() {
   install -D -m 0644 "$packaging/agent/needrestart.conf" "$1/etc/needrestart/conf.d/$name.conf"
   install -D -t "$1/usr/lib/clusterportal" "$packaging"/agent/cloud/*
   install -m 0644 -t "$1/usr/lib/clusterportal" "$packaging"/agent/*.cil
+  install -D -m 0644 -t "$1/usr/share/$name" "$packaging/server/monitoring/alerts.yml"
 }
 
 stage_server() {

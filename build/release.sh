@@ -8,8 +8,8 @@ if [ "$(uname -m)" = aarch64 ]; then host_arch=arm64; else host_arch=x64; fi
 
 # "portable" is the agent as ReadyToRun, which needs no linker and so does not depend on this machine's glibc.
 declare -A project_of=([agent]=Agent/Host [portable]=Agent/Host [cli]=Client/Cli [server]=Server)
-declare -A sources_of=([agent]='Agent' [portable]='Agent' [cli]='Client/Cli Client/Text'
-  [server]='Server Client Agent/Core docs examples CHANGELOG.md')
+declare -A sources_of=([agent]='Agent Client/Shell Client/Text' [portable]='Agent Client/Shell Client/Text'
+  [cli]='Client/Cli Client/Shell Client/Text' [server]='Server Client Agent/Core Agent/Operations docs examples CHANGELOG.md')
 
 # Changes with the names and contents of the files below these paths.
 content_hash() (

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace ClusterPortal.Client.Text;
 
-/// <summary>A length of time in the unit that suits it. Client/Cli compiles this file too.</summary>
+/// <summary>A length of time in the unit that suits it. Client/Shell compiles this file too.</summary>
 internal static class Lengths
 {
     /// <summary>The key of the unit's text, and the number for its gap <c>n</c>.</summary>

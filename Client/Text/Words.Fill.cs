@@ -2,8 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace ClusterPortal.Client.Text;
 
-// The part that needs no localizer; Client/Cli compiles it too.
-public static partial class Words
+// The part that needs no localizer; Client/Shell compiles it too, as an internal class.
+static partial class Words
 {
     public static string Fill(string sentence, IReadOnlyDictionary<string, string> data) =>
         !sentence.Contains('{', StringComparison.Ordinal) ? sentence : Gap().Replace(sentence, gap =>

@@ -1,4 +1,6 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
@@ -87,7 +89,7 @@ public sealed partial class AdmissionService(
         while (Forecast.IsForAgents(request) && time.GetElapsedTime(began) < Situation.LongestDelivery
             && (await situations.OfAsync(cluster, cancellationToken)).IsDelivering)
             await Task.Delay(LookEvery, time, cancellationToken);
-        return await plans.ActionOutlookAsync(cluster, request, cancellationToken);
+        return await plans.For(cluster).OutlookAsync(request, cancellationToken);
     }
 
     private async Task<Admitted<T>> ChangeAsync<T>(
@@ -100,10 +102,10 @@ public sealed partial class AdmissionService(
         if (prepared.Value is not var (cluster, draft))
             return new(new(null, prepared.Error), Outlook.Harmless);
         // The nodes' checks can take seconds, and do not depend on other requests.
-        var review = consent.IsStrict ? await plans.ReviewAsync(cluster, draft, cancellationToken) : DraftReview.None;
+        var review = consent.IsStrict ? await plans.For(cluster).ReviewAsync(draft, cancellationToken) : DraftReview.None;
         return await AdmitAsync(edit.Cluster, consent,
             (there, cancel) => there.Head.ETag == edit.ETag
-                ? plans.OutlookAsync(there, draft, review, cancel)
+                ? plans.For(there).OutlookAsync(draft, review, cancel)
                 : Task.FromResult(Outlook.Harmless), // the save answers that it is outdated
             _ => save(), cancellationToken);
     }

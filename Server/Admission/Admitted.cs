@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Admission;

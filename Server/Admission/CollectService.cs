@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;

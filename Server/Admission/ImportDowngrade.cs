@@ -1,8 +1,8 @@
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

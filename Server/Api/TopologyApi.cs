@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Server.Admission;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Planning;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;

@@ -118,7 +118,6 @@ public static class PortalServices
         services.AddSingleton<PlanService>();
         services.AddSingleton<Situations>();
         services.AddSingleton<AdmissionService>();
-        services.AddSingleton<AgentReview>();
     }
 
     private static void AddHistory(IServiceCollection services)

@@ -1,7 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;
-using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Server.Monitoring;
 
@@ -10,11 +9,7 @@ public static class ClusterMetrics
 {
     public static IReadOnlyList<Metric<ScrapedCluster>> All { get; } =
     [
-        new("clusterportal_healthy", "1 when the verdict is good", c => [Sample.Of(c.Summary.Verdict.Grade == "good")]),
-        new("clusterportal_verdict", "1 for the verdict",
-            c => [new(1, ("grade", c.Summary.Verdict.Grade), ("verdict", c.Summary.Verdict.Word))]),
-        new("clusterportal_problems", "Problems by code and severity", c => c.View.Problems.CountBy(p => (p.Code, p.Severity))
-            .Select(k => new Sample(k.Value, ("code", k.Key.Code), ("severity", k.Key.Severity.ToString().ToLowerInvariant())))),
+        .. VerdictMetrics.All.Select(metric => new Metric<ScrapedCluster>(metric.Name, metric.Help, c => metric.Read(c.View))),
         new("clusterportal_nodes", "Nodes in the topology", c => [new(c.Summary.NodesTotal)]),
         new("clusterportal_nodes_up", "Nodes in a partition with quorum", c => [new(c.Summary.NodesUp)]),
         new("clusterportal_agents_connected", "Agents of nodes that are connected", c => [new(c.Summary.AgentsConnected)]),
@@ -22,12 +17,6 @@ public static class ClusterMetrics
         new("clusterportal_agents_on_revision", "Agents that have applied the newest revision", c => [new(c.Summary.AgentsOnRevision)]),
         new("clusterportal_vip_owner", "1 for the node that answers for the address",
             c => c.Summary.Addresses.Where(a => a.Node is not null).Select(a => new Sample(1, ("vip", a.Address), ("node", a.Node!)))),
-        new("clusterportal_vip_served", "1 for what the VIP's observers see: served, not-served or unverified",
-            c => c.View.Served.All.Where(s => s.Service is null)
-                .Select(s => new Sample(1, ("vip", s.Address!), ("state", ServedView.Word(s.State))))),
-        new("clusterportal_service_served", "1 for what the virtual service's observers see: served, not-served or unverified",
-            c => c.View.Served.All.Where(s => s.Service is not null).DistinctBy(s => s.Service, StringComparer.Ordinal)
-                .Select(s => new Sample(1, ("service", s.Service!), ("state", ServedView.Word(s.State))))),
         new(NodeMetrics.GroupEnabled.Name, NodeMetrics.GroupEnabled.Help, c => NodeMetrics.GroupEnabled.Read(c.Status.Topology)),
         OfNodes("clusterportal_node_up", "1 if the node is in a partition with quorum", IsUp),
         OfNodes("clusterportal_node_reporting", "1 while the portal has a current report", (c, n) => c.View.IsReporting(n.Name) ? 1 : 0),

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Live;

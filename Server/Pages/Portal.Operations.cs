@@ -1,5 +1,4 @@
 using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

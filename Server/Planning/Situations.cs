@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Status;

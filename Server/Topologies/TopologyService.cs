@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
@@ -209,8 +209,7 @@ public sealed class TopologyService(RevisionStore store, LiveClusters live, Clus
             ? await store.PredecessorAsync(cluster.Head.Id, cluster.Head.VotersSince, cancellationToken)
             : null;
         return head => Voters.Refusal(head, topology, cluster.Snapshots.Now, previous)
-            ?? OlderAgents.Refusal(head.Topology, topology, cluster.Snapshots.Now)
-            ?? ObservingOwners.Refusal(head.Topology, topology, cluster.Snapshots.Now);
+            ?? ChangeGuards.Refusal(head.Topology, topology, cluster.Snapshots.Now);
     }
 
     private static PortalError OnTrial(long number) =>

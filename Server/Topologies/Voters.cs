@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -31,27 +31,6 @@ public static class Voters
             && Behind(head, status) is { Count: > 0 } behind
             ? PortalError.Of(Codes.Conflict, $"Revision {head.VotersSince} changed the voters, and {string.Join(", ", behind)} may not have it yet. A second change of voters could cause split-brain. "
                 + $"Wait until every agent has reported that revision; revoke the agent of a node that is gone for good.")
-            : LosesQuorum(head.Topology, after, status);
-    }
-
-    /// <summary>
-    /// A removed node leaves at once, and those that stay need a quorum of the previous voters to agree on the change. A cluster without
-    /// quorum has nothing to lose, and its recovery removes most voters.
-    /// </summary>
-    internal static PortalError? LosesQuorum(ClusterTopology before, ClusterTopology after, ClusterStatus status)
-    {
-        ArgumentNullException.ThrowIfNull(status);
-        var total = before.Nodes.Sum(n => n.Votes);
-        var counted = status.Nodes.Where(n => n.Connected).Select(n => n.Report?.Membership)
-            .FirstOrDefault(m => m is { Quorate: true } && m.VotesTotal == total);
-        if (counted is null)
-            return null;
-        var members = before.Nodes.Where(n => n.Votes > 0 && counted.Partition.Contains(n.Name, StringComparer.Ordinal))
-            .ToLookup(n => after.Nodes.Any(kept => kept.Name == n.Name));
-        var left = members[true].Sum(n => n.Votes);
-        return left >= counted.VotesNeeded || !members[false].Any() ? null : PortalError.Of(
-            Codes.Conflict,
-            $"Removing {string.Join(", ", members[false].Select(n => n.Name))} would stop the cluster: {left} votes would remain, and "
-            + $"the change needs {counted.VotesNeeded}. Remove fewer nodes at a time, or first set their votes to 0.");
+            : null;
     }
 }

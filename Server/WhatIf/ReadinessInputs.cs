@@ -1,4 +1,5 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

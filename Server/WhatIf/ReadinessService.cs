@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

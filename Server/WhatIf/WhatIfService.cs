@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core.Editing;
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Live;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;

@@ -14,6 +14,9 @@ public sealed record ClusterStatus
 
     public required ClusterInfo Cluster { get; init; }
 
+    /// <value>The node that has collected the reports; null: the portal.</value>
+    internal string? SeenFrom { get; init; }
+
     /// <value>As of <see cref="At"/>; null in snapshots of earlier releases.</value>
     public Verdict? Verdict { get; init; }
 

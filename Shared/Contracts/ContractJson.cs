@@ -29,6 +29,8 @@ namespace ClusterPortal.Shared.Contracts;
 [JsonSerializable(typeof(IReadOnlyList<NodeEvent>))]
 [JsonSerializable(typeof(List<NodeEvent>))]
 [JsonSerializable(typeof(ImportReport))]
+[JsonSerializable(typeof(ClusterStatus))]
+[JsonSerializable(typeof(TopologyPlan))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(int))]

@@ -19,6 +19,18 @@ public sealed record DraftCheck(IReadOnlyList<DraftGroup> Groups, IReadOnlyList<
 
     /// <value>The real servers that are new or have another check; null: none. An agent before 0.4.0 ignores them.</value>
     public IReadOnlyList<DraftServer>? Servers { get; init; }
+
+    /// <value>The conditions that are new or altered; null: none. An agent before 0.5.0 ignores them.</value>
+    public IReadOnlyList<DraftCondition>? Conditions { get; init; }
+
+    /// <value>Conditions and checks that are programs run too. A node accepts this only from a member that can sign revisions.</value>
+    public bool? RunsPrograms { get; init; }
+}
+
+public sealed record DraftCondition(string Pointer, string Group, NodeCondition Condition)
+{
+    /// <summary>A node tries no more in one draft.</summary>
+    public const int Most = 32;
 }
 
 /// <param name="Service">Without its real servers.</param>
@@ -72,6 +84,9 @@ public sealed record DraftAnswer(IReadOnlyList<DraftFinding> Findings, bool Comp
 {
     /// <value>The node has tried all of <see cref="DraftCheck.Pings"/>. An agent before 0.4.0 ignores them.</value>
     public bool Pinged { get; init; }
+
+    /// <value>The results of those <see cref="DraftCheck.Conditions"/> that the node could try.</value>
+    public IReadOnlyList<ConditionReport>? Conditions { get; init; }
 }
 
 /// <param name="Code">One of the constants.</param>

@@ -9,6 +9,10 @@ internal static class ProblemRemedies
 
     public static Sentence AskAgent(string node) => $"Run \"clusterportal-agent status\" on {node}; its portal line says why.";
 
+    public static Sentence AskThere(string node) => $"Run status on {node}. Members can ask each other only over a UDP heartbeat path.";
+
+    public static Sentence ApplyOneTopology => $"Apply the topology that you want.";
+
     public static Sentence AwaitAppended => $"See what the group waits for, or roll the change back.";
 
     public static Sentence AwaitCheck => $"Wait for its next check, or drain it.";

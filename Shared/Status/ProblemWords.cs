@@ -34,8 +34,8 @@ public static class ProblemWords
             { Kind: OperationKind.Cleanup or OperationKind.Move } action => $" Run: {program} {action.Kind} {action.Group}",
             { Kind: OperationKind.ConfirmFenced } action => $" Run: {program} {action.Kind} {action.Target}",
             { Kind: OperationKind.Online } action when !throughPortal => $" Run on {action.Node}: {program} {action.Kind}",
-            { Kind: OperationKind.Online or OperationKind.EndMaintenance } action => $" Run: clusterportal {action.Kind} {action.Node}",
-            { Kind: OperationKind.Undrain } action => $" Run: clusterportal {action.Kind} {action.Service} {action.RealServer}",
+            { Kind: OperationKind.Online or OperationKind.EndMaintenance } action => $" Run: {program} {action.Kind} {action.Node}",
+            { Kind: OperationKind.Undrain } action => $" Run: {program} {action.Kind} {action.Service} {action.RealServer}",
             { Kind: OperationKind.TakeOver } action => $" Run: {program} {action.Kind}",
             _ => "",
         };

@@ -16,6 +16,13 @@ public sealed class ServerHealth
     public ServerHealth(IEnumerable<CheckReport> checks) =>
         _states = checks.ToLookup(check => check.RealServer, check => check.State, StringComparer.Ordinal);
 
+    private ServerHealth(ILookup<string, CheckState> states) => _states = states;
+
+    /// <summary>The same, with these real servers down.</summary>
+    public ServerHealth Without(IEnumerable<string> servers) => new(servers.Select(server => (Name: server, State: CheckState.Down))
+        .UnionBy(_states.Select(known => (Name: known.Key, State: StateOf(known.Key))), one => one.Name, StringComparer.Ordinal)
+        .ToLookup(one => one.Name, one => one.State, StringComparer.Ordinal));
+
     /// <summary>The real servers that take new connections while they pass their check.</summary>
     public static IEnumerable<RealServer> Candidates(VirtualService service)
     {

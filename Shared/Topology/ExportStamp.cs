@@ -9,7 +9,7 @@ public sealed partial record ExportStamp(long Revision, string Hash)
 {
     private const int HashLength = 12;
 
-    public string Comment => $"# ClusterPortal revision {this}. \"clusterportal apply\" reads this line to notice later changes.";
+    public string Comment => $"# ClusterPortal revision {this}. \"apply\" reads this line to notice later changes.";
 
     public static ExportStamp Of(long revision, string hash)
     {

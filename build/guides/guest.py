@@ -32,8 +32,7 @@ class Guest(Host):
             return
         if not shutil.which("linux.uml"):
             raise Failure(f"{self.name} needs the package user-mode-linux.")
-        subprocess.run(self.command("poweroff"), stdin=subprocess.DEVNULL, capture_output=True)
-        wait_for(180, lambda: not self.group.runs(), f"{self.name} does not shut down.")
+        self.shut_down()
         run(*self.environment(), "unshare", "--mount", HERE / "machine", "write_image")
         run("truncate", "--size=512M", self.folder / "sdb", self.lab.folder / "sdc")
         self.on()

@@ -82,6 +82,10 @@ class Host:
         with self.switch():
             self.cut_power()
 
+    def shut_down(self):
+        subprocess.run(self.command("poweroff"), stdin=subprocess.DEVNULL, capture_output=True)
+        wait_for(180, lambda: not self.group.runs(), f"{self.name} does not shut down.")
+
     def cut_power(self):
         # In this order, because a machine without power says nothing more, and resets no connection.
         self.group.tell("cgroup.freeze")

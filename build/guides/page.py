@@ -5,7 +5,7 @@ import textwrap
 from pathlib import Path
 
 PROMPT = re.compile(r"([a-z][\w-]*(?:,[a-z][\w-]*)*)# (.+)")
-ACTION = re.compile(r"\((power off|power on|unplug|plug in) (?:(eth\d) of )?([\w-]+)\)")
+ACTION = re.compile(r"\((power off|power on|reboot|unplug|plug in) (?:(eth\d) of )?([\w-]+)\)")
 # What differs between two correct runs: dates, times, durations, the product's version, and generated keys.
 VOLATILE = re.compile(r"\d{4}-\d\d-\d\d|(\d+\.)?\d\d:\d\d:\d\d(\.\d+)?|\b\d[\d.,]* ?(ms|s|min)\b|(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)"
                       r"|sha256//\S+|\b[0-9a-f]{8}[0-9a-f-]{4,}\b")

@@ -35,7 +35,9 @@ def act(lab, action, link, name):
     if action == "power off":
         host.settle()
         host.off()
-    elif action == "power on":
+    elif action in ("power on", "reboot"):
+        if action == "reboot":
+            host.shut_down()
         host.on()
         host.wait()
     else:

@@ -1,8 +1,7 @@
-using ClusterPortal.Agent.Core.Progress;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Alerts;
-using ClusterPortal.Server.Operations;
-using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests;

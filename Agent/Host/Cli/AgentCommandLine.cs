@@ -1,6 +1,9 @@
 using System.CommandLine;
+using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -35,6 +38,11 @@ public static class AgentCommandLine
             await Console.Error.WriteLineAsync("clusterportal-agent: " + e.Message);
             return e.ExitCode;
         }
+        catch (CliException e)
+        {
+            Array.ForEach(["clusterportal-agent: " + e.Message, .. e.Details], Terminal.Note);
+            return e.Code == ExitCode.Conflict ? ExitCodes.Failed : (int)e.Code; // the agent's refusals have always ended with 1
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException && parsed.CommandResult.Command.Name != "run")
         {
             await Console.Error.WriteLineAsync($"clusterportal-agent: {e.Message.TrimEnd('.')}. Check the disk, and run as root.");
@@ -42,28 +50,29 @@ public static class AgentCommandLine
         }
     }
 
-    internal static RootCommand Build(TimeProvider time) => new(
-        "The agent of ClusterPortal: heartbeats, failover and load balancing on one node.")
+    internal static RootCommand Build(TimeProvider time)
     {
+        var root = new RootCommand("The agent of ClusterPortal: heartbeats, failover and load balancing on one node.");
+        Array.ForEach(Commands(time), root.Add);
+        return root;
+    }
+
+    private static Command[] Commands(TimeProvider time) =>
+    [
         RunCommand.Build(time),
         new SetupCommands().Init(),
         new SetupCommands().Join(),
-        new ChangeCommands().Apply(),
-        new ChangeCommands().Export(),
-        new ChangeCommands().Rollback(),
+        StatusCommands.Status(time),
+        StatusCommands.Events(),
+        .. ChangeCommands.All(time),
+        .. ActionCommands.All(time),
         new TakeOverCommands(time).TakeOver(),
         new TakeOverCommands(time).HandBack(),
         EnrollCommand.Build(),
         AdoptCommand.Build(time),
         ForgetStateCommand.Build(),
-        ControlCommands.Status(),
-        new MoveCommands(time).Standby(),
-        ControlCommands.Online(),
-        new MoveCommands(time).Move(),
-        ControlCommands.Cleanup(),
         ControlCommands.ConfirmFenced(),
         ControlCommands.Drill(),
-        ControlCommands.Restart(time),
         DrbdCommand.FencePeer(time),
         DrbdCommand.AcceptCopy(),
         AcceptCopyCommand.Build(),
@@ -79,7 +88,7 @@ public static class AgentCommandLine
         RoutingConfigCommand.Build(),
         ProbeCommand.Build(time),
         UdpEchoCommand.Build(),
-    };
+    ];
 
     /// <summary>Shared by the commands that work in a state directory.</summary>
     internal static Option<string> StateDirOption() => new("--state-dir")

@@ -1,78 +1,93 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Core.Editing;
+using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary><c>apply</c>, <c>rollback</c> and <c>export</c> on a member of a cluster without a portal.</summary>
-internal sealed class ChangeCommands
+/// <summary>The commands that read and change the topology on a member of a cluster without a portal.</summary>
+internal static class ChangeCommands
 {
-    private readonly Option<string> _directory = AgentCommandLine.StateDirOption();
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show the plan." };
-    private readonly Option<string[]> _without = new("--without") { Description = "A node that need not answer. Can be repeated." };
-    private readonly Option<string?> _allow = new Option<string?>("--allow")
-    {
-        Description = "The worst that the change may do. Default: restarts and moves.",
-    }.AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
+    public static IEnumerable<Command> All(TimeProvider time) =>
+        [Plan(time), Apply(time), .. EditVerb.All().Select(verb => Edit(verb, time)), Export(), Rollback(time)];
 
-    public Command Apply()
+    private static Command Plan(TimeProvider time) => ChangeSession.Run(
+        new("plan", "Show what apply would stop, restart, move and change.") { Flags.File, Flags.CheckPlan, Flags.Output }, time,
+        async session =>
+        {
+            var plan = await ApplyFileAsync(session);
+            session.Approval.Enforce(plan);
+            if (session.Args.GetValue(Flags.CheckPlan) && plan.Plan.Changes.Count > 0)
+                throw new CliException(ExitCode.WouldChange, $"The cluster does not match {session.Args.GetValue(Flags.File)}.");
+        });
+
+    private static Command Apply(TimeProvider time) => ChangeSession.Run(
+        new("apply", "Change a cluster that has no portal. A change that stops something needs --allow stop.") { Flags.File },
+        time, ApplyFileAsync);
+
+    private static async Task<ShownPlan> ApplyFileAsync(ChangeSession session)
     {
-        var file = new Option<string>("--file", "-f") { Description = "YAML or JSON; - for standard input.", Required = true };
-        var command = new Command("apply", "Change a cluster that has no portal.") { file, _dryRun, _allow, _without, _directory };
-        command.SetAction(parsed => Change(parsed, (_, _) => TopologyInput.Read(parsed.GetRequiredValue(file))));
-        return command;
+        var path = session.Args.GetRequiredValue(Flags.File);
+        var file = new TopologyFile(path, TopologyInput.ReadText(path));
+        // A file that was not exported is the source of the topology, as with Ansible, and is meant to replace whatever is there.
+        var basis = file.Stamp is null ? null : session.Bases.Of(file);
+        var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(path, file.Text), basis);
+        if (!session.IsDryRun && basis is not null)
+            session.Bases.Applied(file, ExportStamp.Of(revision.Number, revision.Hash));
+        return plan;
     }
 
-    public Command Rollback()
+    private static Command Edit(EditVerb verb, TimeProvider time) => ChangeSession.Run(verb.Command, time, session =>
+    {
+        var document = JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(session.Topology)))!;
+        verb.Edits(session.Args).ApplyTo(document);
+        return session.ApplyAsync(TopologyInput.Read("The result", document.ToJsonString()));
+    });
+
+    private static Command Rollback(TimeProvider time)
     {
         var number = new Argument<long?>("revision") { Description = "Default: the previous one.", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("rollback", "Apply an earlier revision again.") { number, _dryRun, _allow, _without, _directory };
-        command.SetAction(parsed => Change(parsed, (state, current) =>
+        return ChangeSession.Run(new("rollback", "Apply an earlier revision again.") { number }, time, async session =>
         {
-            var previous = state.Standalone.Numbers() is [.., var last] ? last
-                : throw new AgentException("This node has no earlier revision. Another member may have one.");
-            return RollbackTarget.Of(Stored(state, parsed.GetValue(number) ?? previous), current, Stored(state, previous));
-        }));
-        return command;
+            var previous = session.History.Previous();
+            var target = session.Args.GetValue(number) is { } named
+                ? Find(session.State, named) ?? session.History.Ancestor(named) ?? throw Missing(session.State, named)
+                : previous ?? throw new AgentException("No member that answers has the previous revision. Name another, or use apply.");
+            await session.ApplyAsync(RollbackTarget.Of(target, session.Topology, previous ?? target));
+            if (!session.IsDryRun)
+                session.Bases.ForgetApplied();
+        });
     }
 
-    public Command Export()
+    private static Command Export()
     {
-        var number = new Option<long?>("--revision") { Description = "An earlier revision." };
-        var command = new Command("export", "Print the topology as YAML, with *** for secrets. apply keeps them.") { number, _directory };
+        var (number, directory) = (new Option<long?>("--revision") { Description = "An earlier revision." }, ChangeSession.StateFolder);
+        var command = new Command("export", "Print the topology as YAML, with *** for secrets. apply keeps them.") { number, directory };
         command.SetAction(parsed =>
         {
-            var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
-            var current = state.ReadRevision()?.Number ?? throw AgentStart.NotEnrolled(state);
-            var shown = Secrets.Hide(Stored(state, parsed.GetValue(number) ?? current), Stored(state, current));
-            Console.Write(Yaml.FromJson(SparseJson.Write(shown)));
+            var state = StateDirectory.Open(parsed.GetRequiredValue(directory));
+            var current = state.ReadRevision() ?? throw AgentStart.NotEnrolled(state);
+            var newest = CanonicalJson.ReadStored(current.Document);
+            var shown = parsed.GetValue(number) is { } earlier ? Find(state, earlier) ?? throw Missing(state, earlier) : newest;
+            Console.WriteLine(ExportStamp.Of(current.Number, current.Hash).Comment);
+            Console.Write(Yaml.FromJson(SparseJson.Write(Secrets.Hide(shown, newest))));
             return ExitCodes.Ok;
         });
         return command;
     }
 
-    private static ClusterTopology Stored(StateDirectory state, long number) =>
+    private static ClusterTopology? Find(StateDirectory state, long number) =>
         (state.ReadRevision() is { } current && current.Number == number ? current : state.Standalone.Find(number)) is { } found
-            ? CanonicalJson.ReadStored(found.Document)
-            : throw new AgentException($"This node has no revision {number}. It has "
-                + $"{string.Join(", ", state.Standalone.Numbers().Append(state.ReadRevision()?.Number ?? 0))}.");
+            ? CanonicalJson.ReadStored(found.Document) : null;
 
-    private int Change(ParseResult parsed, Func<StateDirectory, ClusterTopology, ClusterTopology> draft)
-    {
-        var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
-        var held = JoinSecret.Of(state);
-        if (state.ReadIdentity() is { Node: var self } && held.Topology.Nodes.All(node => node.Name != self))
-            throw new AgentException($"{self} has been removed from the cluster. Run this on {held.Topology.Nodes[0].Name}.");
-        new MemberChange(held, Members.ThroughAgent(state.Path), Console.Out)
-        {
-            Allow = parsed.GetValue(_allow),
-            Without = parsed.GetValue(_without) ?? [],
-            IsDryRun = parsed.GetValue(_dryRun),
-        }.Apply(draft(state, held.Topology));
-        return ExitCodes.Ok;
-    }
+    private static AgentException Missing(StateDirectory state, long number) => new($"This node has no revision {number}. It has "
+        + $"{string.Join(", ", state.Standalone.Numbers().Append(state.ReadRevision()?.Number ?? 0))}.");
 }

@@ -4,21 +4,10 @@ using ClusterPortal.Agent.Host.Errors;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
-/// <summary>Commands that ask the running agent: status, online, cleanup.</summary>
+/// <summary>Commands that only the running agent carries out, without a plan.</summary>
 internal static class ControlCommands
 {
     private static readonly TimeSpan LongestRestart = TimeSpan.FromMinutes(1);
-
-    public static Command Status()
-    {
-        var json = new Option<bool>("--json") { Description = "Print the full report that the portal receives, as JSON." };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("status", "Show the cluster as this node sees it, and why a group is not running.") { json, directory };
-        command.SetAction(parsed =>
-            Print(parsed.GetRequiredValue(directory),
-                new ControlRequest(parsed.GetValue(json) ? "report" : "status") { AskPeers = true }));
-        return command;
-    }
 
     public static Command Drill()
     {
@@ -27,33 +16,6 @@ internal static class ControlCommands
         var directory = AgentCommandLine.StateDirOption();
         var command = new Command("drill", "Test a partition: drop heartbeats between this node and others for a limited time.") { seconds, nodes, directory };
         command.SetAction(parsed => Print(parsed.GetRequiredValue(directory), new ControlRequest("drill") { Seconds = parsed.GetValue(seconds), Peers = parsed.GetValue(nodes) ?? [] }));
-        return command;
-    }
-
-    public static Command Online()
-    {
-        var force =
-            new Option<bool>("--force") { Description = "Join even if keepalived or similar software runs here. It must manage only other addresses." };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("online", "End standby. An observing node joins the cluster and adopts running resources.") { force, directory };
-        command.SetAction(parsed =>
-            Print(parsed.GetRequiredValue(directory), new ControlRequest("online") { Force = parsed.GetValue(force) }));
-        return command;
-    }
-
-    public static Command Cleanup()
-    {
-        var group = new Argument<string>("group") { Description = "The group." };
-        var node = new Argument<string?>("node")
-        {
-            Description = "Only on this node. Default: wherever the group failed or is blocked.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("cleanup", "Clear a group's fail count, and retry a stop that failed.") { group, node, directory };
-        command.SetAction(parsed =>
-            Print(parsed.GetRequiredValue(directory),
-                new ControlRequest("cleanup", parsed.GetRequiredValue(group), parsed.GetValue(node))));
         return command;
     }
 
@@ -69,18 +31,6 @@ internal static class ControlCommands
     }
 
     /// <summary>Returns when the new process has the place.</summary>
-    public static Command Restart(TimeProvider time)
-    {
-        var directory = AgentCommandLine.StateDirOption();
-        var command = new Command("restart", "Restart the agent without downtime, using the new binary if it was upgraded.") { directory };
-        command.SetAction(async (parsed, cancellation) =>
-        {
-            await RestartAsync(parsed.GetRequiredValue(directory), time, cancellation);
-            return ExitCodes.Ok;
-        });
-        return command;
-    }
-
     public static async Task RestartAsync(string state, TimeProvider time, CancellationToken cancellation)
     {
         var before = ControlClient.Ask(state, new ControlRequest("restart")).Text;
@@ -110,10 +60,15 @@ internal static class ControlCommands
 
     public static int Print(string directory, ControlRequest request)
     {
-        var response = ControlClient.Ask(directory, request);
+        Show(ControlClient.Ask(directory, request));
+        return ExitCodes.Ok;
+    }
+
+    public static ControlResponse Show(ControlResponse response)
+    {
         Console.Out.Write(response.Text);
         if (response.Note is { } note)
             Console.Error.WriteLine(note);
-        return ExitCodes.Ok;
+        return response;
     }
 }

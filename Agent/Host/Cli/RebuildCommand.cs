@@ -27,7 +27,7 @@ internal sealed class RebuildCommand(string state, string name, TimeProvider tim
 
     private async Task RunAsync()
     {
-        var (view, node) = MoveWatch.Look(state, []);
+        var (view, node) = ActionWatch.Look(state, []);
         var (group, clone) = Find(view.Status.Topology);
         var server = new PostgresServer(clone);
         using var rebuild = new PostgresRebuild(server, cancellation);

@@ -114,6 +114,7 @@ internal static partial class RunCommand
         using var end = new CancellationTokenSource();
         var linked = link?.RunAsync(end.Token) ?? Task.CompletedTask;
         await using var served = metrics = ServeMetrics(settings, daemon, link, time, log);
+        using var summary = StandIn.Here ? null : new SummarySocket(state.Path, () => StatusSummary.Of(identity.Node, daemon.View.Read()));
         SystemdNotify.Ready($"{identity.Node} of {identity.Cluster}");
         await WaitAsync(daemon.Replacement.Replaced, time, stop);
         return await EndAsync(daemon, link, linked, end, time);
@@ -161,7 +162,8 @@ internal static partial class RunCommand
         {
             var (identity, topology) = (daemon.Memory.Identity, daemon.Memory.Topology);
             return new AgentMetrics(new(topology?.Name ?? identity.Cluster, identity.Node, daemon.Duties.Status.Report()),
-                topology, link?.Connected, daemon.Events.Pending).Lines();
+                topology, link?.Connected, daemon.Events.Pending)
+            { View = link is { Connected: true } ? null : daemon.View.Read() }.Lines();
         }
     }
 

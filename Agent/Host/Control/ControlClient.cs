@@ -41,6 +41,10 @@ public static class ControlClient
                 ?? throw new IOException("its response was empty");
             return response.Ok ? response : throw new AgentException(response.Error ?? "The agent refused.");
         }
+        catch (Exception e) when (e is SocketException or IOException && ControlPaths.IsForbidden(stateDirectory))
+        {
+            throw new AgentException($"You have no permission to use {path}. Run this as root.", ExitCodes.NotRunning);
+        }
         catch (Exception e) when (e is SocketException or IOException or JsonException or ArgumentException)
         {
             throw new AgentException($"No agent answers at {path} ({e.Message}). Is it running, and is this its state directory?", ExitCodes.NotRunning);

@@ -7,4 +7,5 @@ namespace ClusterPortal.Agent.Host.Control;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ControlRequest))]
 [JsonSerializable(typeof(ControlResponse))]
+[JsonSerializable(typeof(StatusSummary))]
 internal sealed partial class ControlJson : JsonSerializerContext;

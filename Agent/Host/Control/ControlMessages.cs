@@ -14,7 +14,7 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
     /// <value>For drill: how long.</value>
     public int Seconds { get; init; }
 
-    /// <value>For status: also show what the other members report. This takes seconds when one does not answer.</value>
+    /// <value>For status and report: also show what the other members report. This takes seconds when one does not answer.</value>
     public bool AskPeers { get; init; }
 
     /// <value>For take-over: the asking process knows this VIP filter and replaces it. Versions with a netdev table do not.</value>
@@ -44,6 +44,9 @@ public sealed record ControlRequest(string Verb, string? Group = null, string? T
 /// <param name="Note">What it says beside it, on stderr.</param>
 public sealed record ControlResponse(bool Ok, string? Text = null, string? Error = null, string? Note = null)
 {
+    /// <value>For status and report: the verdict is good. Null from an agent before 0.5.0.</value>
+    public bool? Healthy { get; init; }
+
     /// <value>The last answer of this process: the socket is given up before it is sent, and this is called after it.</value>
     [JsonIgnore]
     public Action? Farewell { get; init; }

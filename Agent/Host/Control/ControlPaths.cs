@@ -10,6 +10,20 @@ internal static class ControlPaths
     public static string FallbackOf(string path) =>
         $"/run/clusterportal-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(path)).AsSpan(0, 16))}.sock";
 
+    /// <summary>To another user than the agent's, the socket seems to be missing.</summary>
+    public static bool IsForbidden(string stateDirectory)
+    {
+        try
+        {
+            File.GetAttributes(Path.Combine(stateDirectory, "control.sock"));
+            return false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e is UnauthorizedAccessException;
+        }
+    }
+
     /// <exception cref="IOException">There is no socket.</exception>
     /// <exception cref="SocketException">Nobody listens.</exception>
     public static Socket Connect(string path)

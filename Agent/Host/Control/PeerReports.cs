@@ -1,4 +1,6 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -7,4 +9,8 @@ namespace ClusterPortal.Agent.Host.Control;
 internal sealed record PeerReports(IReadOnlyList<NodeReport> Reports, IReadOnlyList<string> Silent)
 {
     public static PeerReports None { get; } = new([], []);
+
+    /// <summary>Null: the node has no topology yet.</summary>
+    public ClusterView? ViewFrom(NodeReport own, ClusterTopology? topology) =>
+        topology is null ? null : ClusterView.Of(MemberStatus.Of(topology, [own, .. Reports]));
 }

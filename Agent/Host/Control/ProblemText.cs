@@ -1,6 +1,7 @@
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Status;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -9,33 +10,21 @@ internal static class ProblemText
 {
     private const int MostProblems = 50;
 
-    /// <summary>These concern the portal's own knowledge, which a node does not have.</summary>
-    private static readonly string[] OfThePortal = [ProblemCode.AgentAway, ProblemCode.RevisionUnknown];
-
-    public static ClusterView View(ClusterTopology topology, NodeReport own, PeerReports peers)
+    /// <summary>The dashboard's title and sentence. Where that one speaks of the portal, the problem's own stands in for it.</summary>
+    public static string Verdict(ClusterView? view)
     {
-        List<NodeReport> reports = [own, .. peers.Reports];
-        return ClusterView.Of(new ClusterStatus
-        {
-            Version = 0,
-            At = own.At,
-            Cluster = new(Guid.Empty, topology.Name, reports.Max(report => report.RevisionNumber), "", own.At),
-            Topology = topology,
-            Nodes = [.. topology.Nodes.Select(node => new NodeStatus
-            {
-                Name = node.Name,
-                Enrolled = true,
-                Connected = true,
-                ReportedAt = own.At,
-                Report = reports.Find(report => report.Node == node.Name),
-            })],
-        });
+        if (view is null || view.Reports.Count == 0)
+            return view is null ? "Unknown. This node has no topology yet." : "Unknown. This node is not a member of the cluster.";
+        var reason = view.Verdict.Data.GetValueOrDefault("reason", view.Verdict.Word);
+        var problem = view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
+            : p.Code == reason && reason is ProblemCode.AgentAway or ProblemCode.RevisionUnknown or ProblemCode.Observing);
+        return $"{Wording.Title(view.Verdict)}. {problem?.Message ?? Wording.Sentence(view.Verdict)}";
     }
 
     /// <summary>The remedies that the coordinator names are printed with its plan, and minor warnings with their node.</summary>
     public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
     {
-        var problems = view.Problems.Where(p => view.Reports.Count > 0 && !OfThePortal.Contains(p.Code, StringComparer.Ordinal))
+        var problems = view.Problems.Where(_ => view.Reports.Count > 0)
             .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning"))
             .OrderByDescending(p => ClientOutcome.IsOutage(p.Code)).ToList();
         foreach (var problem in problems.Take(MostProblems))
@@ -43,12 +32,6 @@ internal static class ProblemText
             yield return ("problem", $"{ProblemWords.Severity(problem)}: {problem.Message} [{problem.Code}]");
             if (ProblemWords.PlanOf(view, problem) is null)
                 yield return ("remedy", ProblemWords.Remedy(problem, throughPortal: false));
-        }
-
-        foreach (var same in view.Reports.GroupBy(r => r.RevisionNumber).Where(s => s.Any(r => r.RevisionHash != s.First().RevisionHash)))
-        {
-            yield return ("problem", $"critical: The nodes have different topologies as revision {same.Key}.");
-            yield return ("remedy", "Apply the topology that you want.");
         }
 
         if (problems.Count > MostProblems)

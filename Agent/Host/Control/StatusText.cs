@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Control;
 
@@ -11,17 +10,18 @@ internal static class StatusText
 {
     private const int MostChecks = 200;
 
-    /// <param name="topology">Null: the node has no revision yet.</param>
-    public static string Of(NodeReport report, PeerReports peers, ClusterTopology? topology, string cluster, string portal)
+    /// <param name="view">Null: the node has no revision yet.</param>
+    public static string Of(NodeReport report, PeerReports peers, ClusterView? view, string cluster, string portal)
     {
         var text = new StringBuilder();
         var membership = report.Membership;
+        Line(text, "verdict", ProblemText.Verdict(view));
         Line(text, "node", $"{report.Node} of cluster {cluster}{(membership.Standby ? ", standby" : "")}");
         Line(text, "agent", $"{report.AgentVersion}, up {TimeSpan.FromMilliseconds(report.UptimeMs):d\\.hh\\:mm\\:ss}, revision {report.RevisionNumber}");
         Line(text, "portal", portal);
         if (report.CutOver is { Observing: true } observed)
             return Observing(text, observed, report.Warnings);
-        if (topology?.Nodes.All(node => node.Name != report.Node) == true)
+        if (view?.Status.Topology.Nodes.All(node => node.Name != report.Node) == true)
             Line(text, "mode", "not a node of this revision: run status on a member to see the cluster");
         Line(text, "partition", $"{string.Join(' ', membership.Partition)} ({membership.Votes} of {membership.VotesTotal} votes, {membership.VotesNeeded} needed: partition {(membership.Quorate ? "with" : "WITHOUT")} quorum)");
         Line(text, "coordinator", membership.Coordinator ?? "none");
@@ -32,7 +32,6 @@ internal static class StatusText
             Line(text, "peer", $"{peer.Node} {(peer.Up ? "up" : "DOWN")}  {string.Join(", ", peer.Paths.Select(p => $"{p.Path} {Word(p.State)}"))}");
         foreach (var group in report.Groups)
             Line(text, "group", $"{group.Group} {group.State.ToString().ToLowerInvariant()}{(group.Error is { } error ? ": " + error : "")}");
-        var view = topology is null ? null : ProblemText.View(topology, report, peers);
         foreach (var (name, value) in PlacementText.Of(report, peers, view).Concat(view is null ? [] : ProblemText.Of(view)))
             Line(text, name, value);
         foreach (var (name, value) in view is null ? [] : ServedText.Of(view).Concat(Copies(view)))
@@ -54,6 +53,16 @@ internal static class StatusText
             Line(text, finding.Check, finding.Detail);
         foreach (var warning in report.Warnings)
             Line(text, "warning", warning);
+        return text.ToString();
+    }
+
+    /// <summary>For a user who may not read the state directory.</summary>
+    public static string Summary(ClusterView? view)
+    {
+        var text = new StringBuilder();
+        Line(text, "verdict", ProblemText.Verdict(view));
+        foreach (var (name, value) in view is null ? [] : ProblemText.Of(view).Concat(ServedText.Of(view)))
+            Line(text, name, value);
         return text.ToString();
     }
 

@@ -39,6 +39,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private readonly CoreStateWriter _coreState;
     private readonly DiskWatch _diskWatch;
     private readonly RelayClient _relayClient;
+    private readonly RelayClient _monitorRelay;
     private readonly RelayServer _relayServer;
     private readonly RelayOnlyPaths _relayPaths;
     private readonly AddressKeeper _keeper;
@@ -112,12 +113,12 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Shutdown = new Shutdown(_loop, _revisions, _leftOvers, _programs, _board, time);
         (_relayClient, _relayPaths) = (ComposeRelayClient(), ComposeRelayPaths(parts));
         var cluster = new ClusterCommands(status, commands, _relayClient);
-        var cutOver = ComposeCutOver(parts, commands);
+        (var cutOver, View) = (ComposeCutOver(parts, commands), new(status, _monitorRelay = ComposeRelayClient()));
         var control = new ControlRequests(parts.Identity, parts.IncarnationText, status, commands, cluster, _director, cutOver);
         Control = new CommandTable(node, commands, cluster, cutOver, control, new(node, _replicas, status, cluster), Replacement,
             new DraftChecker(kernel, _keeper.Ownership, parts.Ping, time) { Probes = parts.ProbesVips },
             _coordinated, () => NodeFiles.Collect(state.Path, state.Secrets),
-            () => Memory.Redactor, _unserved, new(Memory, _revisions, status, _relayClient));
+            () => Memory.Redactor, _unserved, new(state, Memory, _revisions, status, _relayClient));
         _relayServer = new RelayServer(node, () => Memory.Keys, _relayWork.Post, Control.AnswerMember);
         Duties = new PortalDuties(status, _revisions, Control) { Held = () => new(Memory.Revision, Memory.Keys), Judged = _loop.Judged };
 
@@ -134,6 +135,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
     public Shutdown Shutdown { get; }
 
     public CommandTable Control { get; }
+
+    public MonitoredView View { get; }
 
     public PortalDuties Duties { get; }
 
@@ -183,6 +186,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         _disk.Dispose();
         _relayWork.Dispose();
         _relayClient.Dispose();
+        _monitorRelay.Dispose();
         Events.Dispose();
         _board.Dispose();
     }
@@ -346,6 +350,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
     private RelayMessage? TakeRelayed(RelayMessage message, Instant now)
     {
         _relayClient.Take(message);
+        _monitorRelay.Take(message);
         _unserved.Relay.Take(message);
         return _relayServer.Take(message, now);
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -12,34 +13,28 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// </summary>
 internal sealed class ClusterCommands(StatusReporter status, NodeCommands commands, RelayClient relay)
 {
-    public const string ReportVerb = "report";
+    /// <summary>A larger table would not pass through the relay in time.</summary>
+    private const int MostServers = 2_000;
 
-    private static readonly AgentCommand AskForReport = new(Guid.Empty, ReportVerb);
+    private static readonly AgentCommand AskForReport = new(Guid.Empty, Members.ReportVerb);
 
     /// <summary>For another member's <see cref="Survey"/>.</summary>
     public RelayAnswer Report()
     {
         var own = status.Report();
-        return new(new(Ok: true), own with { Table = new() { SyncUnheard = own.Table.SyncUnheard }, Checks = [], Resources = [] });
+        return new(new(Ok: true),
+            own.Checks.Count <= MostServers ? own : own with { Table = new() { SyncUnheard = own.Table.SyncUnheard }, Checks = [] });
     }
 
-    /// <summary>The reports of the members that this node hears.</summary>
-    public PeerReports Survey(NodeReport own, IReadOnlyList<string>? skipped = null)
-    {
-        var asked = own.Peers.Where(peer => peer.Up).Select(peer => peer.Node).Except(skipped ?? [], StringComparer.Ordinal).ToList();
-        var answers = relay.Ask(asked, AskForReport);
-        return new PeerReports(
-            [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>().Select(status.WithoutSecrets)],
-            [.. asked.Where(node => !answers.ContainsKey(node))]);
-    }
+    public PeerReports Survey() => status.Survey(relay);
 
     /// <summary>The cluster's status as JSON, for a command that follows a move.</summary>
     public ControlResponse Snapshot(IReadOnlyList<string> skipped)
     {
         if (status.Topology is not { } topology)
             return new ControlResponse(false, Error: "This node has no topology yet.");
-        var peers = Survey(status.Report(), skipped);
-        var now = new MemberReports(CanonicalJson.Write(Secrets.Hide(topology)), Report().Report!, peers.Reports);
+        var peers = status.Survey(relay, skipped);
+        var now = new MemberReports(CanonicalJson.Write(Secrets.Hide(topology)), status.Report(), peers.Reports);
         return new ControlResponse(true, JsonSerializer.Serialize(now, RelayJson.Default.MemberReports));
     }
 
@@ -80,7 +75,7 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
 
         if (commands.Cleanup(command) is { Ok: false } refusal)
             return new ControlResponse(false, Error: refusal.Error);
-        var peers = command.Target is null ? Survey(own) : PeerReports.None;
+        var peers = command.Target is null ? Survey() : PeerReports.None;
         return CleanupOn([.. peers.Reports.Where(HasFailed).Select(r => r.Node)], command, HasFailed(own) ? [own.Node] : [], peers.Silent);
 
         bool HasFailed(NodeReport report) => report.NeedsCleanup(command.Group ?? "");
@@ -91,13 +86,13 @@ internal sealed class ClusterCommands(StatusReporter status, NodeCommands comman
     {
         var (own, target) = (status.Report(), command.Target);
         if (own.Peers.All(peer => peer.Node != target)
-            && !NodeCommands.AwaitsRemoved(own, target) && !Survey(own).Reports.Any(report => NodeCommands.AwaitsRemoved(report, target)))
+            && !NodeCommands.AwaitsRemoved(own, target) && !Survey().Reports.Any(report => NodeCommands.AwaitsRemoved(report, target)))
         {
             return new ControlResponse(false, Error: target == own.Node ? $"{target} is this node, so it is not off."
                 : $"There is no node {target} in revision {own.RevisionNumber}.");
         }
 
-        var peers = NodeCommands.Hears(own, target) ? PeerReports.None : Survey(own);
+        var peers = NodeCommands.Hears(own, target) ? PeerReports.None : Survey();
         if (peers.Reports.Prepend(own).FirstOrDefault(report => NodeCommands.Hears(report, target)) is { } witness)
             return new ControlResponse(false, Error: $"{target} is not off: {witness.Node} receives its heartbeats. Power it off, then try again.");
         var result = own.Membership.Coordinator is { } coordinator && peers.Reports.Any(report => report.Node == coordinator)

@@ -19,24 +19,31 @@ internal sealed class CommandTable(
     private readonly Row[] _rows =
     [
         new("status", Socket: call => control.Status(call.Request.AskPeers, call.PortalState)),
-        new(ClusterCommands.ReportVerb, Socket: _ => control.Report(), Member: _ => cluster.Report()),
+        new(Members.ReportVerb, Socket: call => control.Report(call.Request.AskPeers), Member: _ => cluster.Report()),
+        new(Members.EventsVerb, Member: _ => members.Events(100)),
+        new(Members.HistoryVerb, Member: _ => members.Events(1_000)),
         new("snapshot", Socket: call => cluster.Snapshot(skipped: call.Request.Peers)),
         new(UnservedGroups.Verb, Member: _ => unserved.Answer()),
         new("ipvs-list", Socket: _ => control.ListTable()),
-        new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true)),
-        new("online", Portal: _ => cutOver.OnlineFromPortalAsync(), Socket: call => control.Online(call.Request.Force)),
+        new("standby", Portal: AtOnce(_ => here.SetStandby(standby: true, "portal")), Socket: _ => control.SetStandby(standby: true),
+            Member: _ => new(here.SetStandby(standby: true, ControlRequests.Sender))),
+        new("online", Portal: _ => cutOver.OnlineFromPortalAsync(), Socket: call => control.Online(call.Request.Force),
+            Member: _ => control.Online(force: false) is { Ok: false } refusal ? new(new(Ok: false, refusal.Error)) : new(new(Ok: true))),
         new("move", Portal: AtOnce(here.Move), Socket: call => cluster.Move(call.Command)),
         new("cleanup", Portal: AtOnce(here.Cleanup), Socket: call => cluster.Cleanup(call.Command), Member: c => new(here.Cleanup(c))),
-        new("fence", Portal: AtOnce(here.Fence)),
+        new("fence", Portal: AtOnce(here.Fence), Member: c => new(here.Fence(c))),
         new("confirm-fenced", Portal: AtOnce(here.ConfirmFenced), Socket: call => cluster.ConfirmFenced(call.Command),
             Member: c => new(here.ConfirmFenced(c))),
         new("drill", Portal: AtOnce(here.Practise), Socket: call => control.Drill(call.Command)),
-        new("run-check", Portal: here.RunCheckAsync),
+        new("run-check", Portal: here.RunCheckAsync, Member: c => new(secrets().Clean(here.RunCheckAsync(c).GetAwaiter().GetResult()))),
         new("self-test", Portal: here.SelfTestAsync),
-        new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync),
-        new(DraftCheck.Verb, Portal: command => drafts.CheckAsync(command.Draft, cutOver.Observing),
+        new(AgentDescription.Verb, Portal: NodeCommands.DescribeAsync,
+            Member: c => new(NodeCommands.DescribeAsync(c).GetAwaiter().GetResult())),
+
+        // A portal's command is not signed as its revisions are, so it runs no program.
+        new(DraftCheck.Verb, Portal: c => drafts.CheckAsync(c.Draft is null ? null : c.Draft with { RunsPrograms = null }, cutOver.Observing),
             Member: c => members.Check(c, drafts, cutOver.Observing)),
-        new(Members.HeldVerb, Member: _ => members.Held()),
+        new(Members.HeldVerb, Member: members.Held),
         new(Members.StoreVerb, Member: members.Store),
         new(Members.AskVerb, Socket: call => members.Ask(call.Request, call.AsMember)),
         new(SupportArchive.Verb, Portal: _ => Task.Factory.StartNew(() => new CommandResult(Ok: true) { Files = supportFiles() },
@@ -52,8 +59,8 @@ internal sealed class CommandTable(
             ? new(Ok: true, secrets().Clean(answer.Output))
             : new(Ok: false, Error: answer.Error)),
 
-        // The portal restarts a group, and the command line restarts the agent.
-        new("restart", Portal: AtOnce(here.RestartGroup), Socket: _ => replacement.Restart()),
+        // The portal and members restart a group, and the control socket restarts the agent.
+        new("restart", Portal: AtOnce(here.RestartGroup), Socket: _ => replacement.Restart(), Member: c => new(here.RestartGroup(c))),
 
         // Between the two processes of a restart in place. This take-over is not the one of a cut-over.
         new("incarnation", Socket: _ => control.Incarnation()),

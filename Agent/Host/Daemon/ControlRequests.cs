@@ -3,7 +3,6 @@ using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Succession;
-using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 
@@ -14,16 +13,23 @@ internal sealed class ControlRequests(
     AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
     Director director, CutOverCommands cutOver)
 {
-    private const string Sender = "command line";
+    public const string Sender = "command line";
 
     /// <param name="portal">The state of the portal connection.</param>
     public ControlResponse Status(bool askPeers, string portal)
     {
-        var peers = askPeers ? cluster.Survey(status.Report()) : PeerReports.None;
-        return new ControlResponse(true, StatusText.Of(status.Report(), peers, status.Topology, identity.Cluster, portal));
+        var (peers, own) = (askPeers ? cluster.Survey() : PeerReports.None, status.Report());
+        var view = peers.ViewFrom(own, status.Topology);
+        return new(true, StatusText.Of(own, peers, view, identity.Cluster, portal)) { Healthy = StatusSummary.IsHealthy(view) };
     }
 
-    public ControlResponse Report() => new(true, JsonSerializer.Serialize(status.Report(), ContractJson.Default.NodeReport) + "\n");
+    /// <param name="askPeers">Adds the cluster's verdict and problems.</param>
+    public ControlResponse Report(bool askPeers)
+    {
+        var (peers, own) = (askPeers ? cluster.Survey() : null, status.Report());
+        var (json, view) = (JsonSerializer.SerializeToNode(own, ContractJson.Default.NodeReport)!, peers?.ViewFrom(own, status.Topology));
+        return new(true, StatusSummary.WithVerdict(json, view)) { Healthy = StatusSummary.IsHealthy(view) };
+    }
 
     public ControlResponse CutOver(AgentCommand command) =>
         new(true, JsonSerializer.Serialize(cutOver.StepAsync(command).GetAwaiter().GetResult(), ContractJson.Default.CommandResult));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Readiness;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Scheduling;
@@ -11,17 +12,33 @@ using ClusterPortal.Shared.Contracts;
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>The daemon's part in a change without a portal. The command line plans and signs it, in a process of its own.</summary>
-internal sealed class MemberCommands(AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
+internal sealed class MemberCommands(
+    StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
 {
     private static readonly TimeSpan TurnLasts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(1);
 
     private readonly Lock _storing = new();
     private (Guid Command, Instant Ends) _turn = (Guid.Empty, Instant.Past);
+    private volatile Task<List<NodeEvent>>? _reading;
 
-    public RelayAnswer Held() => Refusal() ?? new(new CommandResult(Ok: true), status.Report()) { Revision = memory.Revision };
+    /// <summary>If the command has a target, the earlier revision whose hash starts with it.</summary>
+    public RelayAnswer Held(AgentCommand command) => Refusal() ?? (command.Target is { } hash
+        ? new RelayAnswer(new(Ok: true)) { Revision = state.Standalone.Find(hash) }
+        : new(new(Ok: true), status.Report()) { Revision = memory.Revision });
+
+    /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
+    public RelayAnswer Events(int count)
+    {
+        if (_reading is { IsCompleted: false })
+            return new(new(Ok: false));
+        var reading = _reading = Task.Run(() => EventSpool.Latest(state.EventsFolder).Take(count).Select(memory.Redactor.Clean).ToList());
+        Task.WaitAny([reading], LongestRead);
+        return new(new(reading.IsCompletedSuccessfully)) { Events = reading.IsCompletedSuccessfully ? reading.Result : null };
+    }
 
     public RelayAnswer Check(AgentCommand command, DraftChecker drafts, bool observing) =>
-        Refusal() ?? new(drafts.CheckAsync(command.Draft, observing).GetAwaiter().GetResult());
+        Refusal() ?? new(memory.Redactor.Clean(drafts.CheckAsync(command.Draft, observing).GetAwaiter().GetResult()));
 
     /// <summary>If the command has a target, only in the place of the revision with that hash.</summary>
     public RelayAnswer Store(AgentCommand command)

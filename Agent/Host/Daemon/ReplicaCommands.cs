@@ -56,7 +56,7 @@ internal sealed class ReplicaCommands(string node, ReplicaWatch watch, StatusRep
     {
         var doubt = request.Verb == SoleCopy.UnverifiedVerb
             ? "The local disk may have missed writes. Start the other copy."
-            : SoleCopy.Doubt(request.Group, status.Report(), cluster.Survey(status.Report()));
+            : SoleCopy.Doubt(request.Group, status.Report(), cluster.Survey());
         return new ControlResponse(doubt is null, Error: doubt);
     }
 }

@@ -1,5 +1,6 @@
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Conditions;
+using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Fencing;
@@ -7,8 +8,10 @@ using ClusterPortal.Agent.Host.Heartbeat;
 using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Verification;
 using ClusterPortal.Shared.Contracts;
@@ -30,13 +33,20 @@ internal sealed class StatusReporter(
 
     public ClusterTopology? Topology => memory.Topology;
 
-    /// <summary>Also for the reports of other members, whose agents may be too old to do it.</summary>
-    public NodeReport WithoutSecrets(NodeReport report) => memory.Redactor.Clean(report);
+    /// <summary>The reports of the members that this node hears. Their agents may be too old to hide secrets.</summary>
+    public PeerReports Survey(RelayClient relay, IReadOnlyList<string>? skipped = null)
+    {
+        var asked = (board.Latest?.Peers ?? []).Where(p => p.Up).Select(p => p.Node).Except(skipped ?? [], StringComparer.Ordinal).ToList();
+        var answers = relay.Ask(asked, new(Guid.Empty, Members.ReportVerb));
+        return new PeerReports(
+            [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>().Select(memory.Redactor.Clean)],
+            [.. asked.Where(node => !answers.ContainsKey(node))]);
+    }
 
     public AgentHello Hello() =>
         new(AgentVersion.Text, incarnation, memory.Revision?.Number ?? 0, memory.Revision?.Hash ?? "", memory.Revision?.OnTrial ?? false);
 
-    public NodeReport Report() => WithoutSecrets(Complete());
+    public NodeReport Report() => memory.Redactor.Clean(Complete());
 
     public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => board.WaitAsync(longest, cancellationToken);
 

@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
@@ -83,7 +82,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
         {
             // A member that does not answer may be the one that is served.
             var answers = relay.Ask(asked, new(Guid.Empty, Verb));
-            var view = ProblemText.View(topology, own, new([.. answers.Values.Select(one => one.Report).OfType<NodeReport>()], []));
+            var view = ClusterView.Of(MemberStatus.Of(topology, [own, .. answers.Values.Select(one => one.Report).OfType<NodeReport>()]));
             Judge(view, own, answers, isComplete: answers.Count == asked.Count);
         }
         catch (ObjectDisposedException)

@@ -131,6 +131,12 @@ public sealed class EventSpool : IDisposable
         LastSequence = Math.Max(LastSequence, sequence);
     }
 
+    /// <summary>From the files, newest first, so it needs no open spool and is safe beside one.</summary>
+    public static IEnumerable<NodeEvent> Latest(string folder) =>
+        Directory.EnumerateFiles(folder, "*" + Suffix).OrderDescending(StringComparer.Ordinal)
+            .SelectMany(path => File.ReadLines(path).Reverse())
+            .Select(line => Parse(System.Text.Encoding.UTF8.GetBytes(line))).OfType<NodeEvent>();
+
     public void Dispose() => _writing?.Dispose();
 
     private static int Size(NodeEvent one) => 160 + one.Kind.Length + one.Data.Sum(d => d.Key.Length + (3 * d.Value.Length) + 6)

@@ -6,7 +6,7 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Readiness;
 
-/// <summary>Answers the portal's check of a draft. It changes nothing, and runs none of the draft's programs.</summary>
+/// <summary>Answers the check of a draft. It changes nothing, and runs the draft's check programs only if it is asked to.</summary>
 internal sealed class DraftChecker(
     IKernel kernel, AddressOwnership ownership, Func<IPAddress, TimeSpan, TimeSpan?> ping, TimeProvider time)
 {
@@ -33,25 +33,29 @@ internal sealed class DraftChecker(
         using var deadline = new CancellationTokenSource(Longest, time);
         var end = deadline.Token;
         var pinging = draft.Pings is { } groups ? RunAsync(() => DraftPings.Silent(groups, ping, end), found, end) : Task.FromResult(true);
+        var trying = DraftConditions.TryAsync(draft, kernel);
         var complete = await Task.WhenAll(
             pinging,
-            CheckServersAsync(draft.Servers ?? [], found),
+            CheckServersAsync(draft.Servers ?? [], draft.RunsPrograms == true, found),
             RunAsync(() => network.Interfaces().Concat(network.ShadowedRoutes()), found, end),
             RunAsync(() => observing ? [] : network.TakenAddresses(ownership, Probes, out probed), found, end),
             RunAsync(() => DraftRouting.Check(draft.Routes, kernel), found, end),
             RunAsync(() => new DraftFiles(draft, end).Missing(), found, end));
+        var tried = await trying;
+        DraftConditions.Findings(tried, found).ForEach(found.Enqueue);
         return new CommandResult(Ok: true)
         {
             Draft = new DraftAnswer([.. found.Take(MostFindings)], complete.All(part => part) && probed && found.Count <= MostFindings)
             {
                 Pinged = await pinging,
+                Conditions = tried is [] ? null : tried.ConvertAll(one => one.Result with { Detail = "" }),
             },
         };
     }
 
-    private async Task<bool> CheckServersAsync(IReadOnlyList<DraftServer> servers, ConcurrentQueue<DraftFinding> found)
+    private async Task<bool> CheckServersAsync(IReadOnlyList<DraftServer> servers, bool runsPrograms, ConcurrentQueue<DraftFinding> found)
     {
-        foreach (var finding in await DraftServers.FailingAsync(servers, time))
+        foreach (var finding in await DraftServers.FailingAsync(servers, time, runsPrograms))
             found.Enqueue(finding);
         return servers.Count <= DraftServer.Most;
     }

@@ -6,16 +6,17 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Readiness;
 
-/// <summary>Runs a draft's new health checks once, except those that are programs.</summary>
+/// <summary>Runs a draft's new health checks once.</summary>
 public static class DraftServers
 {
     /// <summary>Within the time of the whole draft's check.</summary>
     private const int LongestTimeoutMs = 3_000;
 
-    public static async Task<IEnumerable<DraftFinding>> FailingAsync(IEnumerable<DraftServer> servers, TimeProvider time) =>
-        (await Task.WhenAll(servers.Take(DraftServer.Most).Select(server => CheckAsync(server, time)))).OfType<DraftFinding>();
+    public static async Task<IEnumerable<DraftFinding>> FailingAsync(
+        IEnumerable<DraftServer> servers, TimeProvider time, bool runsPrograms = false) =>
+        (await Task.WhenAll(servers.Take(DraftServer.Most).Select(one => CheckAsync(one, time, runsPrograms)))).OfType<DraftFinding>();
 
-    private static async Task<DraftFinding?> CheckAsync(DraftServer draft, TimeProvider time)
+    private static async Task<DraftFinding?> CheckAsync(DraftServer draft, TimeProvider time, bool runsPrograms)
     {
         var check = draft.Server.Check ?? draft.Service.Check;
         var target = new CheckTarget(draft.Service,
@@ -24,7 +25,8 @@ public static class DraftServers
         var isMasked = string.Join(' ', check.Password, check.Secret, check.Login, check.Request, check.Receive, check.Database)
             .Contains(TopologyDiff.Blot, StringComparison.Ordinal);
         var needsDatagrams = target.Protocol == IpvsProtocol.Udp || check.Service == "radius";
-        if (check.Type is CheckType.Command or CheckType.Off || (isMasked && needsDatagrams))
+        var mayRun = runsPrograms && !check.Command.Any(word => word.Contains(TopologyDiff.Blot, StringComparison.Ordinal));
+        if (check.Type == CheckType.Off || (check.Type == CheckType.Command && !mayRun) || (isMasked && needsDatagrams))
             return null;
         var outcome = await CheckRunner.RunAsync(target, negotiate: !isMasked, time, CancellationToken.None);
         return outcome.Ok ? null : new(draft.Pointer, DraftFinding.CheckFails,

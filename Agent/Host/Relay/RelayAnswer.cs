@@ -15,6 +15,9 @@ internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = nu
     /// <value>For the verb <c>held-revision</c>.</value>
     public RevisionEnvelope? Revision { get; init; }
 
+    /// <value>For the verbs <c>events</c> and <c>event-history</c>.</value>
+    public IReadOnlyList<NodeEvent>? Events { get; init; }
+
     /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
     public IReadOnlyList<string>? BacksOff { get; init; }
 }

@@ -38,8 +38,12 @@ internal static class Joining
         if (!asWitness)
             throw ThisHost.NotIn(topology, "Add it with apply first, or give --witness.");
         var witness = named ?? Environment.MachineName;
-        var change = new MemberChange(secret, relay.Members, output) { Allow = Allowance.None };
-        return (secret.With(change.Apply(WithWitness(topology, witness))), witness, false);
+        var change = new MemberChange(secret, relay.Members, output)
+        {
+            Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
+        };
+        var (_, revision) = change.ApplyAsync(WithWitness(topology, witness), CancellationToken.None).GetAwaiter().GetResult();
+        return (secret.With(revision), witness, false);
     }
 
     public static string Ports(ClusterTopology topology) =>

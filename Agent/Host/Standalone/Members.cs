@@ -13,6 +13,10 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
     public const string AskVerb = "ask-members";
     public const string HeldVerb = "held-revision";
     public const string StoreVerb = "store-revision";
+    public const string ReportVerb = "report";
+
+    /// <summary>The few latest events, and as many as a user may ask for.</summary>
+    public const string EventsVerb = "events", HistoryVerb = "event-history";
 
     /// <summary>An agent that has only just started may miss the first question.</summary>
     public const int FirstTries = 3;
@@ -32,6 +36,26 @@ internal sealed class Members(Func<IReadOnlyList<string>, AgentCommand, Dictiona
             answer.Value is { Revision: { } revision, Report: { } report } ? new Member(answer.Key, revision, report)
             : throw new AgentException($"Nothing was changed. {answer.Key} says: {answer.Value.Result.Error}")),
     ];
+
+    public List<NodeReport> Reports(IReadOnlyList<string> nodes) =>
+        [.. ask(nodes, new(Guid.Empty, ReportVerb)).Values.Select(answer => answer.Report).OfType<NodeReport>()];
+
+    /// <summary>Adds the events of the nodes that report, newest first. Agents before 0.5.0 give none.</summary>
+    public ClusterStatus WithEvents(ClusterStatus status, string verb = EventsVerb) => status with
+    {
+        RecentEvents =
+        [
+            .. from answer in ask([.. status.Nodes.Where(node => node.Connected).Select(node => node.Name)], new(Guid.Empty, verb))
+               from e in answer.Value.Events ?? []
+               orderby e.Order descending
+               select new ClusterEvent(e.Order, status.Cluster.Name, answer.Key, e.Order, e.At, e.Kind, e.Severity, e.Data),
+        ],
+    };
+
+    /// <summary>An earlier revision, by the start of its hash; null: none of them has it.</summary>
+    public RevisionEnvelope? Revision(IEnumerable<string> nodes, string hash) =>
+        ask([.. nodes], new(Guid.Empty, HeldVerb, Target: hash)).Values.Select(answer => answer.Revision)
+            .FirstOrDefault(revision => revision?.Hash.StartsWith(hash, StringComparison.Ordinal) == true);
 
     /// <summary>Null: no answer in time.</summary>
     public CommandResult? Ask(string node, AgentCommand command) => ask([node], command).GetValueOrDefault(node)?.Result;

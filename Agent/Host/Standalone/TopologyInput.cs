@@ -1,6 +1,6 @@
 using System.Text;
-using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -31,9 +31,9 @@ internal static class TopologyInput
     }
 
     /// <summary>YAML or JSON.</summary>
-    public static ClusterTopology Read(string path)
+    public static ClusterTopology Read(string path, string? text = null)
     {
-        var text = ReadText(path);
+        text ??= ReadText(path);
         if (string.IsNullOrWhiteSpace(text))
             throw new AgentException($"{path} is empty. Give a topology in YAML or JSON.", ExitCodes.ConfigErrors);
         try
@@ -53,18 +53,25 @@ internal static class TopologyInput
     /// <param name="stored">Null for a new cluster.</param>
     public static ClusterTopology Validate(ClusterTopology draft, ClusterTopology? stored, TextWriter output)
     {
+        var (meant, warnings) = Check(draft, stored);
+        var known = stored is null ? [] : TopologyRules.Check(stored).Select(Line);
+        foreach (var line in warnings.Select(Line).Except(known, StringComparer.Ordinal))
+            output.WriteLine(line);
+        return meant;
+    }
+
+    /// <exception cref="AgentException">It is not valid.</exception>
+    public static (ClusterTopology Meant, IReadOnlyList<ValidationProblem> Warnings) Check(ClusterTopology draft, ClusterTopology? stored)
+    {
         if (stored is not null && stored.Name != draft.Name)
             throw new AgentException($"The topology is named {draft.Name}, but this cluster is {stored.Name}.", ExitCodes.ConfigErrors);
         var (meant, missing) = TopologySecrets.Restore(draft, stored);
         var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
         if (TopologyRules.Forbid(problems))
             throw Invalid("The topology", problems);
-        var known = stored is null ? [] : TopologyRules.Check(stored).Select(Line);
-        foreach (var line in problems.Select(Line).Except(known, StringComparer.Ordinal))
-            output.WriteLine(line);
-        if (meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0)
-            output.WriteLine("warning: /alerts: Only a portal sends alerts. Until one adopts this cluster, use notify hooks or metrics.");
-        return meant;
+        const string unsent = "Only a portal sends alerts. Until one adopts this cluster, use notify hooks or metrics.";
+        var hasRecipients = meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0;
+        return (meant, hasRecipients ? [.. problems, new("/alerts", "needs-portal", unsent, "warning")] : problems);
     }
 
     public static string Line(ValidationProblem problem) =>

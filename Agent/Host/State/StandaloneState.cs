@@ -16,6 +16,9 @@ public sealed class StandaloneState(string folder)
 
     public string SecretFile => Path.Combine(folder, "join-secret");
 
+    /// <value>Which revision each exported file has last produced.</value>
+    public string AppliedFiles => Path.Combine(folder, "applied-files");
+
     public bool HasKey => File.Exists(KeyFile);
 
     private string KeyFile => Path.Combine(folder, "signing.key");
@@ -58,6 +61,9 @@ public sealed class StandaloneState(string folder)
 
     /// <summary>One that this node has held, or else one that a removed node has lost.</summary>
     public RevisionEnvelope? Find(long number) => Read(FileOf(number)) ?? Read(LostFileOf(number));
+
+    /// <summary>By the start of its hash.</summary>
+    public RevisionEnvelope? Find(string hash) => Earlier().FirstOrDefault(one => one.Hash.StartsWith(hash, StringComparison.Ordinal));
 
     /// <summary>The revisions that this node has held, newest first.</summary>
     public IEnumerable<RevisionEnvelope> Earlier() => Numbers().Reverse().Select(n => Read(FileOf(n))).OfType<RevisionEnvelope>();

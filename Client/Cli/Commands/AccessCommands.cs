@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
 

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -13,7 +14,7 @@ internal static class ActionForecast
 {
     private const int InternalError = 500;
 
-    public static Option[] Options => [Consent.DryRunOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption];
+    public static Option[] Options => [Flags.DryRun, Flags.Yes, Flags.Allow, Flags.AllWarnings];
 
     /// <returns>The operation; null after a dry run.</returns>
     public static Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
@@ -31,38 +32,28 @@ internal static class ActionForecast
             query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), _ => false, mayAsk: false);
 
     private static async Task<JsonNode?> RunAsync(
-        Session session, Func<Task<Forecast?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed, bool mayAsk)
+        Session session, Func<Task<ShownPlan?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed, bool mayAsk)
     {
-        if (session.Args.GetValue(Consent.DryRunOption) && await plan() is { } shown)
+        if (session.Args.GetValue(Flags.DryRun) && await plan() is { } shown)
         {
             session.Printer.Print(shown.Json, () => PlanView.Lines(shown, session.ShowsAllWarnings));
             Warn(session, shown.Plan);
-            Consent.Check(session, shown);
+            session.Approval.Check(shown);
             return null;
         }
 
         return (await Consent.SendAsync(session, _ => AnnounceAsync(), request)).Json;
 
-        async Task<Forecast?> AnnounceAsync()
+        async Task<ShownPlan?> AnnounceAsync()
         {
             if (await plan() is not { } forecast)
                 return null;
             foreach (var note in forecast.Plan.Notes)
                 Terminal.Note("Note: " + note);
             Warn(session, forecast.Plan);
-            await Consent.ObtainAsync(session, forecast, isNamed, mayAsk);
+            await session.Approval.ObtainAsync(forecast, isNamed, mayAsk);
             return forecast;
         }
-    }
-
-    private static Forecast WithObjections(Forecast forecast)
-    {
-        var obstacles = forecast.Plan.Problems.ToLookup(problem => problem.Code == OperationRequest.Obstructed);
-        return forecast with
-        {
-            Plan = forecast.Plan with { Problems = [.. obstacles[false]] },
-            Objections = [.. obstacles[true].Select(problem => problem.Message)],
-        };
     }
 
     private static void Warn(Session session, TopologyPlan plan)
@@ -84,18 +75,18 @@ internal static class ActionForecast
     /// <summary>By a route of its own, because an older portal ignores dryRun and would carry the action out.</summary>
     /// <returns>Null: there is no plan, and the command needs none.</returns>
     /// <param name="since">The first release with that route.</param>
-    private static async Task<Forecast?> PlanAsync(Session session, string cluster, string route, JsonNode? request, string since)
+    private static async Task<ShownPlan?> PlanAsync(Session session, string cluster, string route, JsonNode? request, string since)
     {
-        var needsPlan = session.Args.GetValue(Consent.DryRunOption) ? "--dry-run" : Consent.IsStrict(session) ? "--allow" : null;
+        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run" : session.Approval.IsStrict ? "--allow" : null;
         try
         {
-            return WithObjections(Forecast.Of(await session.Portal.PostAsync(cluster + route, request)));
+            return ShownPlan.Of(await session.Portal.PostAsync(cluster + route, request)).WithObstacles();
         }
         catch (CliException e) when (e.Code == ExitCode.NotFound)
         {
             await session.Portal.GetAsync(cluster); // fails if it is the cluster that is missing
             if (needsPlan is not null)
-                throw Forecast.TooOld(needsPlan, since);
+                throw ShownPlan.TooOld(needsPlan, since);
             Terminal.Note("warning: This portal is too old to predict what the action interrupts.");
         }
         catch (CliException e) when (e.Status == InternalError && needsPlan is null)

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -47,7 +48,7 @@ internal static class AlertCommands
 
     private static Command Silence()
     {
-        var minutes = Session.Number("--minutes", "minutes", AlertSilence.MostMinutes, "How long. Default: 60.");
+        var minutes = Flags.Number("--minutes", "minutes", AlertSilence.MostMinutes, "How long. Default: 60.");
         return Session.Run(new Command("silence", "Send no new alerts for a time.") { minutes, Node, Session.ReasonOption },
             async session => Print(session, await PostAsync(session, "silence", new()
             {

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -15,7 +16,7 @@ internal static class AvailabilityCommand
     {
         var group = new Option<string>("--group") { Description = "Only the VIPs of this group.", HelpName = "name" };
         var service = new Option<string>("--service") { Description = "Only this virtual service.", HelpName = "name" };
-        var limit = Session.Number("--limit", "outages", ClusterAvailability.MostOutages, "How many outages of each. Default: 20.");
+        var limit = Flags.Number("--limit", "outages", ClusterAvailability.MostOutages, "How many outages of each. Default: 20.");
         var command = new Command("availability", "Show what clients got in the last 30 days, and each outage with its cause.")
         {
             Session.ClusterArgument, group, service, limit,

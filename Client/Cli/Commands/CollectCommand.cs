@@ -1,7 +1,7 @@
 using System.CommandLine;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;

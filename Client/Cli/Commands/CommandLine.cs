@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Formats.Common;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -42,7 +43,7 @@ internal static class CommandLine
         var root = new RootCommand("Manage ClusterPortal clusters through the portal's REST API. Start with login.")
         {
             Session.ClusterOption,
-            Session.OutputOption,
+            Flags.Output,
         };
         Command[] commands =
         [

@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -19,21 +20,16 @@ internal static class EventsCommand
         {
             Description = "Keep printing new events. Resumes without gaps after an outage.",
         };
-        var limit = Session.Number("--limit", "count", 1_000, "How many past events to show, at most 1000. Default: 20.");
-        var node = new Option<string>("--node") { Description = "Only events of this node.", HelpName = "name" };
-        var kind = new Option<string>("--kind") { Description = "Only events of this kind, such as group-started." };
-        var severity = new Option<string>("--severity") { Description = "Only events of at least this severity." }
-            .AcceptOnlyFromAmong("debug", "info", "warning", "error");
         var command = new Command("events", "Show a cluster's latest events, oldest first.")
         {
-            Session.ClusterArgument, follow, limit, node, kind, severity,
+            Session.ClusterArgument, follow, EventFlags.Limit, EventFlags.Node, EventFlags.Kind, EventFlags.Severity,
         };
         return Session.Run(command, async session =>
         {
             var (args, events) = (session.Args, await session.ClusterAsync() + "/events");
             var filtered = events + PortalRequest.Query(
-                ("limit", args.GetValue(limit) ?? 20), ("node", args.GetValue(node)), ("kind", args.GetValue(kind)),
-                ("severity", args.GetValue(severity)));
+                ("limit", args.GetValue(EventFlags.Limit) ?? EventFlags.UsualLimit), ("node", args.GetValue(EventFlags.Node)),
+                ("kind", args.GetValue(EventFlags.Kind)), ("severity", args.GetValue(EventFlags.Severity)));
             if (!args.GetValue(follow))
             {
                 var page = await PageAsync(session, filtered);
@@ -54,11 +50,7 @@ internal static class EventsCommand
     private static async Task<JsonArray> PageAsync(Session session, string path) =>
         [.. ((await session.Portal.GetAsync(path))["events"]?.AsArray() ?? []).Reverse().Select(e => e?.DeepClone())];
 
-    private static string Line(JsonNode? json)
-    {
-        var e = CliJson.Read<ClusterEvent>(json);
-        return $"{Wording.Time(e.At)}  {Wording.Of(e.Severity),-7}  {e.Node}  {e.Kind}  {Wording.Event(e)}";
-    }
+    private static string Line(JsonNode? json) => Wording.EventLine(CliJson.Read<ClusterEvent>(json));
 
     private static async Task FollowAsync(Session session, string path, long last)
     {

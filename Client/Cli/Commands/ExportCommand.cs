@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -14,7 +15,7 @@ internal static class ExportCommand
     {
         var format = new Option<string>("--format") { Description = "The file format. Default: yaml, or json with -o json." }
             .AcceptOnlyFromAmong("yaml", "json", "heartbeat", "ldirectord", "ipvsadm", "keepalived");
-        var revision = Session.Number("--revision", "number", int.MaxValue, "Export this revision instead of the newest.");
+        var revision = Flags.Number("--revision", "number", int.MaxValue, "Export this revision instead of the newest.");
         var directory = new Option<string>("--directory")
         {
             Description = "Write new files there instead of printing.",

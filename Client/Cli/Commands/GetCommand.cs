@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -58,7 +59,7 @@ internal static class GetCommand
     /// <param name="most">The portal's largest page; null: the list is not paged.</param>
     private static Command List(Command command, Listing listing, int? most, Func<Session, Task<string>> path)
     {
-        var limit = Session.Number("--limit", "count", most ?? 0, $"How many to show, at most {most}. Default: 50.");
+        var limit = Flags.Number("--limit", "count", most ?? 0, $"How many to show, at most {most}. Default: 50.");
         if (most is not null)
             command.Add(limit);
         return Session.Run(command, async session =>
@@ -73,7 +74,7 @@ internal static class GetCommand
         Session.Run(new Command(name, description), async session =>
         {
             var rows = select(
-                new StatusView(await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"))));
+                StatusCommand.ViewOf(session, await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"))));
             session.Printer.Print(rows, () => listing.Lines(rows));
         });
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Shell.Errors;
 
 namespace ClusterPortal.Client.Cli.Commands;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
 using Stored = ClusterPortal.Client.Cli.Portal.Login;
 
 namespace ClusterPortal.Client.Cli.Commands;

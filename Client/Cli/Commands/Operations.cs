@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -12,17 +13,12 @@ namespace ClusterPortal.Client.Cli.Commands;
 /// <summary>Follows a long operation to its end, with progress on standard error.</summary>
 internal static class Operations
 {
-    public static readonly Option<bool> NoWaitOption = new("--no-wait") { Description = "Start the operation and return at once." };
-
-    public static readonly Option<int?> TimeoutOption =
-        Session.Number("--timeout", "seconds", 7 * 24 * 3600, "Stop waiting after this time, with exit code 8. The operation continues.");
-
     private static readonly Argument<Guid> Id = new("operation") { Description = "The operation's id; \"get operations\" lists them." };
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LongestOutage = TimeSpan.FromMinutes(2);
 
     public static Command Wait() =>
-        Session.Run(new Command("wait", "Show an operation's progress until it ends.") { Id, TimeoutOption }, async session =>
+        Session.Run(new Command("wait", "Show an operation's progress until it ends.") { Id, Flags.Timeout }, async session =>
         {
             var cluster = await session.ClusterAsync();
             await FollowAsync(session, cluster, await session.Portal.GetAsync($"{cluster}/operations/{session.Args.GetValue(Id)}"));
@@ -32,7 +28,7 @@ internal static class Operations
     {
         const string description =
             "Cancel an operation. A staged rollout is rolled back, a drill ends, and any other action is no longer tracked.";
-        var command = new Command("cancel", description) { Id, NoWaitOption, TimeoutOption };
+        var command = new Command("cancel", description) { Id, Flags.NoWait, Flags.Timeout };
         Array.ForEach(ActionForecast.Options, command.Add);
         return Session.Run(command, async session =>
         {
@@ -44,7 +40,7 @@ internal static class Operations
 
     public static async Task FollowAsync(Session session, string cluster, JsonNode started, bool isCancelled = false)
     {
-        var json = session.Args.GetValue(NoWaitOption) ? started : await WaitAsync(session, cluster, started);
+        var json = session.Args.GetValue(Flags.NoWait) ? started : await WaitAsync(session, cluster, started);
         var operation = CliJson.Read<ClusterOperation>(json);
         var summary = $"{operation.Kind} {operation.Subject}: {Wording.Of(operation.State)}";
         if (operation.StoppedGroups is [_, ..] stopped)
@@ -74,7 +70,7 @@ internal static class Operations
             ShowProgress(operation, shown, began.Elapsed);
             if (operation.EndedAt is not null)
                 return json;
-            if (began.Elapsed.TotalSeconds >= session.Args.GetValue(TimeoutOption))
+            if (began.Elapsed.TotalSeconds >= session.Args.GetValue(Flags.Timeout))
                 throw new CliException(ExitCode.TimedOut, $"{operation.Kind} {operation.Subject} has not ended in time. {resume}");
             try
             {

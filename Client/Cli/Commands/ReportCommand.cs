@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Files;
+using ClusterPortal.Client.Shell.Files;
 
 namespace ClusterPortal.Client.Cli.Commands;
 

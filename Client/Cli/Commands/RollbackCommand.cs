@@ -1,8 +1,8 @@
 using System.CommandLine;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
-using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -13,19 +13,25 @@ internal static class RollbackCommand
 
     public static Command Build()
     {
-        var revision = new Argument<long>("revision") { Description = "The revision to restore; \"get revisions\" lists them." };
+        var revision = new Argument<long?>("revision")
+        {
+            Description = "The revision to restore; \"get revisions\" lists them. Default: the previous one.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var command = new Command("rollback", "Restore an earlier topology as a new revision.")
         {
-            revision, Consent.DryRunOption, TopologyCommands.TrialOption, Session.ReasonOption, Consent.YesOption, Consent.AllowOption,
-            Session.AllWarningsOption, Operations.NoWaitOption, Operations.TimeoutOption,
+            revision, Flags.DryRun, TopologyCommands.TrialOption, Session.ReasonOption, Flags.Yes, Flags.Allow,
+            Flags.AllWarnings, Flags.NoWait, Flags.Timeout,
         };
         return Session.Run(command, session => RunAsync(session, session.Args.GetValue(revision)));
     }
 
-    private static async Task RunAsync(Session session, long revision)
+    private static async Task RunAsync(Session session, long? revision)
     {
         var path = await session.ClusterAsync();
         var current = await session.Portal.SendAsync(new(HttpMethod.Get, path));
+        revision ??= (await session.Portal.GetAsync($"{path}/revisions?before={current.Json["revision"]}&limit=1")).AsArray() is [{ } last]
+            ? (long?)last["number"] : throw new CliException(ExitCode.NotFound, "The cluster has no earlier revision.");
         var (route, name) = ($"{path}/revisions/{revision}/rollback", $"{current.Json["name"]}");
         var forecast = await PlanAsync(session, route);
         if (forecast?.Plan is { } plan && TopologyRules.Forbid(plan.Problems))
@@ -36,16 +42,17 @@ internal static class RollbackCommand
             };
         }
 
-        if (forecast is not null && session.Args.GetValue(Consent.DryRunOption))
+        if (forecast is not null && session.Args.GetValue(Flags.DryRun))
         {
             TopologyCommands.Show(session, forecast, $"No changes: {name} matches revision {revision}.");
             return;
         }
 
         var isTrial = session.Args.GetValue(TopologyCommands.TrialOption) && forecast?.Plan.Changes.Count > 0;
+        var service = await ServiceCheck.BeforeAsync(session, path);
         var saved = await Consent.SendAsync(session, async isAgain =>
         {
-            var shown = isAgain ? await PlanAsync(session, route) ?? forecast : forecast;
+            var shown = forecast = isAgain ? await PlanAsync(session, route) ?? forecast : forecast;
             if (shown is not null)
                 await TopologyCommands.AnnounceAsync(session, shown, Terminal.Note);
             return shown;
@@ -62,23 +69,24 @@ internal static class RollbackCommand
 
         await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, forecast?.Plan.Changes ?? []);
         TopologyCommands.Report(session, name, saved.ETag == current.ETag ? "unchanged" : "changed", saved.Json["number"]);
+        await service.ConfirmAsync(forecast?.Plan, (long?)saved.Json["number"] ?? 0);
     }
 
     /// <summary>Sent without If-Match, so that a portal before 0.3.0, which ignores dryRun, refuses it and does not roll back.</summary>
     /// <returns>Null: there is no plan, and the command needs none.</returns>
-    private static async Task<Forecast?> PlanAsync(Session session, string route)
+    private static async Task<ShownPlan?> PlanAsync(Session session, string route)
     {
-        var needsPlan = session.Args.GetValue(Consent.DryRunOption) ? "--dry-run"
+        var needsPlan = session.Args.GetValue(Flags.DryRun) ? "--dry-run"
             : session.Args.GetValue(TopologyCommands.TrialOption) ? "--trial"
-            : Consent.IsStrict(session) ? "--allow" : null;
+            : session.Approval.IsStrict ? "--allow" : null;
         try
         {
-            return Forecast.Of(await session.Portal.PostAsync(route + "?dryRun=true", body: null));
+            return ShownPlan.Of(await session.Portal.PostAsync(route + "?dryRun=true", body: null));
         }
         catch (CliException e) when (e.Status == PreconditionRequired)
         {
             if (needsPlan is not null)
-                throw Forecast.TooOld(needsPlan);
+                throw ShownPlan.TooOld(needsPlan);
             Terminal.Note("warning: This portal is too old to predict what a rollback interrupts, or to store its reason.");
         }
         catch (CliException e) when (e.Code == ExitCode.Failed && needsPlan is null)

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -17,13 +18,6 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
         Recursive = true,
     };
 
-    public static readonly Option<string> OutputOption = new Option<string>("--output", "-o")
-    {
-        Description = "The output format.",
-        DefaultValueFactory = _ => "table",
-        Recursive = true,
-    }.AcceptOnlyFromAmong("table", "json", "yaml");
-
     public static readonly Argument<string?> ClusterArgument = new("cluster")
     {
         Description = "The cluster, as with --cluster.",
@@ -36,18 +30,15 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
         HelpName = "text",
     };
 
-    public static readonly Option<bool> AllWarningsOption = new("--all-warnings")
-    {
-        Description = "Also show the warnings and risks that the cluster has already.",
-    };
-
     private PortalClient? _portal;
 
     public ParseResult Args => parsed;
 
     public CancellationToken Cancel => cancel;
 
-    public Printer Printer { get; } = new(parsed.GetRequiredValue(OutputOption));
+    public Printer Printer { get; } = new(parsed.GetRequiredValue(Flags.Output));
+
+    public Approval Approval => Approval.Of(parsed, TimeProvider.System, cancel);
 
     public PortalClient Portal => _portal ??= new PortalClient(Login.Load(), cancel);
 
@@ -61,7 +52,7 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
     /// <value>What a suggested command needs at its end to reach the cluster that this command line has named.</value>
     public string ClusterSuffix => (parsed.GetValue(ClusterArgument) ?? parsed.GetValue(ClusterOption)) is { } name ? $" -c {name}" : "";
 
-    public bool ShowsAllWarnings => parsed.GetValue(AllWarningsOption);
+    public bool ShowsAllWarnings => parsed.GetValue(Flags.AllWarnings);
 
     /// <param name="cluster">The portal's description of the cluster.</param>
     public static FileBases BasesOf(PortalAnswer cluster) => new(Login.FilePath + ".revisions", $"{cluster.Json["id"]}");
@@ -94,19 +85,6 @@ internal sealed class Session(ParseResult parsed, CancellationToken cancel) : ID
             }
         });
         return command;
-    }
-
-    /// <summary>An option for a whole number from 1 to <paramref name="most"/>.</summary>
-    public static Option<int?> Number(string name, string unit, int most, string description)
-    {
-        var option = new Option<int?>(name) { Description = description, HelpName = unit };
-        option.CustomParser = result =>
-        {
-            if (!int.TryParse(result.Tokens[0].Value, provider: null, out var number) || number < 1 || number > most)
-                result.AddError($"{name} takes a whole number from 1 to {most}, not '{result.Tokens[0].Value}'.");
-            return number;
-        };
-        return option;
     }
 
     /// <summary>The path of the chosen cluster.</summary>

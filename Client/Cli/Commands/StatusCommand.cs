@@ -1,9 +1,12 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
 using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
 
@@ -13,8 +16,7 @@ internal static class StatusCommand
 
     public static Command Build()
     {
-        var watch = new Option<bool>("--watch", "-w") { Description = "Show it again whenever it changes, until interrupted." };
-        var check = new Option<bool>("--check") { Description = "Exit with code 9 unless the cluster is healthy." };
+        var (watch, check) = (Flags.Watch, Flags.CheckHealth);
         var command = new Command("status", "Show a cluster's nodes, groups, services and problems; list the clusters if none is chosen.")
         {
             Session.ClusterArgument, watch, check,
@@ -35,6 +37,9 @@ internal static class StatusCommand
         });
     }
 
+    public static StatusView ViewOf(Session session, PortalAnswer status) =>
+        new(CliJson.Read<ClusterStatus>(status.Json), status.Date) { ClusterSuffix = session.ClusterSuffix };
+
     private static async Task<Screen> ReadAsync(Session session)
     {
         var cluster = session.NamedCluster;
@@ -51,7 +56,7 @@ internal static class StatusCommand
         }
 
         var answer = await session.Portal.SendAsync(new(HttpMethod.Get, Session.PathOf(cluster) + "/status"));
-        var view = new StatusView(answer) { ClusterSuffix = session.ClusterSuffix };
+        var view = ViewOf(session, answer);
         answer.Json["verdict"] = CliJson.Write(view.Verdict);
         answer.Json["problems"] ??= new JsonArray([.. view.Problems.Select(CliJson.Write)]); // a portal before 0.3.0 sends none
         return new Screen(answer.Json, [.. view.Lines()], view.Verdict.Grade == "good");

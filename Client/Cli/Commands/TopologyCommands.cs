@@ -1,10 +1,12 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
 using ClusterPortal.Client.Cli.Files;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
-using ClusterPortal.Client.Cli.Views;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -18,25 +20,17 @@ internal static class TopologyCommands
         Description = "Roll the change out node by node, and roll it back if it causes a failure.",
     };
 
-    private static readonly Option<string> FileOption = new("--file", "-f")
-    {
-        Description = "The topology, in YAML or JSON; - is standard input.",
-        Required = true,
-    };
-
     public static Command Plan()
     {
-        var check = new Option<bool>("--check") { Description = "Exit with 10 if apply would create or change the cluster." };
         var command = new Command("plan", "Validate a topology file and show what apply would stop, restart, move and change.")
         {
-            FileOption, check, Consent.AllowOption, Session.AllWarningsOption,
+            Flags.File, Flags.CheckPlan, Flags.Allow, Flags.AllWarnings,
         };
         return Session.Run(command, async session =>
         {
             var change = await PrepareAsync(session);
-            Show(session, change.Forecast, $"No changes: {change.Cluster} matches the file.",
-                $"apply would {(change.Current is null ? "create" : "change")} {change.Cluster}:", change.File);
-            if (session.Args.GetValue(check) && (change.Current is null || change.Forecast.Plan.Changes.Count > 0))
+            Show(session, change);
+            if (session.Args.GetValue(Flags.CheckPlan) && (change.Current is null || change.Forecast.Plan.Changes.Count > 0))
                 throw new CliException(ExitCode.WouldChange, $"{change.Cluster} does not match {change.File.Path}.");
         });
     }
@@ -45,12 +39,18 @@ internal static class TopologyCommands
     {
         var command = new Command("apply", "Create or change a cluster from a topology file. An unchanged file changes nothing.")
         {
-            FileOption, TrialOption, Session.ReasonOption, Consent.YesOption, Consent.AllowOption, Session.AllWarningsOption,
-            Operations.NoWaitOption, Operations.TimeoutOption,
+            Flags.File, TrialOption, Session.ReasonOption, Flags.Yes, Flags.Allow, Flags.AllWarnings,
+            Flags.DryRun, Flags.NoWait, Flags.Timeout,
         };
         return Session.Run(command, async session =>
         {
             var change = await PrepareAsync(session);
+            if (session.Args.GetValue(Flags.DryRun))
+            {
+                Show(session, change);
+                return;
+            }
+
             if (change.Current is { } current && change.Forecast.Plan.Changes.Count > 0)
             {
                 await ChangeAsync(session, change, Session.BasesOf(current));
@@ -59,7 +59,7 @@ internal static class TopologyCommands
 
             Warn(session, change.Forecast, change.File);
             if (change.Forecast.Plan.Problems.Any(problem => problem.Code == TopologyPlan.DuplicateCluster))
-                await Consent.PauseAsync(session);
+                await session.Approval.PauseAsync();
             var cluster = change.Current ?? await session.Portal.SendAsync(Save(session, change, HttpMethod.Post, "clusters"));
             Session.BasesOf(cluster).Applied(change.File, ExportStamp.Parse(cluster.ETag));
             Report(session, change.Cluster, change.Current is null ? "created" : "unchanged", cluster.Json["revision"]);
@@ -75,7 +75,7 @@ internal static class TopologyCommands
         edits.ApplyTo(topology);
         var (cluster, file) = ($"{current.Json["name"]}", TopologyFile.Edited(topology.ToJsonString()));
         var forecast = await ForecastAsync(session, cluster, file, current);
-        if (session.Args.GetValue(Consent.DryRunOption))
+        if (session.Args.GetValue(Flags.DryRun))
             Show(session, forecast, $"No changes: {cluster} has these settings already.");
         else if (forecast.Plan.Changes.Count == 0)
             Report(session, cluster, "unchanged", current.Json["revision"]);
@@ -84,37 +84,42 @@ internal static class TopologyCommands
     }
 
     /// <summary>Prints a plan that is not carried out.</summary>
-    public static void Show(Session session, Forecast forecast, string unchanged, string? heading = null, TopologyFile? file = null)
+    public static void Show(Session session, ShownPlan forecast, string unchanged, string? heading = null, TopologyFile? file = null)
     {
         session.Printer.Print(forecast.Json, () => forecast.Plan.Changes.Count == 0 ? [unchanged]
             : [.. heading is null ? Array.Empty<string>() : [heading], .. PlanView.Lines(forecast, session.ShowsAllWarnings)]);
         if (!session.Printer.IsTable)
-            Consent.PrintObjections(forecast);
+            Approval.PrintObjections(forecast);
         Warn(session, forecast, file);
-        Consent.Check(session, forecast);
+        session.Approval.Check(forecast);
     }
 
     /// <summary>Prints the plan of a change before it is made, with its impacts last and next to the question.</summary>
     /// <param name="print">Standard error for a command whose standard output was released as one line.</param>
-    public static Task AnnounceAsync(Session session, Forecast forecast, Action<string> print, TopologyFile? file = null)
+    public static Task AnnounceAsync(Session session, ShownPlan forecast, Action<string> print, TopologyFile? file = null)
     {
         foreach (var line in session.Printer.IsTable ? PlanView.Details(forecast.Plan, session.ShowsAllWarnings) : [])
             print(line);
         Warn(session, forecast, file);
-        return Consent.ObtainAsync(session, forecast);
+        return session.Approval.ObtainAsync(forecast);
     }
 
     public static void Report(Session session, string cluster, string result, JsonNode? revision) => session.Printer.Print(
         new JsonObject { ["cluster"] = cluster, ["result"] = result, ["revision"] = revision?.DeepClone() },
         () => [$"Cluster {cluster} {result}: revision {revision}."]);
 
+    private static void Show(Session session, Change change) =>
+        Show(session, change.Forecast, $"No changes: {change.Cluster} matches the file.",
+            $"apply would {(change.Current is null ? "create" : "change")} {change.Cluster}:", change.File);
+
     /// <param name="bases">Null: the change is in none of the user's files, so those are outdated afterwards.</param>
     private static async Task ChangeAsync(Session session, Change change, FileBases? bases)
     {
         var (path, isTrial) = (Session.PathOf(change.Cluster), session.Args.GetValue(TrialOption));
+        var (service, forecast) = (await ServiceCheck.BeforeAsync(session, path), change.Forecast);
         var saved = await Consent.SendAsync(session, async isAgain =>
         {
-            var forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current) : change.Forecast;
+            forecast = isAgain ? await ForecastAsync(session, change.Cluster, change.File, change.Current) : change.Forecast;
             await AnnounceAsync(session, forecast, Terminal.Line, change.File);
             return forecast;
         }, query => Save(session, change, HttpMethod.Put, $"{path}/topology{query}"), isTrial);
@@ -131,6 +136,7 @@ internal static class TopologyCommands
         bases?.Applied(change.File, ExportStamp.Parse(saved.ETag));
         await VoterChange.AwaitAsync(session, path, (long?)saved.Json["number"] ?? 0, change.Forecast.Plan.Changes);
         Report(session, change.Cluster, "changed", saved.Json["number"]);
+        await service.ConfirmAsync(forecast.Plan, (long?)saved.Json["number"] ?? 0);
     }
 
     private static PortalRequest Save(Session session, Change change, HttpMethod method, string path) => new(method, path)
@@ -139,7 +145,7 @@ internal static class TopologyCommands
         Headers = [("If-Match", change.Current?.ETag), ("X-Change-Reason", session.Args.GetValue(Session.ReasonOption))],
     };
 
-    private static void Warn(Session session, Forecast forecast, TopologyFile? file)
+    private static void Warn(Session session, ShownPlan forecast, TopologyFile? file)
     {
         foreach (var line in PlanView.Warnings(forecast.Plan, session.ShowsAllWarnings, file is null ? null : file.Describe))
             Terminal.Note(line);
@@ -148,7 +154,7 @@ internal static class TopologyCommands
     /// <summary>Reads the ETag before the plan, so that a change made by someone else in between is never overwritten.</summary>
     private static async Task<Change> PrepareAsync(Session session)
     {
-        var file = TopologyFile.Read(session.Args.GetRequiredValue(FileOption));
+        var file = TopologyFile.Read(session.Args.GetRequiredValue(Flags.File));
         ResolveSecrets(file);
         if (session.NamedCluster is { } named && file.Name is { } declared && named != declared)
         {
@@ -181,14 +187,14 @@ internal static class TopologyCommands
             };
     }
 
-    private static async Task<Forecast> ForecastAsync(Session session, string cluster, TopologyFile file, PortalAnswer? current)
+    private static async Task<ShownPlan> ForecastAsync(Session session, string cluster, TopologyFile file, PortalAnswer? current)
     {
         var answer = await session.Portal.SendAsync(new(HttpMethod.Put, Session.PathOf(cluster) + "/topology?dryRun=true")
         {
             File = file,
             Headers = [("If-None-Match", current is null ? "*" : null)],
         });
-        var forecast = Forecast.Of(answer.Json);
+        var forecast = ShownPlan.Of(answer.Json);
         if (forecast.Plan.Problems.Any(problem => problem.Severity == "error"))
         {
             throw new CliException(ExitCode.Invalid, $"{file.Path} is not a valid topology. Nothing was changed.")
@@ -213,5 +219,5 @@ internal static class TopologyCommands
     }
 
     /// <param name="Current">Null: the cluster does not exist yet.</param>
-    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, Forecast Forecast);
+    private sealed record Change(TopologyFile File, string Cluster, PortalAnswer? Current, ShownPlan Forecast);
 }

@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 
@@ -15,11 +16,11 @@ internal static class VoterChange
 
     public static async Task AwaitAsync(Session session, string cluster, long revision, IReadOnlyList<TopologyChange> changes)
     {
-        if (session.Args.GetValue(Operations.NoWaitOption)
+        if (session.Args.GetValue(Flags.NoWait)
             || !changes.Any(change => change.Pointer.Split('/') is [_, "quorum", ..] or [_, "nodes", _] or [_, "nodes", _, "votes"]))
             return;
         session.Continues = $"Revision {revision} is saved, and the nodes go on to agree on the new voters.";
-        var (began, seconds) = (Stopwatch.StartNew(), session.Args.GetValue(Operations.TimeoutOption) ?? DefaultSeconds);
+        var (began, seconds) = (Stopwatch.StartNew(), session.Args.GetValue(Flags.Timeout) ?? DefaultSeconds);
         try
         {
             for (var isFirst = true; await PendingAsync(session, cluster, revision) is var (reason, isHopeless); isFirst = false)

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Commands;
@@ -24,10 +25,10 @@ internal static class WhatIfCommands
     public static Command Drill()
     {
         var preset = new Argument<string?>("preset") { Description = "A drill from \"get drills\".", Arity = ArgumentArity.ZeroOrOne };
-        var seconds = Session.Number("--seconds", "seconds", 300, "How long each step lasts. Default: the preset's time, or 15.");
+        var seconds = Flags.Number("--seconds", "seconds", 300, "How long each step lasts. Default: the preset's time, or 15.");
         var command = new Command(OperationKind.Drill, "Drop real heartbeats for a limited time, and compare the outcome with the prediction.")
         {
-            preset, CutOption, OneWayOption, seconds, Session.ReasonOption, Operations.NoWaitOption, Operations.TimeoutOption,
+            preset, CutOption, OneWayOption, seconds, Session.ReasonOption, Flags.NoWait, Flags.Timeout,
         };
         return Session.Run(command, async session =>
         {

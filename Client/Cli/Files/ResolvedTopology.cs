@@ -2,7 +2,8 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

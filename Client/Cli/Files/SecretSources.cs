@@ -1,5 +1,6 @@
 using System.Text;
-using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Cli.Files;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
 
 namespace ClusterPortal.Client.Cli.Portal;
 

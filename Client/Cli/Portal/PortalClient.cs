@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Shell.Errors;
 
 namespace ClusterPortal.Client.Cli.Portal;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using ClusterPortal.Client.Cli.Errors;
+using ClusterPortal.Client.Shell.Errors;
 
 namespace ClusterPortal.Client.Cli.Portal;
 

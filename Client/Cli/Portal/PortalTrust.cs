@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using ClusterPortal.Client.Cli.Errors;
-using ClusterPortal.Client.Cli.Files;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Portal;

@@ -1,4 +1,5 @@
-using ClusterPortal.Client.Cli.Output;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Client.Cli.Views;

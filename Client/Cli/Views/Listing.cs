@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Output;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Views;
 
 namespace ClusterPortal.Client.Cli.Views;
 

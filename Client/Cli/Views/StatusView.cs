@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
@@ -17,12 +18,9 @@ internal sealed partial class StatusView
     private readonly ClusterStatus _status;
     private readonly ClusterView _view;
 
-    public StatusView(PortalAnswer answer)
-    {
-        _status = CliJson.Read<ClusterStatus>(answer.Json);
-        var now = answer.Date > _status.At ? answer.Date.Value : _status.At;
-        _view = ClusterView.Of(_status, now);
-    }
+    /// <param name="now">By the clock that made the status.</param>
+    public StatusView(ClusterStatus status, DateTimeOffset? now) =>
+        (_status, _view) = (status, ClusterView.Of(status, now > status.At ? now.Value : status.At));
 
     /// <value>Added to each command in a remedy.</value>
     public string ClusterSuffix { get; init; } = "";

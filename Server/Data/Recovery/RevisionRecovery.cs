@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.EntityFrameworkCore;

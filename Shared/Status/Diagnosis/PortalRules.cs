@@ -19,8 +19,9 @@ internal static class PortalRules
             yield break;
         var (nodes, revision) = (unknown.Select(u => u.Node).Distinct(StringComparer.Ordinal).ToList(), unknown.Max(u => u.Number));
         yield return new(ProblemCode.RevisionUnknown, Critical, SubjectKind.Cluster, "",
-            $"Revision {revision} on {Names(nodes)} is not in the portal's database.",
-            ProblemRemedies.RecoverRevision)
+            view.Status.SeenFrom is null ? (Sentence)$"Revision {revision} on {Names(nodes)} is not in the portal's database."
+                : $"The nodes have different topologies as revision {revision}.",
+            view.Status.SeenFrom is null ? ProblemRemedies.RecoverRevision : ProblemRemedies.ApplyOneTopology)
         { Nodes = nodes, Data = [("revision", Number(revision))] };
     }
 
@@ -57,7 +58,7 @@ internal static class PortalRules
             }
             else if (!view.IsReporting(node.Name) && members.Contains(node.Name) && !view.IsUnresponsive(node.Name))
             {
-                yield return new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
+                yield return status.SeenFrom is { } asker ? Unanswered(node.Name, asker) : new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
                     node.Enrolled ? (Sentence)$"{node.Name} is a member of the cluster, but its agent does not report to the portal."
                         : $"{node.Name} is still a member of the cluster, but its agent has been revoked.",
                     node.Enrolled ? ProblemRemedies.AskAgent(node.Name) : ProblemRemedies.EnrolAgain(node.Name))
@@ -74,6 +75,9 @@ internal static class PortalRules
         status.Operations?.Any(o => o is { Kind: OperationKind.Apply, State: OperationState.Running }) == true;
 
     public static bool HasNoAgent(NodeStatus node) => node is { Enrolled: false, Report: null };
+
+    private static Finding Unanswered(string node, string asker) => new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node,
+        $"{node} is a member of the cluster, but does not send its status to {asker}.", ProblemRemedies.AskThere(node));
 
     private static Finding Behind(ClusterStatus status, string node)
     {

@@ -84,6 +84,6 @@ public sealed class QuietFaultTests : IDisposable
         return report!;
     }
 
-    private ClusterProblem? Problem(int host, string key) => ProblemText.View(_topology!, Report(host), PeerReports.None).Problems
+    private ClusterProblem? Problem(int host, string key) => PeerReports.None.ViewFrom(Report(host), _topology)!.Problems
         .FirstOrDefault(problem => ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item) == key);
 }

@@ -21,6 +21,6 @@ public sealed class WatchdogStatusTests
             WatchdogMs = ms,
         };
 
-        Assert.Contains(line, StatusText.Of(report, PeerReports.None, topology: null, "c", "none").Split('\n'));
+        Assert.Contains(line, StatusText.Of(report, PeerReports.None, view: null, "c", "none").Split('\n'));
     }
 }

@@ -59,11 +59,15 @@ public sealed class ForkedEditTests
 
     [RootFact]
     [Trait("Suite", "soak")]
-    public void Removed_nodes_vote_until_the_remaining_one_has_quorum_alone()
+    public void A_removal_that_leaves_no_quorum_is_refused_and_its_remedy_works()
     {
         using var hosts = new AgentCluster(hosts: 3);
         var first = Init(hosts, nodes: 3);
-        Apply(hosts, 1, first with { Nodes = [first.Nodes[0]] }, "--allow stop");
+        var alone = first with { Nodes = [first.Nodes[0]] };
+        Assert.Contains("first set their votes to 0", Apply(hosts, 1, alone, "--allow stop", exitCode: 1));
+        Apply(hosts, 1, first with { Nodes = [first.Nodes[0], .. first.Nodes.Skip(1).Select(node => node with { Votes = 0 })] }, "");
+        hosts.WaitForStatus(1, "(1 of 1 vote");
+        Apply(hosts, 1, alone, "--allow none");
 
         hosts.WaitForStatus(1, "1 of 1 vote");
         hosts.WaitForStatus(2, NodeWarning.PathUnusable);
@@ -113,9 +117,9 @@ public sealed class ForkedEditTests
         hosts.Network.Reboot(host);
     }
 
-    private static string Apply(AgentCluster hosts, int host, ClusterTopology topology, string flags)
+    private static string Apply(AgentCluster hosts, int host, ClusterTopology topology, string flags, int exitCode = 0)
     {
         File.WriteAllText(hosts.PathOf("edit.json"), CanonicalJson.Write(topology));
-        return hosts.Command(host, $"apply -f {hosts.PathOf("edit.json")} {flags}");
+        return hosts.Command(host, $"apply -f {hosts.PathOf("edit.json")} {flags}", exitCode);
     }
 }

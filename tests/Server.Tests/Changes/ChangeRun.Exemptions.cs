@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;

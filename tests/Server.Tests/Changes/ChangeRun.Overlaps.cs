@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core.WhatIf;
-using ClusterPortal.Server.Planning;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

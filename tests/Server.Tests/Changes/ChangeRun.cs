@@ -1,8 +1,7 @@
-using ClusterPortal.Agent.Core.Editing;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Simulation;
-using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
@@ -51,9 +50,9 @@ internal sealed partial class ChangeRun
     /// <summary>The story up to the first broken guarantee; null if all held.</summary>
     /// <param name="isBasic">Only the basic edits, and no standing fault. A new field does not change the story of such a seed.</param>
     public static string? Failure(
-        ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false, ExemptionCounts? exemptions = null)
+        ulong seed, Mutant mutant, TextWriter? log = null, bool isBasic = false, ExemptionCounts? exemptions = null, bool onNode = false)
     {
-        var run = new ChangeRun(seed, mutant, log, isBasic, exemptions ?? new());
+        var run = new ChangeRun(seed, mutant, log, isBasic, exemptions ?? new()) { IsOnNode = onNode };
         try
         {
             run.Play();
@@ -110,7 +109,8 @@ internal sealed partial class ChangeRun
             next();
         }
 
-        Overlap();
+        if (!IsOnNode)
+            Overlap();
     }
 
     /// <summary>
@@ -120,7 +120,7 @@ internal sealed partial class ChangeRun
     {
         if (!IsAccepted(edit.Draft))
             return;
-        var (isStaged, before) = (_random.OneIn(2), _portal.Topology);
+        var (isStaged, before) = (_random.OneIn(2) && !IsOnNode, _portal.Topology);
         var (plan, guarantees) = Begin(edit.What + (isStaged ? ", staged" : ""), edit.Draft, action: null);
         var (harm, began) = (Make(edit.Draft, isStaged), _cluster.Elapsed);
         _fenced.RemoveAll(node => harm is not null
@@ -145,7 +145,7 @@ internal sealed partial class ChangeRun
     /// <summary>A rollout does not keep a mistake, and a rollback ends it without interrupting more than its own plan says.</summary>
     private void Mistype(Edit typo)
     {
-        var (isStaged, good, view) = (!_random.OneIn(3), _portal.Topology, ClusterView.Of(_portal.Status()));
+        var (isStaged, good, view) = (!_random.OneIn(3) && !IsOnNode, _portal.Topology, ClusterView.Of(_portal.Status()));
         if (typo.Group is null || view.OwnerOf(typo.Group) is not { } owner || view.ReportOf(owner)!.Membership.Maintenance
             || (typo.Mistake == Mistake.DeadServers && !view.Services.Any(s => s.Declared.Group == typo.Group))
             || _exemptions.Excuses(Exemption.TroubledGroup, HasCriticalProblem(view, typo.Group)))
@@ -158,7 +158,7 @@ internal sealed partial class ChangeRun
             throw new InvariantException("the rollout kept the mistake");
         if (!isStaged)
         {
-            _portal.Apply(typo.Draft);
+            Apply(typo.Draft);
             _cluster.Run(TimeSpan.FromSeconds(_random.Pick([2, 15, 45])));
         }
 
@@ -187,7 +187,7 @@ internal sealed partial class ChangeRun
 
     private void RollBack(ClusterTopology good, Edit typo)
     {
-        var isStaged = _random.OneIn(2);
+        var isStaged = _random.OneIn(2) && !IsOnNode;
         var (_, guarantees) = Begin("roll back" + (isStaged ? ", staged" : ""), good, action: null);
         if (Make(good, isStaged) is { } harm)
             throw new InvariantException($"the rollback was rolled back: {harm}");
@@ -282,12 +282,14 @@ internal sealed partial class ChangeRun
     private bool DrawsLossIn(ClusterTopology topology) => _edits.UsesAllFields || topology.Groups.All(g => g.Unmanaged != true);
 
     private bool IsAccepted(ClusterTopology draft) => CanonicalJson.Write(draft) != CanonicalJson.Write(_portal.Topology)
-        && Voters.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null
+        && ChangeGuards.LosesQuorum(_portal.Topology, draft, _portal.Status()) is null
         && !_exemptions.Excuses(Exemption.HiddenFault, _portal.Checks?.WouldHideFault(draft) == true);
 
     private (IReadOnlyList<Impact> Plan, Guarantees Guarantees) Begin(string what, ClusterTopology draft, OperationRequest? action)
     {
         (var plan, _caveats) = _portal.Plan(draft, action);
+        if (IsOnNode)
+            PlanOnNode(draft, action);
         // While an edit waits, clients still use what an earlier revision declared.
         var mayWait = _portal.Topology.Groups.Any(g => g.Unmanaged == true) || _portal.Topology.Nodes.Any(n => n.Maintenance);
         var earlier = _portal.Revisions.Where(_ => mayWait).Reverse().SelectMany(ClientsOf)
@@ -307,7 +309,7 @@ internal sealed partial class ChangeRun
     {
         var harm = isStaged ? _portal.RollOut(draft) : null;
         if (!isStaged)
-            _portal.Apply(draft);
+            Apply(draft);
         if (harm is not null)
             _story.Add($"  rolled back: {harm}");
         Settle();

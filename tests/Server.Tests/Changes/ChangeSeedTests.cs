@@ -27,6 +27,14 @@ public sealed class ChangeSeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Suite", "extended")]
+    public void A_node_plans_as_the_portal_does_and_notices_every_unannounced_loss()
+    {
+        var failures = Enumerable.Range(1, 3 * Few).Select(n => ChangeRun.Failure((ulong)n, Mutant.None, onNode: true)).OfType<string>();
+        Assert.All(failures, Assert.Fail);
+    }
+
+    [Fact]
     public void Every_exemption_is_a_stated_limit()
     {
         var limits = new ManualPage("docs/limits.md").Text.Replace("\n  ", " ", StringComparison.Ordinal).Split("\n## ")

@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Trials;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Tests.Changes;

@@ -1,8 +1,8 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Operations;
-using ClusterPortal.Server.Planning;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -30,9 +30,12 @@ internal sealed partial class SimulatedPortal
     public Outlook Plan(ClusterTopology draft, OperationRequest? action, ClusterStatus seen)
     {
         var situation = SituationOf(seen);
-        var review = new DraftReview { Lacking = [.. SimulatedHosts.Lacking(draft, new TopologyDelta(situation.Due, draft).Resources)] };
+        var review = Review(situation.Due, draft);
         return OutlookOf(Forecast.IsForAgents(action) ? situation.OfAction(action!) : situation.OfChange(draft, review, action));
     }
+
+    public static DraftReview Review(ClusterTopology before, ClusterTopology draft) =>
+        new() { Lacking = [.. SimulatedHosts.Lacking(draft, new TopologyDelta(before, draft).Resources)] };
 
     /// <summary>As the admission of an action. Returns the reports that it is then planned from.</summary>
     public ClusterStatus AwaitDelivery(ClusterStatus seen)

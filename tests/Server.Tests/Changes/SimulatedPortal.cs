@@ -1,9 +1,9 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Operations;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

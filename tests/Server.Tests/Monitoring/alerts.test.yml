@@ -16,6 +16,19 @@ tests:
           - { labels: '{alertname="ClusterPortalAbsent"}', value: 1 }
           - { labels: '{alertname="ClusterPortalTargetDown", job="clusterportal", instance="p1"}', value: 1 }
 
+  - name: a pair without a portal
+    interval: 1m
+    input_series:
+      - { series: 'clusterportal_agent_info{cluster="web", node="lb1"}', values: 1x10 }
+      - { series: 'clusterportal_problems{cluster="web", node="lb1", code="no-standby", severity="warning"}', values: 1x10 }
+      - { series: 'clusterportal_problems{cluster="web", node="lb2", code="no-standby", severity="warning"}', values: 1x10 }
+      - { series: 'clusterportal_problems{cluster="web", node="lb1", code="no-gate", severity="info"}', values: 1x10 }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="ClusterPortalProblem", cluster="web", code="no-standby"}', value: 1 }
+
   - name: troubles of the portal
     interval: 1m
     input_series:

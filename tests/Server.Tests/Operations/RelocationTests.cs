@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Operations;
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Planning;
 using ClusterPortal.Server.Tests.Trials;
 using ClusterPortal.Shared.Contracts;
@@ -102,6 +102,25 @@ public sealed class DraftReviewTests(PortalFixture portal)
             pair with { PingGroups = [new() { Name = "gateway", Addresses = [target] }] }, askNodes: true, CancellationToken.None)).Value!;
     }
 
-    private Task<DraftReview> ReviewAsync(ClusterTopology draft) => portal.Services.GetRequiredService<AgentReview>()
-        .ReviewAsync(portal.Live.Find(draft.Name)!, portal.Live.Find(draft.Name)!.Head.Topology, draft, CancellationToken.None);
+    [Theory]
+    [InlineData(int.MaxValue, "stop")]
+    [InlineData(1, "")]
+    public async Task A_check_that_every_server_fails_stops_the_service(int failing, string effects)
+    {
+        var topology = Samples.Topology(Samples.Name());
+        await portal.CreateAsync(topology);
+        await using var lb1 = await PlayedAgent.StartAsync(portal, topology, "lb1", "lb1");
+        await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
+        await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n is { Report: not null, Connected: true }) == 2);
+        lb1.Checks = lb2.Checks = check => new(
+            [.. check.Servers!.Take(failing).Select(s => new DraftFinding(s.Pointer, DraftFinding.CheckFails, "404", default))], true);
+        var service = topology.VirtualServices[0];
+
+        var plan = await portal.Services.GetRequiredService<PlanService>().PlanAsync(topology.Name,
+            topology with { VirtualServices = [service with { Check = service.Check with { Port = 81 } }] }, askNodes: true, default);
+        Assert.Equal(effects, string.Join(' ', plan.Value!.Impacts.Select(impact => impact.Effect)));
+    }
+
+    private Task<DraftReview> ReviewAsync(ClusterTopology draft) =>
+        portal.Services.GetRequiredService<PlanService>().For(portal.Live.Find(draft.Name)!).ReviewAsync(draft, CancellationToken.None);
 }

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Core.WhatIf;
 using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,6 @@
-using ClusterPortal.Agent.Core.WhatIf;
-using ClusterPortal.Server.Planning;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

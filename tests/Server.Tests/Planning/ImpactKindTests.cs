@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.WhatIf;
-using ClusterPortal.Server.Planning;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

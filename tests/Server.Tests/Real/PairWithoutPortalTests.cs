@@ -1,4 +1,6 @@
 using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;
@@ -23,6 +25,10 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         _hosts.Start(3);
         _hosts.WaitForStatus(3, "3 of 3 votes, 2 needed");
 
+        var edit = Agent(2, "export").Replace("  resources:\n", "  conditions: [{ kind: tcp, name: web, port: 81 }]\n  resources:\n");
+        await File.WriteAllTextAsync(_hosts.PathOf("edit.yaml"), edit);
+        var onNode = JsonNode.Parse(Agent(2, $"plan -o json -f {_hosts.PathOf("edit.yaml")} 2>/dev/null"))!;
+
         await cluster.StartEmptyPortalAsync();
         foreach (var host in _hosts.Network.Hosts)
         {
@@ -34,6 +40,12 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         }
 
         var adopted = await cluster.UntilAsync(s => s.Nodes.All(n => n is { Connected: true, Report: not null }), "all are adopted");
+        using var draft = new StringContent(edit, Encoding.UTF8, "application/yaml");
+        using var planned = await cluster.Api.PutAsync("clusters/real/topology?dryRun=true", draft);
+        var inPortal = (await planned.Content.ReadFromJsonAsync<JsonNode>())!;
+        Assert.Contains("VIP 10.88.0.50 stops", $"{inPortal["impacts"]}");
+        foreach (var part in (string[])["impacts", "caveats", "problems", "changes", "moves", "consent"])
+            Assert.Equal($"{inPortal[part]}", $"{onNode[part]}");
         (await cluster.PutAsync(adopted.Topology with { Description = "adopted" })).Dispose();
         await cluster.UntilAsync(s => s.Nodes.All(n => n.Report!.RevisionNumber == 4), "the portal's revision arrives");
         Assert.Empty(_hosts.Events(1, EventKind.GroupStopping));
@@ -57,7 +69,7 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
         Assert.Single(results, result => result.Contains("Revision 3 ", StringComparison.Ordinal));
         Assert.Equal(Agent(1, "export"), Agent(2, "export"));
         Agent(2, "rollback 2");
-        Assert.Equal(first, Agent(1, "export"));
+        Assert.Equal(first.Split('\n')[1..], Agent(1, "export").Split('\n')[1..]); // the first line names the revision
 
         Agent(2, "standby"); // so that the split gives the VIP no second owner
         hosts.Network.Isolate(2);

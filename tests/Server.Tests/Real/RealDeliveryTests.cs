@@ -1,5 +1,5 @@
-using ClusterPortal.Server.Operations;
-using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

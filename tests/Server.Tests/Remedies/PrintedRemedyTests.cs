@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ClusterPortal.Agent.Operations.Readiness;
 using ClusterPortal.Server.Tests.Cli;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
 using ClusterPortal.Shared.Status;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Agent.Simulation.Scenarios;
-using ClusterPortal.Server.Operations;
 using ClusterPortal.Server.Tests.Changes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Linux;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Text;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
@@ -21,7 +22,7 @@ public sealed partial class MessageTests
     private static readonly Assembly[] Programs =
     [
         typeof(Sentence).Assembly, typeof(Messages).Assembly, typeof(PortalDb).Assembly,
-        typeof(ClusterNode).Assembly, typeof(IKernel).Assembly, typeof(CheckRunner).Assembly,
+        typeof(ClusterNode).Assembly, typeof(IKernel).Assembly, typeof(CheckRunner).Assembly, typeof(Outlook).Assembly,
     ];
 
     private static readonly Dictionary<string, string> English = MessageCatalog.Read(typeof(MessageCatalog), CultureInfo.InvariantCulture);

@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Topologies;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Topologies;

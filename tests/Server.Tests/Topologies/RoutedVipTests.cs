@@ -1,8 +1,8 @@
-using ClusterPortal.Agent.Core.Progress;
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Tests.Manual;
-using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

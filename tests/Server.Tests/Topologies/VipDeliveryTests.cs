@@ -1,7 +1,7 @@
-using ClusterPortal.Agent.Core.WhatIf;
-using ClusterPortal.Server.Planning;
-using ClusterPortal.Server.Topologies;
-using ClusterPortal.Server.WhatIf;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.Editing;
+using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;

@@ -1,5 +1,5 @@
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Server.Data;
-using ClusterPortal.Server.Trials;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Server.Trials;
+using ClusterPortal.Agent.Operations.Rollouts;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

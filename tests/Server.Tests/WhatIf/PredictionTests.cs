@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Core.WhatIf;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Server.Drills;
 using ClusterPortal.Server.WhatIf;
 using ClusterPortal.Shared.Contracts;

@@ -9,6 +9,7 @@ public sealed class LayerTests
     [InlineData("Server")]
     [InlineData("Agent/Host")]
     [InlineData("Agent/Core")]
+    [InlineData("Agent/Operations")]
     [InlineData("Shared")]
     public void Dependencies_point_down_in_the_diagram(string project)
     {

@@ -3,8 +3,9 @@
 groups:
   - name: clusterportal-portal
     rules:
+      # No portal is expected where agents are scraped and none of them has one.
       - alert: ClusterPortalAbsent
-        expr: absent(clusterportal_build_info)
+        expr: absent(clusterportal_build_info) unless on () (clusterportal_agent_info unless on () clusterportal_agent_portal_connected)
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -61,6 +62,14 @@ groups:
         annotations:
           summary: "No node of {{ $labels.cluster }} is heard"
           description: The nodes are down, or cut off from both the portal and Prometheus. Check whether the VIPs answer.
+
+      # Agents export these series only while no portal sends its own alerts. The alert keeps the problem's severity.
+      - alert: ClusterPortalProblem
+        expr: group by (cluster, code, severity) (clusterportal_problems{node!="", severity!="info"})
+        for: 1m
+        annotations:
+          summary: "{{ $labels.cluster }} has the problem {{ $labels.code }}"
+          description: Run "clusterportal-agent status" on a node to see its cause and remedy.
 
       - alert: ClusterPortalNoQuorum
         expr: |

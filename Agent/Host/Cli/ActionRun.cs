@@ -1,0 +1,134 @@
+using System.CommandLine;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Operations.Actions;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary>One action from a node: planned as the portal would, approved, sent to the agents and followed to its end.</summary>
+internal sealed class ActionRun(ParseResult parsed, TimeProvider time, CancellationToken cancel)
+{
+    /// <summary>A plan that could only warn must not hold an operator up for longer.</summary>
+    private static readonly TimeSpan LongestForWarning = TimeSpan.FromSeconds(5);
+
+    private readonly string _state = parsed.GetRequiredValue(ChangeSession.StateFolder);
+    private readonly Approval _approval = Approval.Of(parsed, time, cancel);
+
+    private bool IsDryRun => parsed.GetValue(Flags.DryRun);
+
+    private bool Waits => !parsed.GetValue(Flags.NoWait) && !IsDryRun;
+
+    private bool NeedsPlan => IsDryRun || _approval.IsStrict;
+
+    private Members Members => Members.ThroughAgent(_state);
+
+    /// <param name="isForNode">It concerns this node unless it names another.</param>
+    public async Task RunAsync(OperationRequest request, bool isForNode)
+    {
+        if (Look(isNeeded: NeedsPlan || ForLocalAgent(request, self: null) is null) is not var (before, self))
+        {
+            ControlCommands.Print(_state, ForLocalAgent(request, self: null)!);
+            if (Waits && request.Kind is OperationKind.Standby or OperationKind.Move)
+                Terminal.Note("The running agent does not report the progress. status shows the result.");
+            return;
+        }
+
+        request = ActionInput.Of(isForNode ? request with { Node = request.Node ?? self } : request, before.Status.Topology).Request;
+        var watch = new ActionWatch(_state, self, before, time, Console.Out, Console.Error) { Seconds = parsed.GetValue(Flags.Timeout) };
+        if (!ActionCommands.MakesRevision(request.Kind) && !await ApproveAsync(request, before.Status))
+            return;
+        await (ForLocalAgent(request, self) is { } local ? TellAgentAsync(local, watch) : CarryOutAsync(request, before.Status, watch));
+    }
+
+    /// <summary>The local agent takes these without a plan, so they also work where the cluster cannot be read.</summary>
+    private ControlRequest? ForLocalAgent(OperationRequest request, string? self) => request.Kind switch
+    {
+        OperationKind.Standby or OperationKind.Online when request.Node == self =>
+            new(request.Kind) { Force = parsed.GetValue(ActionCommands.Force) },
+        OperationKind.Move or OperationKind.Release => new(OperationKind.Move, request.Group, request.Target),
+        OperationKind.Cleanup => new(request.Kind, request.Group, request.Node),
+        _ => null,
+    };
+
+    /// <summary>Null: the running agent is older than this command, is slow or has no topology.</summary>
+    private (ClusterView Before, string Self)? Look(bool isNeeded)
+    {
+        try
+        {
+            var (view, self) = ActionWatch.Look(_state, []);
+            return (ClusterView.Of(Members.WithEvents(view.Status)), self);
+        }
+        catch (AgentException) when (!isNeeded)
+        {
+            return null;
+        }
+    }
+
+    /// <returns>False: it was a dry run.</returns>
+    private async Task<bool> ApproveAsync(OperationRequest request, ClusterStatus status)
+    {
+        if (await PlanAsync(request, status) is not { } plan)
+            return true;
+        var shown = ShownPlan.OnNode(plan with { Notes = request.Kind == OperationKind.Move ? [] : plan.Notes }).WithObstacles();
+        if (IsDryRun)
+            Terminal.Lines(PlanView.Lines(shown, parsed.GetValue(Flags.AllWarnings)));
+        _approval.Enforce(shown);
+        if (IsDryRun)
+            return false;
+        Approval.PrintImpacts(shown);
+        await _approval.ProceedAsync(shown with { Objections = [] }); // the agent's own answer names an obstacle
+        return true;
+    }
+
+    /// <summary>Null: there is none, and the command needs none.</summary>
+    private async Task<TopologyPlan?> PlanAsync(OperationRequest request, ClusterStatus status)
+    {
+        using var limit = new CancellationTokenSource(NeedsPlan ? Timeout.InfiniteTimeSpan : LongestForWarning, time);
+        try
+        {
+            var planner = new RequestPlanner(new MemberAccess(status, status.Topology, new MemberChannel(Members, status)));
+            var plan = await planner.PlanActionAsync(request, limit.Token);
+            return plan.Error is { } error && NeedsPlan ? throw new AgentException(error.Message) : plan.Value;
+        }
+        catch (Exception e) when (!NeedsPlan)
+        {
+            Terminal.Note($"warning: The effect could not be predicted{(e is OperationCanceledException ? " in time." : ": " + e.Message)}");
+            return null;
+        }
+    }
+
+    private async Task TellAgentAsync(ControlRequest request, ActionWatch watch)
+    {
+        var response = ControlCommands.Show(ControlClient.Ask(_state, request));
+        if (Waits && request.Verb == OperationKind.Standby)
+            await watch.StandbyAsync(cancel);
+        // A move to a node that is ruled out has always been a valid way to pin a group for later.
+        else if (Waits && request.Verb == OperationKind.Move && (request.Target is null || response.Note is null))
+            await watch.MoveAsync(request.Group!, request.Target, cancel);
+    }
+
+    private async Task CarryOutAsync(OperationRequest request, ClusterStatus status, ActionWatch watch)
+    {
+        var planned = new ActionPlanner(request, status).Plan();
+        var action = planned.Value ?? throw new AgentException(planned.Error!.Message);
+        if (action.Change is { } change && new ChangeSession(parsed, time, cancel) is var session)
+            _approval.Enforce((await session.ApplyAsync(change(session.Topology), action: request)).Plan);
+        // Every agent is asked, whatever the others say.
+        var results = action.Nodes.Select(node => (Node: node, Result: Members.Ask(node, action.Command!))).ToList();
+        Terminal.Lines(results.SelectMany(one => one.Result?.Findings ?? [], (one, finding) => $"{one.Node}: {finding}"));
+        if (results.FindAll(one => one.Result?.Ok != true) is [_, ..] failed)
+            throw new AgentException(string.Join(' ', failed.Select(one => $"{one.Node}: {one.Result?.Error ?? "no answer in time."}")));
+        if (Waits)
+            await watch.FollowAsync(action, cancel);
+        if (!IsDryRun)
+            Terminal.Line($"{request.Kind} {action.Subject}: {(Waits ? "done" : "requested")}");
+    }
+}

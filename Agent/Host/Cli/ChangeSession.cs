@@ -1,0 +1,79 @@
+using System.CommandLine;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Client.Shell.Files;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary>One run of a command that makes a revision without a portal: its options, and what this node holds.</summary>
+internal sealed class ChangeSession
+{
+    public static readonly Option<string> StateFolder = AgentCommandLine.StateDirOption();
+    public static readonly Option<string[]> Without = new("--without") { Description = "A node that need not answer. Can be repeated." };
+
+    private readonly JoinSecret _held;
+    private readonly Members _members;
+    private readonly TimeProvider _time;
+    private readonly CancellationToken _cancel;
+
+    public ChangeSession(ParseResult parsed, TimeProvider time, CancellationToken cancel)
+    {
+        (Args, State, _time, _cancel) = (parsed, StateDirectory.Open(parsed.GetRequiredValue(StateFolder)), time, cancel);
+        (_held, _members) = (JoinSecret.Of(State), Members.ThroughAgent(State.Path));
+        if (State.ReadIdentity() is { Node: var self } && Topology.Nodes.All(node => node.Name != self))
+            throw new AgentException($"{self} has been removed from the cluster. Run this on {Topology.Nodes[0].Name}.");
+    }
+
+    /// <value>Those of every command that has a plan and carries it out.</value>
+    public static Option[] Options => [Flags.DryRun, Flags.Allow, Flags.Yes, Flags.AllWarnings, Flags.NoWait, Flags.Timeout, StateFolder];
+
+    public ParseResult Args { get; }
+
+    public StateDirectory State { get; }
+
+    public ClusterTopology Topology => _held.Topology;
+
+    public bool IsDryRun => Verb == "plan" || Args.GetValue(Flags.DryRun);
+
+    public Approval Approval => Approval.Of(Args, _time, _cancel);
+
+    public MemberHistory History => new(State, _held, _members);
+
+    public FileBases Bases => new(State.Standalone.AppliedFiles, $"{_held.Revision.ClusterId}");
+
+    private string Verb => Args.CommandResult.Command.Name;
+
+    public static Command Run(Command command, TimeProvider time, Func<ChangeSession, Task> action)
+    {
+        Array.ForEach<Option>(command.Name == "plan" ? [Flags.Allow, Flags.AllWarnings, StateFolder] : [Without, .. Options], command.Add);
+        command.SetAction((parsed, cancel) => action(new(parsed, time, cancel)));
+        return command;
+    }
+
+    /// <param name="basis">The revision that the draft was made from, if that is known.</param>
+    public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(
+        ClusterTopology draft, ExportStamp? basis = null, OperationRequest? action = null)
+    {
+        var printer = new Printer(Args.GetValue(Flags.Output) ?? "table");
+        var result = await new MemberChange(_held, _members, printer.IsTable ? Console.Out : Console.Error)
+        {
+            Approval = Approval,
+            Without = Args.GetValue(Without) ?? [],
+            IsDryRun = IsDryRun,
+            ShowsAllWarnings = Args.GetValue(Flags.AllWarnings),
+            MayStop = Verb == "stop",
+            Action = action,
+            Objections = planned => History.Objections(basis, planned),
+            Undo = Args.GetValue(Flags.NoWait) ? null : new(_members, Args.GetValue(Flags.Timeout), _time),
+        }.ApplyAsync(draft, _cancel);
+        if (!printer.IsTable)
+            printer.Print(result.Plan.Json, () => []);
+        return result;
+    }
+}

@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ClusterPortal.Agent.Core.Routines;
+using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Host.Cli;
+
+/// <summary><c>status</c> and <c>events</c>: the cluster as this node can read it from the members.</summary>
+internal static class StatusCommands
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private static readonly Option<bool> Json = new("--json")
+    {
+        Description = "Print this node's report, with the cluster's verdict and problems.",
+    };
+
+    public static Command Status(TimeProvider time)
+    {
+        var command = new Command("status", "Show the cluster as this node sees it: its verdict, its problems and their remedies.")
+        {
+            Flags.CheckHealth, Flags.Watch, Json, Flags.Output, ChangeSession.StateFolder,
+        };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            if (parsed.GetValue(Flags.Watch) && parsed.GetValue(Flags.CheckHealth))
+                throw new AgentException("--check needs a command that ends. Leave out --watch.", ExitCodes.Usage);
+            for (string? shown = null; parsed.GetValue(Flags.Watch); await Task.Delay(Interval, time, cancel))
+                shown = Refresh(parsed, shown);
+            var isHealthy = ControlCommands.Show(Read(parsed)).Healthy;
+            return !parsed.GetValue(Flags.CheckHealth) || (isHealthy ?? throw new AgentException(
+                "The running agent is too old for --check. Run: clusterportal-agent restart")) ? ExitCodes.Ok : (int)ExitCode.Unhealthy;
+        });
+        return command;
+    }
+
+    public static Command Events()
+    {
+        var command = new Command("events", "Show the latest events of the members that answer, oldest first.")
+        {
+            EventFlags.Limit, EventFlags.Node, EventFlags.Kind, EventFlags.Severity, Flags.Output, ChangeSession.StateFolder,
+        };
+        command.SetAction(parsed =>
+        {
+            var state = parsed.GetRequiredValue(ChangeSession.StateFolder);
+            var least = Enum.Parse<EventSeverity>(parsed.GetValue(EventFlags.Severity) ?? "debug", ignoreCase: true);
+            var events = Members.ThroughAgent(state).WithEvents(ActionWatch.Look(state, []).View.Status, Members.HistoryVerb).RecentEvents
+                .Where(e => e.Severity >= least && e.Node == (parsed.GetValue(EventFlags.Node) ?? e.Node)
+                    && e.Kind == (parsed.GetValue(EventFlags.Kind) ?? e.Kind))
+                .Take(parsed.GetValue(EventFlags.Limit) ?? EventFlags.UsualLimit).Reverse().ToList();
+            new Printer(parsed.GetRequiredValue(Flags.Output)).Print(
+                JsonSerializer.SerializeToNode(events, ContractJson.Default.IReadOnlyListClusterEvent)!,
+                () => events.Select(Wording.EventLine));
+        });
+        return command;
+    }
+
+    private static ControlResponse Read(ParseResult parsed)
+    {
+        var (state, format) = (parsed.GetRequiredValue(ChangeSession.StateFolder), parsed.GetRequiredValue(Flags.Output));
+        if (ControlPaths.IsForbidden(state))
+        {
+            var summary = SummarySocket.Read(state);
+            var text = format != "table" ? Format(JsonNode.Parse(summary.Json)!) : parsed.GetValue(Json) ? summary.Json : summary.Text;
+            return new(Ok: true, text) { Healthy = summary.Healthy };
+        }
+
+        if (format == "table")
+            return ControlClient.Ask(state, new(parsed.GetValue(Json) ? "report" : "status") { AskPeers = true });
+        var status = ClusterView.Judged(ActionWatch.Look(state, []).View.Status, earlier: null);
+        return new(Ok: true, Format(JsonSerializer.SerializeToNode(status, ContractJson.Default.ClusterStatus)!))
+        {
+            Healthy = status.Verdict!.Grade == "good",
+        };
+
+        string Format(JsonNode document) => string.Concat(new Printer(format).Lines(document).Select(line => Terminal.Safe(line) + "\n"));
+    }
+
+    /// <returns>What it shows now, without the lines that count time.</returns>
+    private static string Refresh(ParseResult parsed, string? shown)
+    {
+        string[] lines;
+        try
+        {
+            lines = Read(parsed).Text!.Split('\n');
+        }
+        catch (AgentException e) when (e.ExitCode == ExitCodes.NotRunning)
+        {
+            lines = [e.Message, "Trying again every second."];
+        }
+
+        var now = string.Join('\n', lines.Where(line => line.Split(' ')[0] is not ("agent" or "lease")));
+        if (now != shown && !Console.IsOutputRedirected)
+            Terminal.ClearScreen();
+        Terminal.Lines(now == shown ? [] : lines);
+        return now;
+    }
+}

@@ -1,0 +1,261 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Actions;
+
+/// <summary>Makes of a request what is to be done, from how the cluster stands. Changes nothing.</summary>
+internal sealed class ActionPlanner(OperationRequest request, ClusterStatus status)
+{
+    private const int MostNamed = 20;
+
+    private static readonly TimeSpan FencingBegins = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ChecksTake = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ConnectionsEnd = TimeSpan.FromHours(24);
+
+    private readonly ClusterView _view = ClusterView.Of(status);
+
+    public static string? CoordinatorOf(ClusterView view) =>
+        view.Reports.FirstOrDefault(r => r.Membership is { ViewInstalled: true, Quorate: true } m && m.Coordinator == r.Node)?.Node;
+
+    public Answer<ActionPlan> Plan() => request.Kind switch
+    {
+        OperationKind.Standby => ForNode(Standby),
+        OperationKind.Online when HeldByObserver() is { } holder => Answers.Not<ActionPlan>(Codes.Conflict,
+            $"{holder} still observes and runs groups that this node would start again. Use take-over, or bring {holder} online first."),
+        OperationKind.Online => ForNode(Online),
+        OperationKind.Maintenance => ForNode(Maintenance(isOn: true)),
+        OperationKind.EndMaintenance => ForNode(Maintenance(isOn: false)),
+        OperationKind.Move or OperationKind.Release => ForGroup(Move),
+        OperationKind.Restart => ForGroup(Restart),
+        OperationKind.Cleanup => ForGroup(Cleanup),
+        OperationKind.Drain => ForServer(drain: true),
+        OperationKind.Undrain => ForServer(drain: false),
+        OperationKind.Fence => ForTarget(Fence),
+        OperationKind.ConfirmFenced when (request.Target ?? request.Node) is { } removed && AwaitsRemoved(removed) =>
+            ConfirmFenced(removed),
+        OperationKind.ConfirmFenced => ForTarget(ConfirmFenced),
+        OperationKind.RunCheck => ForService(RunCheck),
+        OperationKind.SelfTest => ForService(SelfTest),
+        _ => Invalid("/kind", "unknown-kind", $"\"{request.Kind}\" is not a valid action."),
+    };
+
+    private Answer<ActionPlan> ForNode(Func<string, ActionPlan> plan) =>
+        request.Node is not { } node ? Missing("/node", $"Specify a node.") : NoNode("/node", node) ?? Answers.Ok(plan(node));
+
+    private Answer<ActionPlan> ForTarget(Func<string, Answer<ActionPlan>> plan) =>
+        (request.Target ?? request.Node) is not { } target ? Missing("/target", $"Specify a node.") : NoNode("/target", target) ?? plan(target);
+
+    private Answer<ActionPlan> ForGroup(Func<string, Answer<ActionPlan>> plan) =>
+        request.Group is not { } group ? Missing("/group", $"Specify a group.")
+        : status.Topology.Groups.All(g => g.Name != group) ? Invalid("/group", "unknown-group",
+            $"There is no group \"{group}\". The cluster has: {Some(status.Topology.Groups.Select(g => g.Name))}.")
+        : plan(group);
+
+    private Answer<ActionPlan> ForService(Func<VirtualService, Answer<ActionPlan>> plan) =>
+        request.Service is not { } name ? Missing("/service", $"Specify a virtual service.")
+        : status.Topology.VirtualServices.FirstOrDefault(s => s.Name == name) is not { } service ? Invalid("/service", "unknown-service",
+            $"There is no virtual service \"{name}\". The cluster has: {Some(status.Topology.VirtualServices.Select(s => s.Name))}.")
+        : request.RealServer is { } server && service.RealServers.All(r => IpvsCompiler.ServerName(service, r) != server)
+            ? Invalid("/realServer", "unknown-server",
+                $"\"{server}\" does not identify a real server of {name}. It has: {Some(ServerNames.Of(service, status.Topology))}.")
+        : plan(service);
+
+    private static string Some(IEnumerable<string> names) =>
+        string.Join(", ", names.Take(MostNamed + 1).Select((name, i) => i < MostNamed ? name : "…").DefaultIfEmpty("–"));
+
+    private ActionPlan Standby(string node)
+    {
+        var relocation = new Relocation(_view, BusyOn(_view, node)) { Leaving = node };
+        return new ActionPlan(node) { Nodes = [node], Command = new(default, request.Kind) }.Following(relocation) with
+        {
+            WaitsFor = now => Unconfirmed(now, node, isStandby: true)
+                ?? BusyOn(ClusterView.Of(now), node).Select(group => (Sentence)$"{group} still runs on {node}").FirstOrDefault()
+                ?? relocation.WaitsFor(now),
+            Failure = now => relocation.Failure(now) ?? (relocation.WaitsFor(now) is null ? LeftBehind(ClusterView.Of(now), node) : null),
+        };
+    }
+
+    /// <summary>Nothing will move an unmanaged group, and whoever waits for the standby may be about to reboot its node.</summary>
+    private static Sentence? LeftBehind(ClusterView view, string node) =>
+        BusyOn(view, node).FirstOrDefault(group => view.Group(group)?.Declared.Unmanaged == true) is { } unmanaged
+            ? (Sentence)$"{unmanaged} is unmanaged, so it still runs on {node}."
+            : null;
+
+    private ActionPlan Online(string node) =>
+        new(node) { Nodes = [node], Command = new(default, request.Kind), WaitsFor = now => Unconfirmed(now, node, isStandby: false) };
+
+    private static Sentence? Unconfirmed(ClusterStatus now, string node, bool isStandby) =>
+        ClusterView.Of(now).ReportOf(node) is not { } report ? (Sentence)$"{node} is not reporting"
+        : report.Membership.Standby != isStandby ? (Sentence)$"{node} has not confirmed it yet"
+        : null;
+
+    private static IEnumerable<string> BusyOn(ClusterView view, string node) =>
+        view.ReportOf(node)?.Groups.Where(g => !g.State.IsIdle()).Select(g => g.Group) ?? [];
+
+    private static Func<string, ActionPlan> Maintenance(bool isOn) => node => new(node)
+    {
+        Why = isOn ? (Sentence)$"maintenance of {node}" : $"end of the maintenance of {node}",
+        Change = topology => topology with { Nodes = [.. topology.Nodes.Select(n => n.Name == node ? n with { Maintenance = isOn } : n)] },
+        WaitsFor = now => now.Nodes.Where(n => n.Connected && n.Report?.RevisionNumber < now.Cluster.Revision).Select(n => (Sentence)$"{n.Name} has not applied the revision yet").FirstOrDefault(),
+    };
+
+    private Answer<ActionPlan> Move(string group)
+    {
+        if (request.Target is { } target && NoNode("/target", target) is { } unknown)
+            return unknown;
+        if (Coordinator() is not { } coordinator)
+            return NoCoordinator();
+        return Answers.Ok(request.Target is null
+            ? MovePlanner.Release(_view, _view.Group(group)!, coordinator)
+            : MovePlanner.Move(_view, _view.Group(group)!, request.Target, coordinator));
+    }
+
+    private Answer<ActionPlan> Restart(string group)
+    {
+        var runners = _view.Group(group)!.Owners;
+        var (before, relocation) = (NewestEvent(), new Relocation(_view, [group]));
+        var isPassedOn = _view.Groups.Any(other => other.Declared.Constraints.Any(c => c.Restart == true && c.Group == group));
+        return runners.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"{group} runs nowhere.") : Answers.Ok(new ActionPlan(group)
+        {
+            Nodes = runners,
+            Command = new(default, request.Kind, group),
+            WaitsFor = now => now.RecentEvents.Any(e => e.Id > before && e.Kind == EventKind.GroupStarted
+                && e.Data.GetValueOrDefault("group") == group)
+                ? isPassedOn ? relocation.WaitsFor(now) : null
+                : (Sentence)$"{group} has not started again yet",
+            Failure = relocation.Failure,
+            ThroughWithin = relocation.Within,
+        });
+    }
+
+    private Answer<ActionPlan> Cleanup(string group)
+    {
+        if (request.Node is { } node && NoNode("/node", node) is { } unknown)
+            return unknown;
+        var failed = status.Nodes.Where(n => request.Node is null ? NeedsCleanup(status, n.Name, group) : n.Name == request.Node)
+            .Select(n => n.Name).ToList();
+        return failed.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, $"No node has a recorded failure of {group}.") : Answers.Ok(new ActionPlan($"{group} ({string.Join(", ", failed)})")
+        {
+            Nodes = failed,
+            Command = new(default, request.Kind, group),
+            WaitsFor = now => failed.Where(n => NeedsCleanup(now, n, group) || GroupOn(now, n, group)?.State == GroupState.Stopping)
+                .Select(n => (Sentence)$"{n} has not cleared the failure yet").FirstOrDefault(),
+        });
+    }
+
+    private Answer<ActionPlan> ForServer(bool drain) => request.RealServer is not { } server ? Missing("/realServer", $"Specify a real server as address:port.") : ForService(service =>
+        Answers.Ok(new ActionPlan($"{service.Name}/{server}")
+        {
+            Why = drain ? (Sentence)$"{service.Name}/{server} is drained" : $"{service.Name}/{server} accepts new connections again",
+            Change = topology => topology with { VirtualServices = [.. topology.VirtualServices.Select(s => s.Name == service.Name ? s with { RealServers = [.. s.RealServers.Select(r => IpvsCompiler.ServerName(s, r) == server ? r with { Drain = drain } : r)] } : s)] },
+            WaitsFor = now => drain ? Undrained(now, service.Name, server) : null,
+            ThroughWithin = ConnectionsEnd,
+        }));
+
+    private Answer<ActionPlan> Fence(string target)
+    {
+        var levels = FencePlan.Levels(status.Topology, target);
+        if (levels.Count == 0)
+            return Answers.Not<ActionPlan>(Codes.Conflict, $"No fence device is configured for {target}.");
+        // Who coordinates is cut off by the best of the others, who know by themselves which of them that is.
+        var by = Coordinator() is { } coordinator && coordinator != target ? [coordinator] : status.Nodes.Where(n => n.Connected && n.Name != target).Select(n => n.Name).ToList();
+        var before = NewestEvent();
+        return by.Count == 0 ? NoCoordinator() : Answers.Ok(new ActionPlan(target)
+        {
+            Nodes = by,
+            Command = new(default, request.Kind, Target: target),
+            WaitsFor = now => FencingWaitsFor(now, target, before),
+            ThroughWithin = FencingBegins + TimeSpan.FromMilliseconds( // each attempt is off and status
+                levels.Sum(level => FencePlan.DelayMs(level, target, chance: 1) + level.Sum(d => 2.0 * d.Attempts * d.TimeoutMs))),
+        });
+    }
+
+    /// <summary>For a device that says that the node is off. One that refuses is asked again by the agents themselves.</summary>
+    private static Sentence? FencingWaitsFor(ClusterStatus now, string target, long before) =>
+        now.RecentEvents.Where(e => e.Id > before && e.Kind is EventKind.NodeFenced or EventKind.FencingFailed && e.Data.GetValueOrDefault("target") == target).MaxBy(e => e.Id) switch
+        {
+            { Kind: EventKind.NodeFenced } => null,
+            { } failed => $"{Sentence.Reported(failed.Data.GetValueOrDefault("reason"))}; retrying",
+            null => $"no device has confirmed yet that {target} is off",
+        };
+
+    private bool AwaitsRemoved(string node) =>
+        status.Nodes.Any(n => n.Report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true);
+
+    private Answer<ActionPlan> ConfirmFenced(string target)
+    {
+        // Also one without quorum: it may wait for this very word.
+        var coordinators = status.Nodes.Where(n => n.Connected && n.Name != target && n.Report?.Membership.Coordinator == n.Name).Select(n => n.Name).ToList();
+        return status.Nodes.Any(n => n.Name == target && n.Connected)
+            ? Answers.Not<ActionPlan>(Codes.Conflict, $"The agent of {target} is connected, so the node is not off.")
+            : coordinators.Count == 0 ? NoCoordinator()
+            : Answers.Ok(new ActionPlan(target) { Nodes = coordinators, Command = new(default, request.Kind, Target: target) });
+    }
+
+    /// <summary>From the node that is named, which need not be a director; else from all that check.</summary>
+    private Answer<ActionPlan> RunCheck(VirtualService service) => request.Node is { } node
+        ? NoNode("/node", node) ?? From(service, status.Nodes.Where(n => n.Name == node), $"The agent of {node} is not connected.")
+        : From(service, status.Nodes.Where(n => n.Report?.Checks.Count > 0), $"No director of {service.Name} is connected.");
+
+    private Answer<ActionPlan> SelfTest(VirtualService service) =>
+        From(service, status.Nodes.Where(n => service.Group is { } group && _view.ReportOf(n.Name)?.Runs(group) == true),
+            $"No director of {service.Name} is connected.");
+
+    private Answer<ActionPlan> From(VirtualService service, IEnumerable<NodeStatus> nodes, Sentence otherwise)
+    {
+        var connected = nodes.Where(n => n.Connected).Select(n => n.Name).ToList();
+        return connected.Count == 0 ? Answers.Not<ActionPlan>(Codes.Conflict, otherwise) : Answers.Ok(new ActionPlan(request.RealServer is null ? service.Name : $"{service.Name}/{request.RealServer}")
+        {
+            Nodes = connected,
+            Command = new AgentCommand(default, request.Kind) { Service = service.Name, RealServer = request.RealServer },
+            AnswerWithin = ChecksTake,
+        });
+    }
+
+    /// <summary>Another node that holds groups unknown to the cluster, unless the node of the request is an owner itself.</summary>
+    private string? HeldByObserver() => Report(status, request.Node ?? "")?.CutOver is { Observing: true, Groups.Count: 0 }
+        ? status.Nodes.FirstOrDefault(n => n.Report?.CutOver is { Observing: true, Groups.Count: > 0 })?.Name
+        : null;
+
+    private long NewestEvent() => status.RecentEvents.Select(e => e.Id).DefaultIfEmpty().Max();
+
+    private string? Coordinator() => CoordinatorOf(_view);
+
+    private static NodeReport? Report(ClusterStatus now, string node) => now.Nodes.FirstOrDefault(n => n.Name == node)?.Report;
+
+    private static GroupReport? GroupOn(ClusterStatus now, string node, string group) =>
+        Report(now, node)?.Groups.FirstOrDefault(g => g.Group == group);
+
+    private static bool NeedsCleanup(ClusterStatus now, string node, string group) =>
+        now.Nodes.FirstOrDefault(n => n.Name == node)?.Report?.NeedsCleanup(group) == true;
+
+    /// <summary>In a large fleet a node's counters may date from before the drain, and their zero then proves nothing.</summary>
+    private static Sentence? Undrained(ClusterStatus now, string service, string server) => Connections(now, service, server) switch
+    {
+        1 => (Sentence)$"one connection is still open",
+        > 1 and var open => (Sentence)$"{open} connections are still open",
+        _ => now.Nodes.Where(n => n is { Connected: true, CountersAt: not null })
+            .FirstOrDefault(n => n.Report?.RevisionNumber < now.Cluster.Revision)
+            is { } behind ? (Sentence)$"waits for {behind.Name}" : null,
+    };
+
+    /// <summary>A dead director has no connections. One that has only lost the portal may still have those of its last report.</summary>
+    private static long Connections(ClusterStatus now, string service, string server)
+    {
+        var view = ClusterView.Of(now);
+        return now.Nodes.Where(n => view.IsReporting(n.Name) || !view.HasQuorum || view.Members.Contains(n.Name))
+            .SelectMany(n => n.Report?.Table.Services ?? []).Where(s => s.Name == service)
+            .SelectMany(s => s.Destinations).Where(d => d.Remote == server).Sum(d => (long)d.ActiveConnections);
+    }
+
+    private Answer<ActionPlan>? NoNode(string pointer, string node) => status.Topology.Nodes.Any(n => n.Name == node) ? null
+        : Invalid(pointer, "unknown-node", $"Cluster \"{status.Cluster.Name}\" has no node \"{node}\". It has: {string.Join(", ", status.Topology.Nodes.Select(n => n.Name))}.");
+
+    private static Answer<ActionPlan> NoCoordinator() => Answers.Not<ActionPlan>(Codes.Unreachable, $"No connected node is the cluster's coordinator right now.");
+
+    private static Answer<ActionPlan> Missing(string pointer, Sentence message) => Invalid(pointer, "missing", message);
+
+    private static Answer<ActionPlan> Invalid(string pointer, string code, Sentence message) => Answers.Not<ActionPlan>(Codes.Invalid, message, [ValidationProblem.Of(pointer, code, message)]);
+}

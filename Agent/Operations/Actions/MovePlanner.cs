@@ -1,0 +1,79 @@
+using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Actions;
+
+/// <summary>Plans a move, and the release of the pin that a move leaves.</summary>
+internal static class MovePlanner
+{
+    /// <summary>The agents know only pins, so a move to the preferred node is a pin and then its release.</summary>
+    public static ActionPlan Move(ClusterView view, GroupView group, string target, string coordinator)
+    {
+        var name = group.Name;
+        var relocation = new Relocation(view, [name]) { Destination = (name, target) };
+        var excluded = group.Plan?.Candidates.FirstOrDefault(c => c.Node == target && c.Verdict == "ruled-out");
+        var plan = new ActionPlan($"{name} → {target}")
+        {
+            Nodes = [coordinator],
+            Command = new(default, OperationKind.Move, name, target),
+            Obstacle = excluded is null ? null : (Sentence)$"{name} cannot move to {target} now: {Exclusions.Describe(excluded)}.",
+            Note = IsPreferred(view, group, target)
+                ? (Sentence)$"{target} is the preferred node of {name}, so the move leaves no pin."
+                : $"The move pins {name} to {target}, so preferences and weights no longer move it. "
+                    + $"To end that, release it in the dashboard or run: clusterportal release {name}",
+        }.Following(relocation);
+        return plan with
+        {
+            Failure = now => relocation.Failure(now) ?? (IsReplaced(now) && relocation.WaitsFor(now) is not null
+                ? (Sentence)$"A later move or release of {name} has replaced this one."
+                : null),
+            Afterwards = (now, hasFailed) => IsReplaced(now) ? null : Unpin(ClusterView.Of(now), name, target, hasFailed),
+        };
+
+        // Operations are listed newest first. This one is among those that the snapshot of its start did not have.
+        bool IsReplaced(ClusterStatus now) => now.Operations.ExceptBy(view.Status.Operations.Select(o => o.Id), o => o.Id)
+            .Where(o => o.Kind is OperationKind.Move or OperationKind.Release && o.Subject.Split(" → ")[0] == name)
+            .Select(o => o.Subject).ToList()
+            is [var newest, .. var earlier] && newest != plan.Subject && earlier.Contains(plan.Subject, StringComparer.Ordinal);
+    }
+
+    /// <summary>The group may then fail back, which is waited for like any other move.</summary>
+    public static ActionPlan Release(ClusterView view, GroupView group, string coordinator)
+    {
+        var name = group.Name;
+        var relocation = new Relocation(view, group.Owners.Count > 0 && group.PinnedTo is not null ? [name] : []);
+        var plan = new ActionPlan(name) { Nodes = [coordinator], Command = new(default, OperationKind.Move, name) }.Following(relocation);
+        return plan with
+        {
+            WaitsFor = now => ClusterView.Of(now).Group(name)?.PinnedTo is { } node
+                ? (Sentence)$"{name} is still pinned to {node}"
+                : relocation.WaitsFor(now),
+        };
+    }
+
+    /// <summary>After a failed start, the pin would send the group to that node again as soon as the failure is cleared.</summary>
+    private static ActionPlan? Unpin(ClusterView view, string name, string target, bool hasFailed)
+    {
+        if (view.Group(name) is not { } group || ActionPlanner.CoordinatorOf(view) is not { } coordinator)
+            return null;
+        var isPinnedElsewhere = group.PinnedTo is { } pin && pin != target; // by an agent's own command
+        return isPinnedElsewhere || !(hasFailed || IsPreferred(view, group, target)) ? null : Release(view, group, coordinator);
+    }
+
+    /// <summary>The topology ranks it above all other nodes, available or not, and no weight would move the group away from it.</summary>
+    public static bool IsPreferred(ClusterView view, GroupView group, string target)
+    {
+        var topology = view.Status.Topology;
+        var nodes = topology.Nodes.Where(n => Planner.IsCandidate(topology, group.Declared, n.Name)).ToList();
+        return nodes.Find(n => n.Name == target) is { } preferred && nodes.TrueForAll(other => other.Name == target
+            || (Rank(preferred, 0).CompareTo(Rank(other, 0)) > 0
+                && Rank(preferred, WeightOf(preferred), group.Declared.Stickiness).CompareTo(Rank(other, WeightOf(other))) >= 0));
+
+        (long, int) Rank(Node node, long weight, int stickiness = 0) =>
+            (group.Declared.ScoreOf(node.Name, weight) + stickiness, node.Priority);
+
+        long WeightOf(Node node) => group.Plan?.Candidates.FirstOrDefault(c => c.Node == node.Name)?.Weight ?? 0;
+    }
+}

@@ -1,0 +1,41 @@
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Editing;
+
+/// <summary>
+/// Drains and maintenance are stored in the topology, but they describe work that is going on now. A rollback leaves them as they are.
+/// </summary>
+internal static class RollbackTarget
+{
+    /// <summary>
+    /// If they are the only difference and the newest revision changed nothing else, the rollback can only be meant for them. So a
+    /// rollback that is repeated changes nothing.
+    /// </summary>
+    /// <param name="previous">The revision before the current one.</param>
+    public static ClusterTopology Of(ClusterTopology old, ClusterTopology current, ClusterTopology previous)
+    {
+        var (kept, now) = (WithState(old, current), CanonicalJson.Write(current));
+        return CanonicalJson.Write(kept) == now && CanonicalJson.Write(WithState(previous, current)) == now ? old : kept;
+    }
+
+    private static ClusterTopology WithState(ClusterTopology old, ClusterTopology current)
+    {
+        var services = current.VirtualServices.ToLookup(service => service.Name, StringComparer.Ordinal);
+        return old with
+        {
+            Nodes = [.. old.Nodes.Select(node =>
+                current.Nodes.FirstOrDefault(n => n.Name == node.Name) is { } now ? node with { Maintenance = now.Maintenance } : node)],
+            VirtualServices = [.. old.VirtualServices.Select(s => services[s.Name].FirstOrDefault() is { } now ? WithDrains(s, now) : s)],
+        };
+    }
+
+    /// <summary>Not if that would leave the service without a real server.</summary>
+    private static VirtualService WithDrains(VirtualService old, VirtualService current)
+    {
+        var drains = current.RealServers.ToLookup(s => IpvsCompiler.ServerName(current, s), s => s.Drain, StringComparer.Ordinal);
+        var servers = old.RealServers.Select(s =>
+            s with { Drain = drains[IpvsCompiler.ServerName(old, s)].FirstOrDefault(s.Drain) }).ToList();
+        return servers.Exists(server => server is { Drain: false, Weight: > 0 }) ? old with { RealServers = servers } : old;
+    }
+}

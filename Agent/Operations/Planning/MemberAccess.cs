@@ -1,0 +1,37 @@
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Readiness;
+using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Planning;
+
+/// <summary>A cluster as one of its nodes has just read it from the members.</summary>
+/// <param name="topology">The one in force, with its secrets if a draft has them too.</param>
+internal sealed class MemberAccess(ClusterStatus status, ClusterTopology topology, INodeChannel nodes) : IClusterAccess
+{
+    public INodeChannel Nodes => nodes;
+
+    public bool CanStage => false;
+
+    public Task<Situation> ReadAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new Situation(status, topology, new Dictionary<long, ClusterTopology>(), _ => status.Cluster.Revision));
+
+    /// <summary>An absent node is not taken for an older agent: clusters without a portal began with 0.4.0.</summary>
+    public Task<PortalError?> RefusalAsync(ClusterTopology draft, CancellationToken cancellationToken) =>
+        Task.FromResult(ChangeGuards.Refusal(topology, draft, status with { Nodes = [.. status.Nodes.Where(n => n.Report is not null)] }));
+
+    public Task<IReadOnlyList<ClusterEvent>> EventsAsync(string kind, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<ClusterEvent>>([.. status.RecentEvents.Where(e => e.Kind == kind)]);
+
+    public Task<T> PredictAsync<T>(Func<T> work, CancellationToken cancellationToken) =>
+        Task.Run(work, cancellationToken).WaitAsync(cancellationToken);
+
+    public Task<(FailoverReadiness? Before, FailoverReadiness After)> AssessAsync(
+        Forecast change, IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken)
+    {
+        var after = ReadinessCheck.After(status, change.Delta.Before, change.Delta.After, groups, cancellationToken);
+        var before = after.Risks.Count == 0 ? null : ReadinessCheck.Of(status, status.Topology, cancellationToken: cancellationToken);
+        return Task.FromResult((before, after));
+    }
+}

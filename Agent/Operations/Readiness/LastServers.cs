@@ -1,0 +1,24 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Readiness;
+
+/// <summary>Finds the virtual services whose working real servers are all on one node of the cluster.</summary>
+internal static class LastServers
+{
+    public static IEnumerable<(string Node, string Service)> Of(ClusterStatus status, ClusterTopology topology)
+    {
+        if (topology.VirtualServices.Count == 0)
+            yield break;
+        var nodes = new ServerNodes(topology);
+        var view = ClusterView.Of(status);
+        foreach (var service in topology.VirtualServices.Where(s => !topology.Groups.Any(g => g.Name == s.Group && g.Disabled)))
+        {
+            var hosts = view.HealthOf(service.Name).Taking(service).Select(nodes.Of);
+            if (hosts.FirstOrDefault() is { } node && hosts.All(other => other == node))
+                yield return (node, service.Name);
+        }
+    }
+}

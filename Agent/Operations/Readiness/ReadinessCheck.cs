@@ -1,0 +1,144 @@
+using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Operations.Readiness;
+
+/// <summary>Simulates the loss of each node and each heartbeat path, one at a time, from how the cluster stands.</summary>
+public sealed class ReadinessCheck
+{
+    /// <summary>For all failures of a cluster together: about ten seconds of one CPU.</summary>
+    public const long MostSteps = 1_500_000;
+
+    private readonly ClusterStatus _status;
+    private readonly ClusterTopology _topology;
+    private readonly List<Group> _groups;
+    private readonly List<ReadinessRisk> _risks = [];
+    private ILookup<string, string>? _runners;
+    private long _stepsLeft;
+
+    private ReadinessCheck(ClusterStatus status, ClusterTopology topology, long mostSteps)
+    {
+        // No heartbeat is lost by chance in the simulation, so more than four in a deadtime would only cost time.
+        var keepalive = Math.Max(topology.Timing.KeepaliveMs, topology.Timing.DeadtimeMs / 4);
+        var timing = topology.Timing with { KeepaliveMs = keepalive, WarntimeMs = topology.Timing.DeadtimeMs };
+        (_status, _topology, _stepsLeft) = (status, topology with { Timing = timing }, mostSteps);
+        _groups = [.. EnabledResources.Of(topology).Groups.Where(g => !g.Disabled && g.Resources.Count > 0)];
+    }
+
+    public static FailoverReadiness Of(
+        ClusterStatus status, ClusterTopology topology, long mostSteps = MostSteps, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(topology);
+        // The simulation starts whatever may start, but a group that every node reports as stopped is not protected by that.
+        var view = ClusterView.Of(status);
+        var allReport = view.Reports.Count == status.Nodes.Count;
+        return new ReadinessCheck(status, topology, mostSteps).Run(g => allReport && view.OwnerOf(g.Name) is null, cancellationToken);
+    }
+
+    /// <summary>For the cluster as it would be after a change.</summary>
+    /// <param name="groups">Where the groups would run then.</param>
+    public static FailoverReadiness After(ClusterStatus status, ClusterTopology before, ClusterTopology draft,
+        IReadOnlyList<PredictedGroup> groups, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(status);
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(draft);
+        return new ReadinessCheck(DraftStatus.Of(status, before, draft, groups), draft, MostSteps / 3).Run(_ => false, cancellationToken);
+    }
+
+    private FailoverReadiness Run(Func<Group, bool> isStopped, CancellationToken cancellationToken)
+    {
+        var failures = _topology.Nodes.Count + (_topology.Nodes.Count > 1 ? _topology.Paths.Count : 0);
+        var view = ClusterView.Of(_status);
+        var blind = view.Reports.Count == 0;
+        if (_groups.Count == 0)
+            return new(FailoverReadiness.NoGroups, failures, 0, []) { FromTopologyOnly = blind };
+        var done = 0;
+        // The likeliest risks come first, in case the steps run out.
+        foreach (var node in _status.Nodes.OrderByDescending(n => _groups.Count(g => view.ReportOf(n.Name)?.Runs(g.Name) == true)))
+            done += LoseNode(node.Name, cancellationToken) ? 1 : 0;
+        foreach (var path in _topology.Paths.Where(_ => _topology.Nodes.Count > 1))
+            done += LosePath(path, cancellationToken) ? 1 : 0;
+        foreach (var host in LastServers.Of(_status, _topology).GroupBy(s => s.Node, s => s.Service, StringComparer.Ordinal))
+            _risks.Add(ReadinessRisks.OfLastServer(host.Key, [.. host]));
+        foreach (var router in SingleRouters.Of(_status, _topology).GroupBy(s => s.Router, s => s.Group, StringComparer.Ordinal))
+            _risks.Add(ReadinessRisks.OfRouter(router.Key, [.. router]));
+        _risks.AddRange(from declared in _groups
+                        let node = view.Group(declared.Name)?.PinnedTo
+                        where node is not null && node == view.OwnerOf(declared.Name)
+                        from condition in (declared.Conditions ?? []).Where(c => c.Weight != 0).Take(1)
+                        select ReadinessRisks.OfPin(declared.Name, node, condition.Name));
+        List<string> stopped =
+            [.. _groups.Where(g => g.Unmanaged != true && (isStopped(g) || _runners?.Contains(g.Name) == false)).Select(g => g.Name)];
+        var word = _risks.Count > 0 ? FailoverReadiness.AtRisk
+            : stopped.Count > 0 ? FailoverReadiness.NotRunning
+            : done < failures ? FailoverReadiness.Incomplete
+            : FailoverReadiness.Survives;
+        return new(word, failures, done, _risks) { Stopped = stopped, FromTopologyOnly = blind };
+    }
+
+    private bool LoseNode(string node, CancellationToken cancellationToken)
+    {
+        if (Simulate(node, [], cancellationToken) is not { } outcome)
+            return false;
+        Judge(outcome, ReadinessRisk.Node, node, group => ReadinessReasons.ForNode(_status, _topology, outcome, node, group));
+        List<string> moved = [.. _groups.Where(g => !g.OnEveryMember && outcome.After.Contains(g.Name)
+            && outcome.Before[g.Name].Contains(node, StringComparer.Ordinal)).Select(g => g.Name)];
+        if (moved.Count > 0 && KnownLeases.SecondsLeft(_status) is not null)
+            _risks.Add(ReadinessRisks.OfLongLease(node, moved));
+        var view = ClusterView.Of(_status);
+        _risks.AddRange(moved.SelectMany(name => outcome.After[name], (name, successor) => (Group: name, Successor: successor))
+            .Where(one => view.ReportOf(one.Successor)?.DeliveryFault(one.Group) is not null)
+            .GroupBy(one => one.Successor, one => one.Group, StringComparer.Ordinal)
+            .Select(alike => ReadinessRisks.OfDelivery(node, [.. alike], alike.Key)));
+        List<string> stalled = [.. _groups.Where(g => outcome.After.Contains(g.Name) && g.Resources.OfType<PrimaryResource>()
+            .Any(role => Commits.WouldStop(view, role.Of, other => other != node) is not null)).Select(g => g.Name)];
+        if (stalled.Count > 0)
+            _risks.Add(ReadinessRisks.OfLastStandby(node, stalled));
+        return true;
+    }
+
+    private bool LosePath(HeartbeatPath path, CancellationToken cancellationToken)
+    {
+        var cuts = PathLoss.Cuts(_status, _topology, path);
+        if (cuts.Count == 0)
+            return true;
+        if (Simulate(node: null, cuts, cancellationToken) is not { } outcome)
+            return false;
+        Judge(outcome, ReadinessRisk.Path, path.Name, _ => QuorumChange.Pending(_status, _topology) is { RisksSplitBrain: true } change
+            ? ReadinessReasons.ForPreviousRule(change)
+            : ReadinessReasons.ForPath(_status, _topology, path));
+        return true;
+    }
+
+    private FailureOutcome? Simulate(string? node, List<LinkCut> cuts, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_stepsLeft <= 0)
+            return null;
+        var outcome = new Prediction(_status, _topology).Lose(node, cuts);
+        _stepsLeft -= outcome.Steps;
+        if (!outcome.IsWhole)
+            return null;
+        _runners = outcome.Before;
+        return outcome;
+    }
+
+    private void Judge(FailureOutcome outcome, string failure, string name, Func<string, (string Reason, Sentence Remedy)> explain)
+    {
+        var harmed = _groups.Select(g => (Group: g.Name, Effect: Effect(outcome, g))).Where(h => h.Effect is not null);
+        foreach (var alike in harmed.GroupBy(h => (Effect: h.Effect!, Why: explain(h.Group)), h => h.Group))
+            _risks.Add(ReadinessRisks.Of(failure, name, alike.Key.Effect, [.. alike], alike.Key.Why));
+    }
+
+    private static string? Effect(FailureOutcome outcome, Group group) =>
+        (Before: outcome.Before[group.Name].Count(), After: outcome.After[group.Name].Count()) switch
+        {
+            ( > 0, 0) => ReadinessRisk.Outage,
+            (_, > 1) when !group.OnEveryMember && group.Resources.Any(r => r.Exclusive) => ReadinessRisk.SplitBrain,
+            _ => null,
+        };
+}

@@ -1,0 +1,40 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Shell.Files;
+
+/// <summary>The changes that were saved after a file was exported or last applied, and that applying it would undo.</summary>
+internal static class StaleFile
+{
+    private const int MostShown = 20;
+
+    /// <param name="revisions">A line for each later revision, if their authors are known.</param>
+    /// <returns>Lines for the user; none if the file undoes nothing.</returns>
+    public static IReadOnlyList<string> Objections(ExportStamp basis, long newest, List<TopologyChange> undone, List<string> revisions) =>
+        undone.Count == 0 ? [] :
+        [
+            $"The file is based on revision {basis.Revision}, and the cluster is at {newest}. Applying it would undo these later changes:",
+            .. Some(undone.ConvertAll(Describe)),
+            .. revisions is [] ? [] : Some(revisions).Prepend("The later revisions are:"),
+            "To keep them, export the topology again and repeat your edit.",
+        ];
+
+    /// <param name="byOthers">Only then is a third value for a field an overwrite. Otherwise users edit their own change.</param>
+    public static List<TopologyChange> Undone(List<TopologyChange> since, IReadOnlyList<TopologyChange> planned, bool byOthers)
+    {
+        var exact = planned.ToLookup(change => change.Pointer, StringComparer.Ordinal);
+        var above = planned.SelectMany(change => Parents(change.Pointer)).ToHashSet(StringComparer.Ordinal);
+        return since.FindAll(theirs => exact[theirs.Pointer].Any(mine => byOthers || mine.After == theirs.Before)
+            || (byOthers && theirs.Change == "added" && above.Contains(theirs.Pointer))
+            || (byOthers && Parents(theirs.Pointer).Any(parent => exact[parent].Any(mine => mine.Change == "removed"))));
+    }
+
+    private static IEnumerable<string> Parents(string pointer) =>
+        Enumerable.Range(1, Math.Max(0, pointer.Length - 1)).Where(i => pointer[i] == '/').Select(i => pointer[..i]);
+
+    private static string Describe(TopologyChange change) =>
+        change.Change == "changed" ? $"changed {change.Pointer}: {change.Before} -> {change.After}" : $"{change.Change} {change.Pointer}";
+
+    private static IEnumerable<string> Some(List<string> lines) =>
+        lines.Take(MostShown + 1).Select((line, i) => "  " + (i < MostShown ? line : $"and {lines.Count - i} more"));
+}

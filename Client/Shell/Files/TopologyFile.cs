@@ -1,0 +1,135 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace ClusterPortal.Client.Shell.Files;
+
+/// <summary>A topology in YAML or JSON, with its name and the line of each field.</summary>
+internal sealed partial class TopologyFile
+{
+    private const int MostDepth = 32;
+
+    /// <summary>Each value repeats its parent's pointer. Below a longer one, a problem gets only the line of the key.</summary>
+    private const int LongestPointer = 256;
+
+    private readonly Dictionary<string, Mark> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<AnchorName, string> _anchors = [];
+
+    public TopologyFile(string path, string text)
+    {
+        (Path, Text, Stamp) = (path, text, ExportStamp.In(text));
+        var json = ParseJson(text);
+        IsJson = json is not null || path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
+        try
+        {
+            var parser = new Parser(new StringReader(IsJson ? text.Replace('\t', ' ') : text));
+            parser.Consume<StreamStart>();
+            while (_places.Count <= 1 && parser.TryConsume<DocumentStart>(out _))
+            {
+                _places.Clear(); // of an empty document
+                Index(parser, "", depth: 0);
+                parser.Consume<DocumentEnd>();
+            }
+        }
+        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException or OverflowException)
+        {
+            // Validation reports what is wrong with it.
+        }
+
+        if (json is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty("name", out var name))
+            Name = name.GetRawText().Trim('"');
+    }
+
+    public string Path { get; }
+
+    public string Text { get; }
+
+    public bool IsJson { get; }
+
+    /// <value>Sent in place of the text; null if the file refers to no secret.</value>
+    public string? JsonWithSecrets { get; set; }
+
+    /// <value>Null: it is no YAML export, or has lost that comment.</value>
+    public ExportStamp? Stamp { get; }
+
+    /// <value>Null: the file names no cluster, or cannot be parsed.</value>
+    public string? Name { get; private set; }
+
+    /// <summary>A topology that the user has not seen as text, so its problems have no line numbers.</summary>
+    public static TopologyFile Edited(string json)
+    {
+        var file = new TopologyFile("The result", json);
+        file._places.Clear();
+        return file;
+    }
+
+    public static TopologyFile Read(string path)
+    {
+        var bytes = LocalFiles.Read(path, CanonicalJson.MaxLength);
+        path = path == LocalFiles.StandardInput ? "standard input" : path;
+        if (!System.Text.Unicode.Utf8.IsValid(bytes))
+            throw new CliException(ExitCode.Invalid, $"{path} is not UTF-8 text. Save it as UTF-8.");
+        var text = Encoding.UTF8.GetString(bytes).TrimStart((char)0xfeff);
+        return string.IsNullOrWhiteSpace(text)
+            ? throw new CliException(ExitCode.Invalid, $"{path} is empty. \"clusterportal export\" prints a topology to start from.")
+            : new TopologyFile(path, text);
+    }
+
+    /// <summary>In the form of a compiler's message. For a missing value, the place is that of its parent.</summary>
+    public string Describe(ValidationProblem problem)
+    {
+        var pointer = problem.Pointer;
+        // Outside syntax errors, the portal's position refers to the JSON that it made of the file.
+        if (problem.Code is "not-yaml" or "not-json")
+            return $"{Path}: {problem.Severity}: {problem.Message}";
+        while (pointer.Length > 0 && !_places.ContainsKey(pointer))
+            pointer = pointer[..Math.Max(0, pointer.LastIndexOf('/'))];
+        var place = _places.TryGetValue(pointer, out var at) ? string.Create(CultureInfo.InvariantCulture, $":{at.Line}:{at.Column}") : "";
+        var where = problem.Pointer.Length > 0 ? problem.Pointer + ": " : "";
+        return $"{Path}{place}: {problem.Severity}: {where}{Position().Replace(problem.Message, "")}";
+    }
+
+    private static JsonElement? ParseJson(string text)
+    {
+        try
+        {
+            return JsonElement.Parse(text);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private void Index(Parser parser, string pointer, int depth)
+    {
+        if (pointer.Length > LongestPointer)
+            pointer = "/"; // no field has it, and reading on keeps the limit of depth
+        var value = parser.Consume<ParsingEvent>();
+        _places.TryAdd(pointer, value.Start);
+        if (depth > MostDepth)
+            throw new YamlException("It is nested too deeply.");
+        if (value is Scalar { Anchor.IsEmpty: false } anchored)
+            _anchors[anchored.Anchor] = anchored.Value;
+        if (pointer == "/name")
+            Name = value is AnchorAlias alias ? _anchors.GetValueOrDefault(alias.Value) : (value as Scalar)?.Value;
+        for (var i = 0; value is SequenceStart && !parser.TryConsume<SequenceEnd>(out _); i++)
+            Index(parser, JsonPointer.Append(pointer, i), depth + 1);
+        while (value is MappingStart && !parser.TryConsume<MappingEnd>(out _))
+        {
+            var key = parser.Consume<Scalar>();
+            var member = JsonPointer.Append(pointer, key.Value);
+            _places.TryAdd(member, key.Start);
+            Index(parser, member, depth + 1);
+        }
+    }
+
+    [GeneratedRegex(@"^Line \d+, column \d+: ", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Position();
+}

@@ -1,0 +1,74 @@
+using System.CommandLine;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary>An operator's action as a command: its name, help and arguments.</summary>
+internal sealed record ActionVerb(string Kind, string Description, params ActionVerb.Field[] Fields)
+{
+    public static readonly Field Node = new("node", "node", "The node.");
+    private static readonly Field Target = Node with { Member = "target" };
+    private static readonly Field Group = new("group", "group", "The group.");
+    private static readonly Field Service = new("service", "service", "The virtual service's name.");
+    private static readonly Field Server = new("realServer", "server", "The real server: its name, node, address or ADDRESS:PORT.");
+
+    public static IReadOnlyList<ActionVerb> All { get; } =
+    [
+        new(OperationKind.Standby, "Move everything off a node, and wait until it serves elsewhere. The node keeps its vote. "
+            + "What no other node may run stays stopped, unless --allow forbids that.", Node),
+        new(OperationKind.Online, "End a node's standby.", Node),
+        new(OperationKind.Maintenance, "Put a node in maintenance: nothing on it is started, stopped or moved.", Node),
+        new(OperationKind.EndMaintenance, "End a node's maintenance.", Node),
+        new(OperationKind.Move, "Move a group to a node, and pin it there unless that is its preferred node.",
+            Group, Target.Optional("The target node. Without one, it is the same as release.")),
+        new(OperationKind.Release, "End the pin of an earlier move, so that preferences and weights place the group again.", Group),
+        new(OperationKind.Restart, "Stop and start a group where it runs.", Group),
+        new(OperationKind.Cleanup, "Clear a group's fail count, and retry a stop that failed.",
+            Group, Node.Optional("Only on this node. Default: wherever it failed or is blocked.")),
+        new(OperationKind.Drain, "Send a real server no new connections, and wait until its last one has closed.", Service, Server),
+        new(OperationKind.Undrain, "Return a drained real server to service.", Service, Server),
+        new(OperationKind.Fence, "Fence a node with its fence device.", Target),
+        new(OperationKind.ConfirmFenced, "Confirm that a node is powered off. If it is not, shared data can be corrupted.", Target),
+        new(OperationKind.RunCheck, "Run a service's health checks now.",
+            Service, Server.Optional("Only this real server."),
+            new Field("node", "--node", "Check from this node. Default: from every director.")),
+        new(OperationKind.SelfTest, "Let the active director test a service from end to end.", Service),
+        new(OperationKind.RotateKeys, "Replace the heartbeat key, node by node."),
+        new(OperationKind.CheckTakeOver, "Run the preflight of a take-over, and change nothing."),
+        new(OperationKind.TakeOver, "Disable keepalived, heartbeat, ldirectord or Pacemaker, and adopt what it runs."),
+        new(OperationKind.HandBack, "Return the cluster to the software that a take-over disabled."),
+    ];
+
+    public Command Build(params Option[] options)
+    {
+        var command = new Command(Kind, Description);
+        Array.ForEach(options, command.Add);
+        foreach (var one in Fields)
+        {
+            if (one.Name.StartsWith('-'))
+                command.Add(new Option<string?>(one.Name) { Description = one.Description });
+            else
+                command.Add(one.AsArgument());
+        }
+
+        return command;
+    }
+
+    public OperationRequest RequestOf(ParseResult parsed)
+    {
+        return new(Kind, Given("node"), Given("group"), Given("target"), Given("service"), Given("realServer"));
+
+        string? Given(string member) => Array.Find(Fields, f => f.Member == member) is { } one ? parsed.GetValue<string?>(one.Name) : null;
+    }
+
+    /// <param name="Member">In the request's body.</param>
+    /// <param name="Name">On the command line; with two dashes it is an option.</param>
+    internal sealed record Field(string Member, string Name, string Description, bool IsOptional = false)
+    {
+        public Field Optional(string description) => this with { Description = description, IsOptional = true };
+
+        public Argument<string?> AsArgument() =>
+            new(Name) { Description = Description, Arity = IsOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne };
+    }
+}

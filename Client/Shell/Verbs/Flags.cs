@@ -1,0 +1,59 @@
+using System.CommandLine;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.Verbs;
+
+/// <summary>The options that mean the same in <c>clusterportal</c> and <c>clusterportal-agent</c>.</summary>
+internal static class Flags
+{
+    public static readonly Option<bool> CheckHealth = new("--check") { Description = "Exit with code 9 unless the cluster is healthy." };
+
+    public static readonly Option<bool> CheckPlan = new("--check") { Description = "Exit with 10 if apply would change anything." };
+
+    public static readonly Option<bool> Watch = new("--watch", "-w") { Description = "Show it again whenever it changes." };
+
+    public static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask or pause before service is interrupted." };
+
+    public static readonly Option<string> Allow = new Option<string>("--allow")
+    {
+        Description = "Ask nothing, and refuse if the effect is worse than this. An interruption is a restart or a move.",
+    }.AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
+
+    public static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the plan, and change nothing." };
+
+    public static readonly Option<string> Output = new Option<string>("--output", "-o")
+    {
+        Description = "The output format.",
+        DefaultValueFactory = _ => "table",
+        Recursive = true,
+    }.AcceptOnlyFromAmong("table", "json", "yaml");
+
+    public static readonly Option<bool> AllWarnings = new("--all-warnings")
+    {
+        Description = "Also show the warnings and risks that the cluster has already.",
+    };
+
+    public static readonly Option<bool> NoWait = new("--no-wait") { Description = "Start the operation and return at once." };
+
+    public static readonly Option<int?> Timeout =
+        Number("--timeout", "seconds", 7 * 24 * 3600, "Stop waiting after this time, with exit code 8. The operation continues.");
+
+    public static readonly Option<string> File = new("--file", "-f")
+    {
+        Description = "The topology, in YAML or JSON; - is standard input.",
+        Required = true,
+    };
+
+    /// <summary>An option for a whole number from 1 to <paramref name="most"/>.</summary>
+    public static Option<int?> Number(string name, string unit, int most, string description)
+    {
+        var option = new Option<int?>(name) { Description = description, HelpName = unit };
+        option.CustomParser = result =>
+        {
+            if (!int.TryParse(result.Tokens[0].Value, provider: null, out var number) || number < 1 || number > most)
+                result.AddError($"{name} takes a whole number from 1 to {most}, not '{result.Tokens[0].Value}'.");
+            return number;
+        };
+        return option;
+    }
+}

@@ -1,0 +1,59 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.Views;
+
+/// <summary>What a change of the topology or an action would do.</summary>
+internal static class PlanView
+{
+    private const int MostImpacts = 50;
+
+    /// <summary>What clients would notice comes first.</summary>
+    public static IEnumerable<string> Lines(ShownPlan forecast, bool withStanding) =>
+    [
+        .. Impacts(forecast).DefaultIfEmpty(forecast.HasImpacts ? "Nothing stops, restarts or moves." : "No group stops or moves."),
+        .. Messages(forecast.Plan.LatentImpacts),
+        .. forecast.Plan.Refusal is { } refusal ? ["The portal would refuse this now: " + refusal] : Array.Empty<string>(),
+        .. forecast.Objections,
+        .. Details(forecast.Plan, withStanding, forecast.IsOnNode),
+    ];
+
+    public static IEnumerable<string> Impacts(ShownPlan forecast) =>
+        forecast.HasImpacts ? Messages(forecast.Plan.Impacts, withGroups: forecast.IsOnNode).Concat(forecast.Plan.Caveats)
+        : forecast.Plan.Moves.Where(move => move.From is not null).Select(Move);
+
+    public static IEnumerable<string> Messages(IReadOnlyList<Impact> impacts, bool withGroups = false) => impacts.Take(MostImpacts + 1)
+        .Select((impact, i) => i == MostImpacts ? $"{impacts.Count - i} more are affected; a plan in JSON lists all."
+            : withGroups ? $"{impact.Group ?? impact.Subject}: {impact.Message}" : impact.Message);
+
+    public static IEnumerable<string> Details(TopologyPlan plan, bool withStanding, bool inWords = false) =>
+    [
+        .. ChangeView.Lines(plan.Changes, inWords),
+        .. plan.Moves.Where(move => move.From is null).Select(Move),
+        .. plan.Hurt.Select(hurt => $"{hurt.Connections} connections of {hurt.Service} on {hurt.Node} break ({hurt.Why})."),
+        .. plan.Nodes.SelectMany(node => node.Steps.Select(step => $"{node.Node}: {step.Command}")),
+        .. Risks(plan).Where(risk => withStanding || risk.Standing != true)
+            .Select(risk => $"{(risk.Standing == true ? "Standing risk" : "Risk")}: {risk.Message} {risk.Remedy}"),
+        .. plan.Notes.Select(note => "Note: " + note),
+    ];
+
+    /// <summary>The new warnings, and then the standing ones or their number.</summary>
+    public static IEnumerable<string> Warnings(TopologyPlan plan, bool withStanding, Func<ValidationProblem, string>? describe = null)
+    {
+        describe ??= problem => $"{problem.Severity}: {(problem.Pointer.Length > 0 ? problem.Pointer + ": " : "")}{problem.Message}";
+        var standing = plan.Problems.Where(problem => problem.Standing == true).ToList();
+        var count = standing.Count + Risks(plan).Count(risk => risk.Standing == true);
+        IEnumerable<string> rest = withStanding ? standing.Select(problem => describe(problem) + " (standing)")
+            : count > 0 ? [$"Warnings and risks that the cluster has already: {count}. --all-warnings shows them."]
+            : [];
+        return plan.Problems.Where(problem => problem.Standing != true).Select(describe).Concat(rest);
+    }
+
+    private static IReadOnlyList<ReadinessRisk> Risks(TopologyPlan plan) => plan.Readiness?.Risks ?? [];
+
+    private static string Move(PlannedMove move) => move switch
+    {
+        { From: null } => $"Group {move.Group} starts on {move.To}.",
+        { To: null } => $"Group {move.Group} stops on {move.From} ({Wording.Reason(move.Reason)}).",
+        _ => $"Group {move.Group} moves from {move.From} to {move.To} ({Wording.Reason(move.Reason)}).",
+    };
+}

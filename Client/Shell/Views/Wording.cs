@@ -1,0 +1,61 @@
+using System.Globalization;
+using System.Resources;
+using ClusterPortal.Client.Text;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Client.Shell.Views;
+
+/// <summary>The dashboard's English for the words of the contracts. What a newer portal adds is shown as it came.</summary>
+internal static class Wording
+{
+    private static readonly ResourceManager Strings = new("Strings", typeof(Wording).Assembly);
+
+    public static string Time(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+
+    public static string Of<T>(T value) where T : struct, Enum =>
+        value is OperationState.RolledBack ? "rolled-back" : value.ToString().ToLowerInvariant();
+
+    public static string Title(Verdict verdict) => Find($"Verdict_{verdict.Word}_Title_{verdict.Data.GetValueOrDefault("clients")}")
+        ?? Find($"Verdict_{verdict.Word}_Title") ?? verdict.Word;
+
+    public static string Sentence(Verdict verdict) =>
+        Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data)
+        + (verdict.Data.TryGetValue("clients", out var clients) ? " " + Say("VerdictClients", clients, verdict.Data) : "")
+        + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
+
+    public static string Length(long ms)
+    {
+        var (key, number) = Lengths.Of(ms);
+        return Find(key)!.Replace("{n}", number, StringComparison.Ordinal);
+    }
+
+    public static string Cause(OutageCause cause) =>
+        cause.MoveCause is { } word ? $"{Find("Cause_" + word) ?? word}: {cause.Message}" : cause.Message;
+
+    public static string Reason(string word) => Find("Reason_" + word) ?? word;
+
+    public static string Warning(string warning) => warning.Split(' ', 2) is [var word, .. var rest] && Find("Warning_" + word) is { } text
+        ? text.Replace("{what}", string.Concat(rest), StringComparison.Ordinal)
+        : warning;
+
+    public static string EventLine(ClusterEvent e) => $"{Time(e.At)}  {Of(e.Severity),-7}  {e.Node}  {e.Kind}  {Event(e)}";
+
+    public static string Event(ClusterEvent happened)
+    {
+        var data = new Dictionary<string, string>(happened.Data, StringComparer.Ordinal);
+        var variant = data.GetValueOrDefault("quorate") == "false" ? "without" : data.GetValueOrDefault("reason");
+        data.TryAdd("node", happened.Node);
+        if (data.TryGetValue("reason", out var reason))
+            data["reason"] = Reason(reason);
+        if (data.TryGetValue("more", out var more) && data.TryGetValue("address", out var first))
+            data["address"] = $"{first} (+{more})";
+        return Say("Event_" + happened.Kind, variant, data);
+    }
+
+    private static string Say(string key, string? variant, IReadOnlyDictionary<string, string> data) =>
+        (Find($"{key}_{variant}") ?? Find(key)) is { } text
+            ? Words.Fill(text, data.ToDictionary(d => d.Key, d => d.Key == "warning" ? Warning(d.Value) : d.Value, StringComparer.Ordinal))
+            : string.Join(' ', data.Select(d => $"{d.Key}={d.Value}"));
+
+    private static string? Find(string key) => Strings.GetString(key, CultureInfo.InvariantCulture);
+}

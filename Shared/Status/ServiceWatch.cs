@@ -1,0 +1,106 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.Status;
+
+public enum ServiceResult
+{
+    /// <summary>What was served still is, except what the plan said would stop.</summary>
+    Confirmed,
+
+    /// <summary>A node does not report, or another change has followed.</summary>
+    Unknown,
+    Lost,
+}
+
+/// <summary>Follows a committed change until it is known whether it has ended a service unannounced. It has no clock and no I/O.</summary>
+public sealed class ServiceWatch
+{
+    private const int MostReasons = 5;
+
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestRepair = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
+
+    private readonly ClusterView _before;
+    private readonly TopologyPlan _plan;
+    private readonly long _revision;
+    private readonly HashSet<(string Kind, string Subject)> _expected;
+    private readonly HashSet<string> _known;
+    private TimeSpan _heardAt;
+    private TimeSpan? _wellSince;
+    private TimeSpan? _stuckSince;
+
+    public ServiceWatch(ClusterView before, TopologyPlan plan, long revision)
+    {
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(plan);
+        (_before, _plan, _revision) = (before, plan, revision);
+        _known = new(before.Problems.Select(KeyOf), StringComparer.Ordinal);
+        _expected = [.. before.Groups.Where(group => group.Owners.Count > 0).SelectMany(PartsOf)];
+        _expected.UnionWith(before.Services.Where(s => s.Director is not null).Select(s => (ImpactKind.Service, s.Declared.Name)));
+        _expected.ExceptWith(plan.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(i => (i.Kind, i.Subject)));
+    }
+
+    /// <value>The change is to end an outage, so its checks get the time to pass again.</value>
+    public bool IsRepair { get; init; }
+
+    /// <value>False: the change has nothing to lose.</value>
+    public bool IsNeeded =>
+        _expected.Count > 0 && _plan.Changes.Any(change => change.Pointer.Split('/') is not [_, "description" or "alerts", ..]);
+
+    /// <summary>The problems that have appeared since the change, causes first.</summary>
+    public IEnumerable<string> Reasons(ClusterView now)
+    {
+        ArgumentNullException.ThrowIfNull(now);
+        return New(now).Where(problem => problem.Severity > ProblemSeverity.Info).Take(MostReasons).Select(problem => problem.Message);
+    }
+
+    /// <summary>Null: look again.</summary>
+    /// <param name="age">Of the change.</param>
+    public ServiceResult? Next(ClusterView now, TimeSpan age)
+    {
+        ArgumentNullException.ThrowIfNull(now);
+        if (now.Status.Cluster.Revision > _revision || age > Longest)
+            return ServiceResult.Unknown;
+        if (now.Status.Nodes.Any(node => _before.IsReporting(node.Name) && now.ReportOf(node.Name)?.RevisionNumber != _revision))
+            return age - _heardAt > LongestSilence ? ServiceResult.Unknown : null;
+        _heardAt = age;
+        var down = now.Groups.Where(group => group.IsWanted && IsDown(group) && PartsOf(group).Any(_expected.Contains)).ToList();
+        var isWell = down is [] && !New(now).Any(IsLoss);
+        _wellSince = isWell && !IsBusy(now) ? _wellSince ?? age : null;
+        _stuckSince = isWell || IsBusy(now) ? null : _stuckSince ?? age;
+        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) ? ServiceResult.Confirmed
+            : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, down)) ? ServiceResult.Lost
+            : null;
+    }
+
+    private static string KeyOf(ClusterProblem problem) =>
+        $"{problem.Severity} {ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)}";
+
+    private static bool IsDown(GroupView group) => group.Owners.Count == 0 && group.Reports.All(on => on.Report.RunsUpTo is null);
+
+    /// <summary>By the names that a plan's impacts have, which outlast the renaming of a group.</summary>
+    private static IEnumerable<(string, string)> PartsOf(GroupView group) => group.Enabled.Resources
+        .Where(resource => resource is not DirectorResource && !GroupConditions.IsStoredScript(resource))
+        .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
+
+    /// <summary>A stop, a first attempt to start, or a wait is under way. Each ends within its own timeout.</summary>
+    private bool IsBusy(ClusterView now) => now.Groups.Any(group =>
+        group.Plan is
+        {
+            WaitingFor: WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration or WaitReasons.Fencing
+                or WaitReasons.Conditions,
+            Remedies: [],
+        }
+        || group.Reports.Any(on => on.Report is { State: GroupState.Starting or GroupState.Stopping, RunsUpTo: null }
+            && on.Report.FailCount <= (_before.ReportOf(on.Node)?.Groups.FirstOrDefault(g => g.Group == group.Name)?.FailCount ?? 0)));
+
+    private IEnumerable<ClusterProblem> New(ClusterView now) => now.Problems.Where(problem => !_known.Contains(KeyOf(problem)));
+
+    /// <summary>Of a virtual service, or of a VIP whose group runs.</summary>
+    private bool IsLoss(ClusterProblem problem) => problem.Severity == ProblemSeverity.Critical && ClientOutcome.IsOutage(problem.Code)
+        && _expected.Contains(problem.SubjectKind == SubjectKind.Service
+            ? (ImpactKind.Service, problem.Subject)
+            : (ImpactKind.Vip, problem.Data.GetValueOrDefault("address", "")));
+}

@@ -1,0 +1,151 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Tests.Standalone;
+
+/// <summary>Ordinary changes and mistakes in a cluster without a portal, as its client feels them.</summary>
+public sealed class RoutineChangeTests : IDisposable
+{
+    private ServingPair Pair { get; } = new(ipv6: false);
+
+    public void Dispose() => Pair.Dispose();
+
+    [RootFact]
+    public void A_mistyped_condition_is_refused_and_a_correct_one_needs_no_allowance()
+    {
+        Pair.Form();
+
+        Assert.Matches("(?s)On a, b, the condition check fails.*VIP 10.88.0.50 stops.*--allow stop",
+            Apply(2, WithCondition("kind: tcp, port: 8080"), exitCode: 1));
+        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, WithCondition("kind: process, process: hapoxy"), exitCode: 1));
+        var script = WithCondition($"kind: script, command: [sh, -c, 'touch {Pair.PathOf("ran")}; false']");
+        Assert.Contains("have not run yet", Apply(1, script, "--dry-run"));
+        Assert.False(File.Exists(Pair.PathOf("ran")));
+        Assert.Contains("VIP 10.88.0.50 stops", Apply(1, script, exitCode: 1));
+        Assert.Contains("moves from a to b", Apply(1, WithCondition("kind: tcp, port: 8080, nodes: [a]"), "--allow none", exitCode: 1));
+        Assert.Contains("service goes on", Apply(2, WithCondition("kind: tcp, port: 80, fall: 3"), "--allow none"));
+
+        Assert.Equal(1, Pair.Session(requests: 1));
+        Assert.Empty(Pair.Events(1, EventKind.GroupStopping));
+    }
+
+    [RootFact]
+    public void A_change_that_ends_service_unannounced_is_rolled_back()
+    {
+        Pair.Form();
+        var broken = Export(1).Replace("  resources:\n",
+            "  resources:\n  - { kind: command, name: app, start: [/bin/false], stop: [/bin/true], monitor: [/bin/false] }\n");
+
+        Assert.Contains("Revision 3 has rolled the change back, and service has returned", Apply(2, broken, exitCode: 1));
+        Assert.NotEqual(0, Pair.Session(requests: 1));
+        Assert.DoesNotContain("app", Export(1).Split('\n', 2)[1]);
+    }
+
+    [RootFact]
+    public void The_second_standby_is_refused_under_allow_and_every_reader_sees_the_outage()
+    {
+        Pair.Form();
+        WaitForVerdict(2, "Healthy");
+        Pair.Command(2, "status --check");
+        Assert.Contains("standby a: done", Pair.Command(2, "standby a --allow interruption"));
+        Assert.Contains("VIP 10.88.0.50 stops", Pair.Command(2, "standby --allow interruption", exitCode: 1));
+        Assert.Equal(2, Pair.Session(requests: 1));
+
+        Assert.Contains("warning: vip: VIP 10.88.0.50 stops", Pair.Command(2, "standby"));
+        WaitForVerdict(1, "A VIP is down");
+        foreach (var flags in (string[])["", "--json", "-o json", "-o yaml"])
+            Assert.Contains(ProblemCode.GroupDown, Pair.Command(1, $"status --check {flags}", exitCode: 9));
+        Pair.Command(2, "online a");
+        Pair.WaitForServer(1);
+    }
+
+    [RootFact]
+    public void An_older_export_does_not_undo_the_edit_of_a_colleague()
+    {
+        Pair.Form();
+        var exported = Export(1);
+        Apply(1, exported + "description: first", "--allow none");
+        Apply(1, exported + "description: second", "--allow none"); // the same file's own change
+        Apply(2, Export(2).Replace("- name: b\n", "- name: b\n  maintenance: true\n"));
+
+        Assert.Matches("(?s)would undo.*/nodes/b/maintenance", Apply(1, exported + "description: third", "--allow none", exitCode: 1));
+        Assert.Contains("maintenance: true", Export(1));
+        Assert.Contains("would undo", Apply(1, exported + "description: third"));
+    }
+
+    [RootFact]
+    public void Rollback_undoes_the_last_edit_also_on_a_node_that_missed_two()
+    {
+        Pair.Form();
+        Pair.Kill(2);
+        Apply(1, Export(1) + "description: first", "--without b");
+        Apply(1, Export(1).Replace("first", "second"), "--without b");
+        Pair.Start(2);
+        Pair.Until(() => Export(2).Contains("second"), "b does not fetch the revision");
+        Pair.WaitForStatus(2, "a up");
+
+        Pair.Command(2, "rollback");
+        Assert.Contains("description: first", Export(1));
+    }
+
+    [RootFact]
+    public void One_apply_changes_the_address_of_an_absent_node_or_of_one_that_has_both()
+    {
+        Pair.Init(1, peer: "10.88.0.22");
+        Pair.Start(1);
+        Pair.WaitForStatus(1, "b DOWN");
+        Assert.Contains("Run join there", Apply(1, Export(1).Replace("10.88.0.22", "10.88.0.2"), "--without b"));
+        Pair.Join(2);
+        Pair.WaitForServer(1);
+
+        foreach (var host in (int[])[2, 1])
+        {
+            var moved = Export(1).Replace($"10.88.0.{host}\n", $"10.88.0.3{host}\n");
+            Assert.Contains("does not have its new address", Apply(1, moved, exitCode: 1));
+            Pair.Run(host, $"ip address add 10.88.0.3{host}/24 dev eth0");
+            Assert.Contains("service goes on", Apply(1, moved, "--allow none"));
+        }
+
+        Assert.Contains("a up", Pair.Command(2, "status"));
+        Assert.Equal(1, Pair.Session(requests: 1));
+        Assert.Empty(Pair.Events(2, EventKind.GroupStarted));
+    }
+
+    [RootFact]
+    public void The_verbs_of_the_portals_command_line_work_on_a_node()
+    {
+        Pair.Form();
+        Assert.Contains("maintenance b: done", Pair.Command(1, "maintenance b"));
+        Assert.Contains("Run: clusterportal-agent end-maintenance b", Pair.Command(1, "status"));
+        Pair.Command(2, "end-maintenance");
+        Assert.Contains("moves from a to b", Pair.Command(1, "move vip b --dry-run"));
+        Assert.Equal(1, Pair.Session(requests: 1));
+        Assert.Contains("restart vip: done", Pair.Command(2, "restart vip"));
+        Assert.Equal(2, Pair.Command(2, "events --node a --kind group-started").Trim().Split('\n').Length);
+        Pair.Command(1, "move vip b --allow interruption");
+        Pair.WaitForServer(2);
+        Assert.Contains("no longer pinned", Pair.Command(1, "release vip"));
+
+        File.WriteAllText(Pair.PathOf("now.yaml"), Export(1));
+        Pair.Command(1, $"plan --check -f {Pair.PathOf("now.yaml")}");
+        Assert.Contains("--allow stop", Pair.Command(1, "edit --set /groups/vip/disabled=true", exitCode: 1));
+        Pair.Command(1, "stop vip");
+        Pair.Until(() => !Pair.Holds(1) && !Pair.Holds(2), "the VIP stays");
+        Assert.Contains("\"impacts\"", Pair.Command(1, $"plan --check -o json -f {Pair.PathOf("now.yaml")}", exitCode: 10));
+        Pair.Command(2, "start vip");
+        Pair.Until(() => Pair.Session(requests: 1, timeoutMs: 200) > 0, "the VIP does not return");
+    }
+
+    private void WaitForVerdict(int host, string title) =>
+        Pair.Until(() => Pair.Command(host, "status").StartsWith($"verdict     {title}", StringComparison.Ordinal), $"it is not {title}");
+
+    private string Export(int host) => Pair.Command(host, "export");
+
+    private string WithCondition(string fields) =>
+        Export(1).Replace("  resources:\n", $"  conditions: [{{ name: check, {fields} }}]\n  resources:\n");
+
+    private string Apply(int host, string topology, string flags = "", int exitCode = 0)
+    {
+        File.WriteAllText(Pair.PathOf("edit.yaml"), topology);
+        return Pair.Command(host, $"apply -f {Pair.PathOf("edit.yaml")} {flags}", exitCode);
+    }
+}

@@ -1,0 +1,64 @@
+using ClusterPortal.Agent.Core.Coordination;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Agent.Operations.Rollouts;
+using ClusterPortal.Agent.Operations.WhatIf;
+using ClusterPortal.Agent.Simulation;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Server.Tests.Changes;
+
+/// <summary>The same administrator on a member of a cluster without a portal, which knows only what the members answer now.</summary>
+internal sealed partial class ChangeRun
+{
+    private Outlook _planned = Outlook.Harmless;
+
+    private bool IsOnNode { get; init; }
+
+    private ClusterStatus StatusOnNode()
+    {
+        var all = _portal.Status();
+        var reports = all.Nodes.Where(node => _cluster[node.Name].Healthy).Select(node => node.Report!).ToList();
+        return MemberStatus.Of(_portal.Topology, reports) with { RecentEvents = [.. all.RecentEvents.Where(e => _cluster[e.Node].Healthy)] };
+    }
+
+    /// <summary>Equal requests get equal plans and refusals.</summary>
+    private void PlanOnNode(ClusterTopology draft, OperationRequest? action)
+    {
+        var access = new MemberAccess(StatusOnNode(), _portal.Topology, nodes: null!); // the review below stands in for their answers
+        var planner = new RequestPlanner(access);
+        _planned = (action is not null ? planner.OutlookAsync(action, default)
+            : planner.OutlookAsync(draft, SimulatedPortal.Review(_portal.Topology, draft), default)).Result;
+        var onNode = Text(_planned, access.RefusalAsync(draft, default).Result);
+        var inPortal = Text(_portal.Plan(draft, action), ChangeGuards.Refusal(_portal.Topology, draft, _portal.Status()));
+        Require(onNode == inPortal ? [] : [$"a node plans \"{onNode}\", and the portal \"{inPortal}\""]);
+
+        // Only a portal remembers how long the starts and stops of an absent node took.
+        string Text(Outlook outlook, PortalError? refusal) => string.Join(' ', outlook.Impacts.Concat(outlook.Latent)
+            .Select(i => _portal.Topology.Nodes.All(node => _cluster[node.Name].Healthy) ? i.Message : $"{i.Subject} {i.Effect} {i.To}")
+            .Concat(outlook.Caveats).Append(refusal?.Code));
+    }
+
+    /// <summary>A node would roll the change back exactly if a client stays without a service whose stop was not announced.</summary>
+    private void Apply(ClusterTopology draft)
+    {
+        var watch = !IsOnNode ? null : new ServiceWatch(ClusterView.Of(StatusOnNode()),
+            new([], TopologyDiff.Compute(_portal.Topology, draft)) { Impacts = _planned.Impacts, Caveats = _planned.Caveats },
+            _portal.Revisions.Count + 1);
+        _portal.Apply(draft);
+        if (watch is not { IsNeeded: true })
+            return;
+        ServiceResult? result = null;
+        for (var began = _cluster.Elapsed; result is null; _cluster.Run(Rollout.LookEvery))
+            result = watch.Next(ClusterView.Of(StatusOnNode()), _cluster.Elapsed - began);
+        Settle();
+        var lost = ClientsOf(draft).Where(client => client is { Node: null } or { UsesFallback: true }
+            && _clients.Exists(was => was.Key == client.Key)
+            && !_planned.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && client.IsSubjectOf(impact))).ToList();
+        _story.Add($"  {result}");
+        if (result == ServiceResult.Lost ? lost is [] && _clients.TrueForAll(c => c.Gaps < 2) : lost.Exists(client => client.Node is null))
+            throw new InvariantException($"the result is {result}, and these are not served: {string.Join(", ", lost)}");
+    }
+}
