@@ -10,7 +10,7 @@ import subprocess
 
 from host import HERE, LOGIN, Host
 from page import Failure
-from processes import Group, run, wait_for
+from processes import Group, run
 
 # They take most of a boot's time.
 MASKED = ["systemd-udev-trigger", "ifupdown-pre", "systemd-binfmt", "systemd-random-seed", "modprobe@"]

@@ -10,7 +10,7 @@ internal sealed class CopyAdmission(LocalCopy copy)
     private CopyComparison Copies => copy.Watch.Copies;
 
     /// <summary>Before the copy asks for its turn, because this can take long.</summary>
-    public async Routine<Inspection> Inspect(TimeSpan longest)
+    public async Routine<DataInspection> Inspect(TimeSpan longest)
     {
         if (copy.Host.Database is not IDiskDatabase disk)
             return new(Reading: null);

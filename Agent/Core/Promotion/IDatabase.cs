@@ -27,7 +27,7 @@ public interface IDiskDatabase : IDatabase
     Routine<ControlFile> ReadControlFile();
 
     /// <summary>Finds the end of a stopped copy's log by replaying it, out of reach of clients and the primary.</summary>
-    Routine<Inspection> Inspect(TimeSpan longest);
+    Routine<DataInspection> Inspect(TimeSpan longest);
 
     /// <summary>No process of the server is left.</summary>
     Routine<bool> HasEnded();
@@ -41,4 +41,4 @@ public sealed record DataFiles(string Folder, long? Stamp, string? FullFolder);
 public sealed record ControlFile(CopyReading? Reading, bool WasShutDown, bool CrashedAsPrimary);
 
 /// <summary>What a copy that does not run has on its disk, or why that is unknown.</summary>
-public sealed record Inspection(CopyReading? Reading, Sentence? Failure = null);
+public sealed record DataInspection(CopyReading? Reading, Sentence? Failure = null);

@@ -15,14 +15,12 @@ using Microsoft.Extensions.Logging;
 namespace ClusterPortal.Agent.Host.Daemon;
 
 /// <summary>Starts and ends the loop, with the watchdog and the kernel watch that exist only while it runs.</summary>
-internal sealed class LoopLifecycle(
-    DaemonParts daemon, LoopParts parts, AgentMemory memory, ConditionWatch conditions, DuplicateWatch duplicates, VipDelivery delivery)
-    : IDisposable
+internal sealed class LoopLifecycle(StatePart state, LoopParts parts, VipsPart vips, ConditionWatch conditions) : IDisposable
 {
     /// <summary>Nothing runs here before the loop's first turn, which a busy machine may reach later than its watchdog allows.</summary>
     private static readonly TimeSpan LongestLoopStart = TimeSpan.FromMinutes(1);
 
-    private readonly uint _boot = BootId.Short(daemon.Kernel);
+    private readonly uint _boot = BootId.Short(state.Host.Kernel);
     private volatile AgentLoop? _loop;
     private volatile NodeInput? _portalsWord;
     private KernelWatch? _watch;
@@ -42,29 +40,29 @@ internal sealed class LoopLifecycle(
     public void Begin(
         ClusterTopology topology, RevisionEnvelope revision, NodeHandover? handover, LeftOverPrograms leftOvers, Adoption? adoption)
     {
-        if (memory.Keys is { } keys)
-            parts.Packets.Use(keys, memory.RetiredKeys);
-        if (daemon.Watchdog is var (device, timeout) && adoption is not { DefersWatchdog: true })
+        if (state.Memory.Keys is { } keys)
+            parts.Packets.Use(keys, state.Memory.RetiredKeys);
+        if (state.Host.Watchdog is var (device, timeout) && adoption is not { DefersWatchdog: true })
         {
-            _watchdog = WatchdogKeeper.Arm(device, timeout, daemon.Loggers.CreateLogger<WatchdogKeeper>(), out _watchdogRefusal,
+            _watchdog = WatchdogKeeper.Arm(device, timeout, state.Log<WatchdogKeeper>(), out _watchdogRefusal,
                 handover?.Watchdog ?? TimeSpan.Zero);
         }
 
         if (handover is null)
             _watchdog?.MayFeedUntil(LeaseClock.Now + LongestLoopStart);
-        parts.Keeper.Ownership.AllowFor(memory.Core?.LongestGrant ?? TimeSpan.Zero);
-        FollowAddresses(topology);
-        _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart
+        parts.Keeper.Ownership.AllowFor(state.Memory.Core?.LongestGrant ?? TimeSpan.Zero);
+        vips.Follow(topology);
+        state.Loop.Current = _loop = new AgentLoop(parts with { Watchdog = _watchdog }, new NodeStart
         {
-            Name = daemon.Identity.Node,
-            Cluster = daemon.Identity.ClusterId,
-            Incarnation = daemon.Incarnation,
+            Name = state.Node,
+            Cluster = state.Host.Identity.ClusterId,
+            Incarnation = state.Host.Incarnation,
             Topology = topology,
             Revision = revision.Number,
             RevisionHash = AgentMemory.ShortHash(revision.Hash),
             Removed = revision.Lineage?.Removed ?? [],
-            Persisted = memory.Core,
-            Standby = memory.Standby || adoption is { Owners.Count: > 0 },
+            Persisted = state.Memory.Core,
+            Standby = state.Memory.Standby || adoption is { Owners.Count: > 0 },
             Handover = handover,
             LeftRunning = [.. leftOvers.Running.Union(adoption?.Groups ?? [], StringComparer.Ordinal)],
             Unedited = leftOvers.Unedited,
@@ -81,8 +79,8 @@ internal sealed class LoopLifecycle(
         _loop.Start();
         if (handover is not null)
             conditions.Follow(topology, [.. handover.Groups.Where(g => g.State is GroupState.Started).Select(g => g.Group)]);
-        duplicates.Start();
-        _watch = new KernelWatch(daemon.Kernel, _loop, daemon.Identity.Node, topology, daemon.Loggers.CreateLogger<KernelWatch>());
+        vips.Duplicates.Start();
+        _watch = new KernelWatch(state.Host.Kernel, _loop, state.Node, topology, state.Log<KernelWatch>());
         parts.Events.Emit(EventKind.RevisionApplied, EventSeverity.Info,
             ("revision", revision.Number.ToString(CultureInfo.InvariantCulture)));
     }
@@ -92,7 +90,7 @@ internal sealed class LoopLifecycle(
     {
         if (_loop is not { } loop)
             return false;
-        FollowAddresses(topology);
+        vips.Follow(topology);
         conditions.Follow(topology, []);
         loop.Post(new RevisionStored(topology, revision.Number, AgentMemory.ShortHash(revision.Hash))
         {
@@ -119,7 +117,7 @@ internal sealed class LoopLifecycle(
     public void End()
     {
         _loop?.Dispose();
-        _loop = null;
+        state.Loop.Current = _loop = null;
     }
 
     /// <summary>Leaves the watchdog armed for the process that replaces this one.</summary>
@@ -141,12 +139,5 @@ internal sealed class LoopLifecycle(
     {
         _watch?.Dispose();
         _loop?.Dispose();
-    }
-
-    private void FollowAddresses(ClusterTopology topology)
-    {
-        parts.Keeper.Ownership.AllowFor(TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs));
-        delivery.Follow(topology);
-        parts.NewVips?.Follow(topology);
     }
 }

@@ -1,6 +1,5 @@
-using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Fencing;
-using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;
 
@@ -9,15 +8,15 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// <summary>The parts that use fence devices, connected to the loop's reports and to the event log.</summary>
 internal sealed class NodeFencing : IDisposable
 {
-    /// <param name="accessChanged">This node was unfenced, or has found itself cut off.</param>
-    public NodeFencing(DaemonParts parts, EventLog events, ReportBoard board, Action accessChanged, Func<bool> hasLeftOvers)
+    public NodeFencing(StatePart state, Func<bool> hasLeftOvers)
     {
-        var node = parts.Identity.Node;
+        var (node, events, board) = (state.Node, state.Events, state.Board);
         var doubts = new FenceDoubts((device, target, reason) =>
             events.Emit(EventKind.FenceDeviceDistrusted, EventSeverity.Error, ("device", device), ("target", target), ("reason", reason)));
-        Runner = new FenceRunner(parts.Loggers.CreateLogger<FenceRunner>()) { Self = node, Doubts = doubts };
-        Watch = new FenceWatch(node, parts.Time, board.Changed) { Doubts = doubts };
-        Unfencing = new(node, accessChanged, device => events.Emit(EventKind.NodeUnfenced, EventSeverity.Info, ("device", device)))
+        Runner = new FenceRunner(state.Log<FenceRunner>()) { Self = node, Doubts = doubts };
+        Watch = new FenceWatch(node, state.Host.Time, board.Changed) { Doubts = doubts };
+        Unfencing = new(node, state.Conditions.RaiseSoon,
+            device => events.Emit(EventKind.NodeUnfenced, EventSeverity.Info, ("device", device)))
         {
             HasLeftOvers = hasLeftOvers,
         };

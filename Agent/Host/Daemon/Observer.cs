@@ -35,7 +35,7 @@ internal sealed class Observer(
     private bool _watching;
     private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public CutOverFile File { get; } = new CutOverFile(parts.State).Load();
+    public required CutOverFile File { get; init; }
 
     public Worker Worker { get; } = new("cut-over");
 

@@ -16,17 +16,20 @@ internal sealed class PairEvidence : IDisposable
     private readonly AgentMemory _memory;
     private readonly ReportBoard _board;
 
-    public PairEvidence(
-        DaemonParts parts, AgentMemory memory, AddressKeeper keeper, ReportBoard board, Func<AgentLoop?> loop, Action conditionsChanged)
+    public PairEvidence(StatePart state, AddressKeeper keeper)
     {
-        var (node, kernel) = (parts.Identity.Node, parts.Kernel);
+        var (node, kernel, memory, board) = (state.Node, state.Host.Kernel, state.Memory, state.Board);
         (_memory, _board) = (memory, board);
-        LoneStart = new(node, kernel, keeper, conditionsChanged) { Ping = parts.Ping, PathWarnings = () => loop()?.PathWarnings ?? [] };
+        LoneStart = new(node, kernel, keeper, state.Conditions.RaiseSoon)
+        {
+            Ping = state.Host.Ping,
+            PathWarnings = () => state.Loop.Current?.PathWarnings ?? [],
+        };
         SharedVips = new(keeper, new(node, kernel),
             () => (board.Latest, memory.Topology) is ({ } report, { } topology) && PeerContact.IsLost(report, topology) ? topology : null);
         board.Published += report =>
         {
-            if (parts.ProbesVips && memory.Topology is { } topology)
+            if (state.Host.ProbesVips && memory.Topology is { } topology)
                 LoneStart.Hear(report, topology);
         };
     }

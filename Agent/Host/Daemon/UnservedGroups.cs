@@ -11,7 +11,7 @@ namespace ClusterPortal.Agent.Host.Daemon;
 /// For groups with <c>moveWhenNotServed</c>, asks the other members what they observe and tells <see cref="ServedYield"/>.
 /// It needs no portal. Safe from any thread.
 /// </summary>
-/// <param name="relay">Its own, because a client takes one caller at a time. Disposed with this.</param>
+/// <param name="relay">Its own, because a client takes one caller at a time.</param>
 internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report, Action changed) : IDisposable
 {
     public const string Verb = "observations";
@@ -22,8 +22,6 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private Dictionary<string, ServedYield> _groups = new(StringComparer.Ordinal);
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
-
-    public RelayClient Relay => relay;
 
     public void Follow(ClusterTopology topology)
     {
@@ -65,11 +63,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             return new(new(Ok: true), own) { BacksOff = [.. _groups.Keys.Where(name => _groups[name].IsBackingOff(LeaseClock.Now))] };
     }
 
-    public void Dispose()
-    {
-        _worker?.Dispose();
-        relay.Dispose();
-    }
+    public void Dispose() => _worker?.Dispose();
 
     private void Poll()
     {

@@ -1,9 +1,8 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Host.Bgp;
 using ClusterPortal.Agent.Host.Cloud;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Loop;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;
@@ -24,15 +23,14 @@ internal sealed class VipDelivery : IDisposable
     private readonly Lock _yieldLock = new();
     private List<(string Group, string Settings)> _settings = [];
 
-    public VipDelivery(
-        DaemonParts parts, AddressKeeper keeper, LeaseClock lease, EventLog events, ReportBoard board, Action conditionsChanged)
+    public VipDelivery(StatePart state, AddressKeeper keeper)
     {
-        var (node, kernel) = (parts.Identity.Node, parts.Kernel);
-        _anycast = new AnycastVips(kernel, events, board.Changed, parts.Loggers.CreateLogger<AnycastVips>());
-        _routing = new RoutingWatch(node, kernel, keeper, _anycast, events, conditionsChanged);
-        _cloud = new CloudTraffic(node, kernel.Gate, lease, events, board.Changed);
-        _macs = new VirtualMacs(node, kernel, keeper, conditionsChanged);
-        _pinned = parts.ResetsClients ? new PinnedFlows(kernel, parts.Loggers.CreateLogger<PinnedFlows>()) : null;
+        var (node, kernel, events, board) = (state.Node, state.Host.Kernel, state.Events, state.Board);
+        _anycast = new AnycastVips(kernel, events, board.Changed, state.Log<AnycastVips>());
+        _routing = new RoutingWatch(node, kernel, keeper, _anycast, events, state.Conditions.RaiseSoon);
+        _cloud = new CloudTraffic(node, kernel.Gate, state.Lease, events, board.Changed);
+        _macs = new VirtualMacs(node, kernel, keeper, state.Conditions.RaiseSoon);
+        _pinned = state.Host.ResetsClients ? new PinnedFlows(kernel, state.Log<PinnedFlows>()) : null;
         board.Published += _ => _anycast.Renew();
     }
 

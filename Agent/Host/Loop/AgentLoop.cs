@@ -5,8 +5,10 @@ using ClusterPortal.Agent.Core.Groups;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers;
 using ClusterPortal.Agent.Host.Relay;
 using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Time;
@@ -21,7 +23,7 @@ namespace ClusterPortal.Agent.Host.Loop;
 /// The one thread on which everything between a peer's silence and a takeover happens: it owns the core, the heartbeat sockets, the timer
 /// and the gate. It waits for packets, for other threads' words and for the core's next deadline, and never for a disk, a program or the thread pool.
 /// </summary>
-public sealed partial class AgentLoop : IDisposable
+public sealed partial class AgentLoop : ILoop, IRelayCarrier, IDisposable
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortestReportInterval = TimeSpan.FromMilliseconds(100);
@@ -125,7 +127,7 @@ public sealed partial class AgentLoop : IDisposable
     /// <summary>From any thread: the revision held, for members that are behind.</summary>
     public void Post(RevisionParcel parcel) => _inbox.Post(() => _traffic.Revisions.Hold(parcel));
 
-    internal void Post(RelayMessage message) => _inbox.Post(() => _traffic.Send(message));
+    void IRelayCarrier.Post(RelayMessage message) => _inbox.Post(() => _traffic.Send(message));
 
     public void Post(Drill drill) => _inbox.Post(() => _traffic.Drill = drill);
 

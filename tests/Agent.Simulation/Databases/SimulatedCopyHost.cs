@@ -61,7 +61,7 @@ internal sealed class SimulatedCopyHost(Cluster cluster, SimulatedServer server,
     public Routine<ControlFile> ReadControlFile() =>
         Answer(() => new ControlFile(server.WasShutDown ? server.Read() : null, server.WasShutDown, Status == 9));
 
-    public async Routine<Inspection> Inspect(TimeSpan longest)
+    public async Routine<DataInspection> Inspect(TimeSpan longest)
     {
         if (server is { WasShutDown: true, WasPrimary: true })
             return new(server.Read());

@@ -38,7 +38,7 @@ internal static class OffloadedDatabase
 
         public Routine<ControlFile> ReadControlFile() => thread.Offload(server.ReadControlFile);
 
-        public Routine<Inspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Inspect(longest));
+        public Routine<DataInspection> Inspect(TimeSpan longest) => thread.Offload(() => server.Inspect(longest));
 
         public Routine<bool> HasEnded() => thread.Offload(() => server.Processes.AreGone);
 

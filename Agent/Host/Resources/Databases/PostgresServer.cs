@@ -68,7 +68,7 @@ internal sealed class PostgresServer(OcfResource clone)
     /// Finds the end of a stopped copy's log by replaying it, as a standby that neither clients nor a primary can reach. That also
     /// recovers from a crash.
     /// </summary>
-    public Inspection Inspect(TimeSpan longest)
+    public DataInspection Inspect(TimeSpan longest)
     {
         // Its last record is that checkpoint, and pgsqlms knows the first primary by this state.
         if (ControlData()("Database cluster state") == "shut down" && ReadControlFile().Reading is { } clean)

@@ -1,0 +1,70 @@
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Conditions;
+using ClusterPortal.Agent.Host.Daemon;
+using ClusterPortal.Agent.Host.Peers;
+using ClusterPortal.Agent.Host.Resources;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.Verification;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health;
+
+/// <summary>Finds out whether this node may run each group and whether the VIPs answer, and runs the notify hooks.</summary>
+internal sealed class HealthPart : IReportSource, IDisposable
+{
+    private readonly PingWatch _pings;
+    private readonly VipVerifier? _verifier;
+
+    /// <param name="report">This node's, to compare with what its peers observe.</param>
+    public HealthPart(StatePart state, VipsPart vips, ResourcesPart resources, PeersPart peers, IBalancer director, Func<NodeReport> report)
+    {
+        var host = state.Host;
+        _pings = new(host.Ping, state.Events, state.Loop.Post);
+        _verifier = host.VipClient is not { } open ? null
+            : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>());
+        Unserved = new(peers.NewClient(), report, state.Conditions.RaiseSoon);
+        var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
+        {
+            DirectorWaitsFor = director.FailbackWaitsFor,
+            NewVip = group => vips.Pair.LoneStart.ObstacleTo(group, vips.New.Accepted) ?? vips.New.ObstacleTo(group),
+        };
+        Conditions = new(state.Node, host.Kernel, needs, state.Events, host.Time, state.Loop.Post)
+        {
+            Rating = resources.Rate,
+            Access = resources.Obstacles,
+            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(Unserved.Conditions(groups)),
+        };
+        state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
+        Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));
+    }
+
+    /// <value>They get each topology just before the loop does.</value>
+    public ConditionWatch Conditions { get; }
+
+    public UnservedGroups Unserved { get; }
+
+    public NotifyRunner Hooks { get; }
+
+    /// <summary>Only while the loop runs.</summary>
+    public void Follow(ClusterTopology topology)
+    {
+        _pings.Follow(topology.PingGroups, topology.Quorum.PingGroup);
+        _verifier?.Follow(topology);
+        Unserved.Follow(topology);
+    }
+
+    public NodeReport AddTo(NodeReport report) =>
+        report with { Pings = _pings.Reports, Observations = _verifier?.Reports ?? [], Conditions = Conditions.Reports };
+
+    public void Dispose()
+    {
+        _pings.Dispose();
+        _verifier?.Dispose();
+        Unserved.Dispose();
+        Conditions.Dispose();
+        Hooks.Dispose();
+    }
+}
