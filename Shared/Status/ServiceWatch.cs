@@ -27,6 +27,8 @@ public sealed class ServiceWatch
     private readonly long _revision;
     private readonly HashSet<(string Kind, string Subject)> _expected;
     private readonly HashSet<string> _known;
+    private readonly HashSet<(string Node, string Group)> _failed = [];
+    private int _relapses;
     private TimeSpan _heardAt;
     private TimeSpan? _wellSince;
     private TimeSpan? _stuckSince;
@@ -37,7 +39,7 @@ public sealed class ServiceWatch
         ArgumentNullException.ThrowIfNull(plan);
         (_before, _plan, _revision) = (before, plan, revision);
         _known = new(before.Problems.Select(KeyOf), StringComparer.Ordinal);
-        _expected = [.. before.Groups.Where(group => group.Owners.Count > 0).SelectMany(PartsOf)];
+        _expected = [.. before.Groups.SelectMany(Running)];
         _expected.UnionWith(before.Services.Where(s => s.Director is not null).Select(s => (ImpactKind.Service, s.Declared.Name)));
         _expected.ExceptWith(plan.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(i => (i.Kind, i.Subject)));
     }
@@ -66,10 +68,13 @@ public sealed class ServiceWatch
         if (now.Status.Nodes.Any(node => _before.IsReporting(node.Name) && now.ReportOf(node.Name)?.RevisionNumber != _revision))
             return age - _heardAt > LongestSilence ? ServiceResult.Unknown : null;
         _heardAt = age;
-        var down = now.Groups.Where(group => group.IsWanted && IsDown(group) && PartsOf(group).Any(_expected.Contains)).ToList();
+        var down = now.Groups.Where(group => group.IsWanted && IsDown(group)).ToList();
         var isWell = down is [] && !New(now).Any(IsLoss);
-        _wellSince = isWell && !IsBusy(now) ? _wellSince ?? age : null;
-        _stuckSince = isWell || IsBusy(now) ? null : _stuckSince ?? age;
+        _failed.UnionWith(now.Groups.SelectMany(g => g.Reports).Where(HasFailed).Select(on => (on.Node, on.Report.Group)));
+        if (_wellSince is not null && down.Exists(group => _failed.Any(one => one.Group == group.Name)) && ++_relapses > 1)
+            return ServiceResult.Lost; // it starts, and dies again and again
+        _wellSince = isWell ? _wellSince ?? age : null;
+        _stuckSince = isWell || IsBusy(now, down) ? null : _stuckSince ?? age;
         return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) ? ServiceResult.Confirmed
             : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, down)) ? ServiceResult.Lost
             : null;
@@ -78,23 +83,33 @@ public sealed class ServiceWatch
     private static string KeyOf(ClusterProblem problem) =>
         $"{problem.Severity} {ClusterProblem.KeyOf(problem.Code, problem.Subject, problem.Item)}";
 
-    private static bool IsDown(GroupView group) => group.Owners.Count == 0 && group.Reports.All(on => on.Report.RunsUpTo is null);
+    /// <summary>An incomplete group runs without its last resources.</summary>
+    private static IEnumerable<(string, string)> Running(GroupView group) => PartsOf(group.Reports.SelectMany(on => on.Report switch
+    {
+        { RunsUpTo: { } last, DeferredEdit: null } => group.Enabled.Resources.Reverse().SkipWhile(resource => resource.Name != last),
+        { State: GroupState.Started } => group.Enabled.Resources,
+        _ => [],
+    }));
 
     /// <summary>By the names that a plan's impacts have, which outlast the renaming of a group.</summary>
-    private static IEnumerable<(string, string)> PartsOf(GroupView group) => group.Enabled.Resources
+    private static IEnumerable<(string, string)> PartsOf(IEnumerable<Resource> resources) => resources
         .Where(resource => resource is not DirectorResource && !GroupConditions.IsStoredScript(resource))
         .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
 
-    /// <summary>A stop, a first attempt to start, or a wait is under way. Each ends within its own timeout.</summary>
-    private bool IsBusy(ClusterView now) => now.Groups.Any(group =>
-        group.Plan is
+    private bool IsDown(GroupView group) => PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_expected.Contains);
+
+    private bool HasFailed((string Node, GroupReport Report) on) => on.Report.FailedAtUptimeMs > _before.ReportOf(on.Node)?.UptimeMs;
+
+    /// <summary>A wait, a stop or a node's first attempt to start is under way. Each ends within its own timeout.</summary>
+    private bool IsBusy(ClusterView now, List<GroupView> down) =>
+        down.Exists(group => group.Plan is
         {
             WaitingFor: WaitReasons.LeaseGrants or WaitReasons.Watchdog or WaitReasons.Migration or WaitReasons.Fencing
                 or WaitReasons.Conditions,
             Remedies: [],
-        }
-        || group.Reports.Any(on => on.Report is { State: GroupState.Starting or GroupState.Stopping, RunsUpTo: null }
-            && on.Report.FailCount <= (_before.ReportOf(on.Node)?.Groups.FirstOrDefault(g => g.Group == group.Name)?.FailCount ?? 0)));
+        })
+        || now.Groups.SelectMany(group => group.Reports)
+            .Any(on => on.Report.State is GroupState.Starting or GroupState.Stopping && !_failed.Contains((on.Node, on.Report.Group)));
 
     private IEnumerable<ClusterProblem> New(ClusterView now) => now.Problems.Where(problem => !_known.Contains(KeyOf(problem)));
 

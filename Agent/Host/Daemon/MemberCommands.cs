@@ -60,7 +60,7 @@ internal sealed class MemberCommands(
     /// <summary>For one command at a time: a second would take the first one's steps for a failure, and undo them.</summary>
     public RelayAnswer CutOver(AgentCommand command, CutOverCommands steps)
     {
-        var isEnd = command.Step == MemberCutOver.EndStep;
+        var isEnd = command.Step == Members.EndStep;
         lock (_storing)
         {
             if (Refusal() is { } refusal)

@@ -8,9 +8,6 @@ namespace ClusterPortal.Agent.Host.Standalone;
 /// <summary>Leads a take-over or hand-back in the portal's place. It stores nothing: the nodes show how far an earlier one came.</summary>
 internal sealed class MemberCutOver(JoinSecret held, string self, Members local, TimeProvider time, TextWriter output)
 {
-    /// <summary>Lets the next command begin.</summary>
-    public const string EndStep = "end";
-
     private readonly Guid _id = Guid.NewGuid();
 
     public Task CheckAsync() => RunAsync(nodes => new TakeOver(held.Topology, held.Revision.Number, nodes).CheckAsync());
@@ -48,7 +45,7 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
         }
         finally
         {
-            await Task.WhenAll(reached.Select(node => AskAsync(node, new(_id, CutOverStep.Verb) { Step = EndStep })));
+            await Task.WhenAll(reached.Select(node => AskAsync(node, new(_id, CutOverStep.Verb) { Step = Members.EndStep })));
         }
     }
 

@@ -54,11 +54,11 @@ internal sealed partial class ChangeRun
         for (var began = _cluster.Elapsed; result is null; _cluster.Run(Rollout.LookEvery))
             result = watch.Next(ClusterView.Of(StatusOnNode()), _cluster.Elapsed - began);
         Settle();
-        var lost = ClientsOf(draft).Where(client => client is { Node: null } or { UsesFallback: true }
-            && _clients.Exists(was => was.Key == client.Key)
+        var lost = _clients.Where(client => client.Node is null
             && !_planned.Impacts.Any(impact => impact.Effect == ImpactEffect.Stop && client.IsSubjectOf(impact))).ToList();
         _story.Add($"  {result}");
-        if (result == ServiceResult.Lost ? lost is [] && _clients.TrueForAll(c => c.Gaps < 2) : lost.Exists(client => client.Node is null))
+        var keepsDying = _clients.Exists(client => client.Gaps > 1);
+        if (result == ServiceResult.Unknown || (result == ServiceResult.Lost ? lost is [] && !keepsDying : lost.Count > 0))
             throw new InvariantException($"the result is {result}, and these are not served: {string.Join(", ", lost)}");
     }
 }
