@@ -27,7 +27,8 @@ public sealed class PairWithoutPortalTests(ITestOutputHelper output)
 
         var edit = Agent(2, "export").Replace("  resources:\n", "  conditions: [{ kind: tcp, name: web, port: 81 }]\n  resources:\n");
         await File.WriteAllTextAsync(_hosts.PathOf("edit.yaml"), edit);
-        var onNode = JsonNode.Parse(Agent(2, $"plan -o json -f {_hosts.PathOf("edit.yaml")} 2>/dev/null"))!;
+        var printed = Agent(2, $"plan -o json -f {_hosts.PathOf("edit.yaml")}");
+        var onNode = JsonNode.Parse(printed[printed.IndexOf("\n{", StringComparison.Ordinal)..])!; // after its standard error
 
         await cluster.StartEmptyPortalAsync();
         foreach (var host in _hosts.Network.Hosts)
