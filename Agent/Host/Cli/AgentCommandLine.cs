@@ -60,7 +60,7 @@ public static class AgentCommandLine
     private static Command[] Commands(TimeProvider time) =>
     [
         RunCommand.Build(time),
-        new SetupCommands().Init(),
+        new SetupCommands().Init(time),
         new SetupCommands().Join(),
         StatusCommands.Status(time),
         StatusCommands.Events(),

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
@@ -17,7 +18,7 @@ internal sealed class SetupCommands
     private readonly Option<string?> _node = new("--node") { Description = "This node's name. Default: by its address or host name." };
     private readonly Option<bool> _replace = new("--replace") { Description = "Leave the cluster that this node belongs to." };
 
-    public Command Init()
+    public Command Init(TimeProvider time)
     {
         var vip = new Option<string[]>("--vip") { Description = "A VIP, such as 192.0.2.100/24. Can be repeated." };
         var peer = new Option<string[]>("--peer") { Description = "Another node, such as lb2=192.0.2.12. Can be repeated." };
@@ -28,9 +29,9 @@ internal sealed class SetupCommands
         var answer = new Option<string[]>("--answer") { Description = "A value that the import lacks.", HelpName = "key=value" };
         var command = new Command("init", "Create a cluster that needs no portal, and start its first node here.")
         {
-            vip, peer, check, name, file, import, answer, _node, _replace, _directory,
+            vip, peer, check, name, file, import, answer, Flags.Allow, Flags.Yes, _node, _replace, _directory,
         };
-        command.SetAction(parsed =>
+        command.SetAction(async (parsed, cancel) =>
         {
             var (state, node) = (Unused(parsed), parsed.GetValue(_node) ?? Environment.MachineName);
             var first = new FirstTopology(parsed.GetValue(name) ?? node, node, parsed.GetValue(peer) ?? [], Console.Out);
@@ -42,6 +43,8 @@ internal sealed class SetupCommands
                 : throw new AgentException("Give --vip and --peer, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
                 stored: null, Console.Out);
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");
+            if (!Has(import))
+                await FirstTrial.RunAsync(topology, node, Approval.Of(parsed, time, cancel), Console.Out);
             Start(state, JoinSecret.ForNew(topology), node);
             FirstAnswer.Await(state.Path, Console.Out);
             Console.WriteLine($"Copy {state.Standalone.SecretFile} to each other node, and run there: clusterportal-agent join < FILE");

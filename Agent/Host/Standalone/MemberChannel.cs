@@ -7,9 +7,9 @@ namespace ClusterPortal.Agent.Host.Standalone;
 /// <param name="runsPrograms">The draft is about to be applied, so the nodes may run its scripts.</param>
 internal sealed class MemberChannel(Members members, ClusterStatus status, bool runsPrograms = false) : INodeChannel
 {
-    public bool Reaches(string node) => true;
+    public bool Reaches(string node) => status.Nodes.Any(one => one.Name == node && one.Connected);
 
     public Task<CommandResult?> AskAsync(string node, AgentCommand command, TimeSpan patience, CancellationToken cancellationToken) =>
-        Task.FromResult(!status.Nodes.Any(one => one.Name == node && one.Connected) ? null : members.Ask(node,
+        Task.FromResult(!Reaches(node) ? null : members.Ask(node,
             command.Draft is { } draft && runsPrograms ? command with { Draft = draft with { RunsPrograms = true } } : command));
 }

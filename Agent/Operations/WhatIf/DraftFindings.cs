@@ -64,7 +64,7 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         .GroupBy(reply => reply.Trouble, reply => reply.Node).Select(same => (same.Key, Nodes: string.Join(", ", same)))
         .Select(same => same.Key switch
         {
-            NodeTrouble.Away => Sentence.Text($"The change was not checked on {same.Nodes}: not connected to the portal."),
+            NodeTrouble.Away => Sentence.Text($"The change was not checked on {same.Nodes}: no agent is connected."),
             NodeTrouble.TimedOut => Sentence.Text($"The change was not checked on {same.Nodes}: no answer in time."),
             NodeTrouble.OlderAgent => Sentence.Text($"The change was not checked on {same.Nodes}: the agent is older than 0.3.0."),
             _ => Sentence.Text($"The change was checked only in part on {same.Nodes}: the check reached its limit of time or size."),

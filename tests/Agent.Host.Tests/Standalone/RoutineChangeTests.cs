@@ -12,6 +12,8 @@ public sealed class RoutineChangeTests : IDisposable
     [RootFact]
     public void A_mistyped_condition_is_refused_and_a_correct_one_needs_no_allowance()
     {
+        Assert.Contains("check fails here (connection refused)",
+            Pair.Command(1, "init --node a --vip 10.88.0.50 --peer b=10.88.0.2 --check tcp://127.0.0.1:8080 --allow none", exitCode: 1));
         Pair.Form();
 
         Assert.Matches("(?s)On a, b, the condition check fails.*VIP 10.88.0.50 stops.*--allow stop",

@@ -37,7 +37,7 @@ public sealed class DraftReviewTests(PortalFixture portal)
         Assert.Equal(
             [
                 "The change was not checked on lb2: the agent is older than 0.3.0.",
-                "The change was not checked on web1, web2: not connected to the portal.",
+                "The change was not checked on web1, web2: no agent is connected.",
             ],
             review.Notes);
         Assert.Equal(group.Resources.Count, Assert.Single(Assert.Single(Assert.Single(asked).Groups).Changes).Index);
