@@ -56,7 +56,8 @@ public sealed partial class AdmissionService(
                 : await StartAsync(),
             cancellationToken);
 
-        async Task<Answer<ClusterOperation>> StartAsync() => (await actions.StartAsync(actor, cluster, request, cancellationToken))
+        async Task<Answer<ClusterOperation>> StartAsync() =>
+            (await actions.StartAsync(actor, cluster, request, consent.LimitsEffects, cancellationToken))
             .As(started => started with { Findings = [.. unused.Select(warning => warning.Message), .. started.Findings] });
     }
 

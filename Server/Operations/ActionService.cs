@@ -24,7 +24,7 @@ public sealed class ActionService(
 
     /// <summary>It returns once the change is saved or the agents have the command, so that the next request cannot overtake it.</summary>
     internal async Task<Answer<ClusterOperation>> StartAsync(
-        Actor actor, string cluster, OperationRequest request, CancellationToken cancellationToken)
+        Actor actor, string cluster, OperationRequest request, bool isStrict, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
         ArgumentNullException.ThrowIfNull(request);
@@ -33,7 +33,7 @@ public sealed class ActionService(
         if (request.Kind == OperationKind.RotateKeys)
             return await keys.StartAsync(actor, there, request.Why, cancellationToken);
         if (CutOverService.Handles(request.Kind))
-            return await cutOver.StartAsync(actor, there, request, cancellationToken);
+            return await cutOver.StartAsync(actor, there, request, isStrict, cancellationToken);
         var planned = new ActionPlanner(request, there.Snapshots.Now).Plan();
         if (planned.Error is { } error)
             return new(null, error);

@@ -2,14 +2,20 @@ using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;
+using ClusterPortal.Server.Topologies;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Operations;
 
 /// <summary>Runs a take-over, its preflight alone, or a hand-back as an operation.</summary>
-public sealed class CutOverService(LiveClusters live, AgentCommands agents, OperationRunner runner, TimeProvider time)
+public sealed class CutOverService(
+    LiveClusters live, AgentCommands agents, OperationRunner runner, RevisionStore revisions, TopologyService topologies,
+    TimeProvider time)
 {
+    private const int MostRevisions = 20;
+
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(15);
 
     public static bool Handles(string kind) => kind is OperationKind.TakeOver or OperationKind.CheckTakeOver or OperationKind.HandBack;
@@ -24,7 +30,7 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
     }
 
     public async Task<Answer<ClusterOperation>> StartAsync(
-        Actor actor, LiveCluster cluster, OperationRequest request, CancellationToken cancellationToken)
+        Actor actor, LiveCluster cluster, OperationRequest request, bool isStrict, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(actor);
         ArgumentNullException.ThrowIfNull(cluster);
@@ -37,7 +43,7 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
         var start = new OperationStart(cluster.Head.Id, request.Kind, Sentence.Verbatim(cluster.Head.Name), actor.Name, request.Why)
         {
             MayCancel = false,
-            Context = StoredJson.Write(new CutOverCheckpoint { Stage = CutOverStage.Preflight }),
+            Context = StoredJson.Write(new CutOverCheckpoint { Stage = CutOverStage.Preflight, IsStrict = isStrict }),
         };
         return await runner.StartAsync(start, RunAsync, cancellationToken);
     }
@@ -56,8 +62,16 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
     {
         var head = live.Find(run.ClusterId)?.Head ?? throw new OperationFailedException($"The cluster was deleted meanwhile.");
         var nodes = Nodes(head.Id, run, run.Ending);
-        var takeOver = new TakeOver(head.Topology, head.Revision.Number, nodes);
         var checkpoint = StoredJson.Read<CutOverCheckpoint>(run.Context!);
+        var takeOver = new TakeOver(head.Topology, head.Revision.Number, nodes)
+        {
+            Terms = new()
+            {
+                IsStrict = checkpoint.IsStrict,
+                Earlier = run.Now.Kind == OperationKind.HandBack ? [] : await EarlierAsync(head, run.Ending),
+                Commit = merged => CommitAsync(run, head, merged),
+            },
+        };
         // The phase that the last portal showed as running may have ended since. If it has not, it is shown again.
         run.Tell(o => o with { Steps = [.. o.Steps.Where(s => s.State != OperationState.Running)] });
         try
@@ -73,6 +87,26 @@ public sealed class CutOverService(LiveClusters live, AgentCommands agents, Oper
         {
             throw new OperationFailedException(e.Reason);
         }
+    }
+
+    private async Task<List<ClusterTopology>> EarlierAsync(ClusterHead head, CancellationToken cancellation)
+    {
+        var latest = await revisions.ListAsync(head.Id, head.Revision.Number, MostRevisions, cancellation);
+        var earlier = new List<ClusterTopology>();
+        foreach (var number in latest.Select(revision => revision.Number).Union([1]).Order())
+        {
+            if (await revisions.FindAsync(head.Id, number, cancellation) is { } found)
+                earlier.Add(found.Topology);
+        }
+
+        return earlier;
+    }
+
+    private async Task<long> CommitAsync(OperationRun run, ClusterHead head, ClusterTopology merged)
+    {
+        var saved = await topologies.SaveAsync(
+            new(new Actor(run.Now.By, Roles.Admin), head.Name, merged, head.ETag, Sentence.Text($"imported from the nodes")), run.Ending);
+        return saved.Error is { } error ? throw new CutOverException(Sentence.Reported(error.Message)) : saved.Value!.Number;
     }
 
     private sealed class Resumable(string kind, CutOverService service) : IResumable

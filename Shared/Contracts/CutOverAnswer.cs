@@ -12,4 +12,7 @@ public sealed record CutOverAnswer(CutOverReport? Report)
 
     /// <value>For <see cref="CutOverStep.Collect"/>, each named by its absolute path. They hold secrets.</value>
     public IReadOnlyList<ImportFile> Files { get; init; } = [];
+
+    /// <value>For <see cref="CutOverStep.Rehearse"/>: the results for each group that the node may run.</value>
+    public IReadOnlyDictionary<string, IReadOnlyList<ConditionReport>>? Conditions { get; init; }
 }

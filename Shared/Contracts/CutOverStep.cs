@@ -11,6 +11,9 @@ public static class CutOverStep
     /// <summary>Reads the predecessor's configuration files.</summary>
     public const string Collect = "collect";
 
+    /// <summary>Runs the conditions that could rule this node out, and acts on none. Agents up to 0.4.0 refuse it.</summary>
+    public const string Rehearse = "rehearse";
+
     /// <summary>Does all that is slow while the predecessor still runs: disables its units and puts Pacemaker into maintenance.</summary>
     public const string Prepare = "prepare";
 

@@ -8,6 +8,9 @@ public sealed record CutOverCheckpoint
 {
     public CutOverStage Stage { get; init; }
 
+    /// <value>See <see cref="TakeOverTerms.IsStrict"/>.</value>
+    public bool IsStrict { get; init; }
+
     /// <value>What each node reported before this stage changed anything.</value>
     public IReadOnlyDictionary<string, CutOverReport> Before { get; init; } = ImmutableDictionary<string, CutOverReport>.Empty;
 

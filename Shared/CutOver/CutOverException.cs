@@ -9,4 +9,10 @@ public sealed class CutOverException(Sentence reason) : Exception(Sentence.Text(
 
     /// <value>The take-over was undone, and the predecessor runs again.</value>
     public bool HandedBack { get; init; }
+
+    internal static void ThrowIfAny(IEnumerable<Sentence> problems)
+    {
+        if (problems.ToList() is [_, ..] found)
+            throw new CutOverException(Sentence.Join(found));
+    }
 }

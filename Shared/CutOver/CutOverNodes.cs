@@ -29,6 +29,19 @@ public sealed class CutOverNodes(Func<string, AgentCommand, Task<CommandResult?>
         return answers.ToDictionary(a => a.Node, a => a.Answer, StringComparer.Ordinal);
     }
 
+    /// <summary>For a step that a take-over can do without, such as one that older agents lack.</summary>
+    internal async Task<(string Node, CutOverAnswer? Answer, Sentence? Failure)> TryAsync(string step, string node)
+    {
+        try
+        {
+            return (node, (await RunAsync(step, [node]))[node], null);
+        }
+        catch (CutOverException e)
+        {
+            return (node, null, e.Reason);
+        }
+    }
+
     /// <summary>The first step after an interruption. Without every node's state, it is safe neither to continue nor to undo.</summary>
     internal async Task<Dictionary<string, CutOverAnswer>> InspectForResumeAsync(IEnumerable<string> nodes)
     {

@@ -10,21 +10,22 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
 {
     private readonly List<string> _all = [.. topology.Nodes.Select(n => n.Name)];
 
+    public TakeOverTerms Terms { get; init; } = new();
+
+    private TakeOverPreflight Preflight => field ??= new(topology, revision, nodes, Terms);
+
+    private ClusterTopology Topology => Preflight.Topology;
+
     /// <summary>Changes nothing.</summary>
     /// <exception cref="CutOverException">A take-over would be refused.</exception>
-    public Task<Dictionary<string, CutOverAnswer>> CheckAsync() => nodes.PhaseAsync($"Preflight", async () =>
-    {
-        var found = await nodes.RunAsync(CutOverStep.Inspect, _all);
-        nodes.Found?.Invoke(Findings(found));
-        Require(Obstacles(found));
-        return found;
-    });
+    public Task<Dictionary<string, CutOverAnswer>> CheckAsync() =>
+        nodes.PhaseAsync($"Preflight", () => Preflight.RunAsync(isDryRun: true));
 
     /// <exception cref="CutOverException">It was refused, or failed and was handed back as far as possible.</exception>
     public async Task RunAsync()
     {
-        var before = await CheckAsync();
-        await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Changing, before));
+        var before = await nodes.PhaseAsync($"Preflight", () => Preflight.RunAsync(isDryRun: false));
+        await nodes.Save(CutOverCheckpoint.Of(CutOverStage.Changing, before) with { IsStrict = Terms.IsStrict });
         await ChangeAsync(before, joined: false, retired: false);
     }
 
@@ -94,6 +95,7 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
         await nodes.PhaseAsync($"Retire on the owners", async () =>
         {
             await nodes.RunAsync(CutOverStep.Retire, owners);
+            await Preflight.RehearseAgainAsync(before);
             return await ConfirmAsync(before, retired: true);
         });
     }
@@ -101,17 +103,11 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
     // Its groups never were the predecessor's, so a hand-back would leave them without failover.
     private static bool IsEstablished(CutOverAnswer answer) => answer.Report is { Observing: false, Retired: [], Groups: [_, ..] };
 
-    private static void Require(IEnumerable<Sentence> problems)
-    {
-        if (problems.ToList() is [_, ..] found)
-            throw new CutOverException(Sentence.Join(found));
-    }
-
     private async Task<CutOverException> UndoAsync(Sentence failure, Func<HandBack, Task> undo)
     {
         try
         {
-            await undo(new HandBack(topology, nodes));
+            await undo(new HandBack(Topology, nodes));
             return new CutOverException($"{failure} The previous software is in charge again.") { HandedBack = true };
         }
         catch (CutOverException second)
@@ -121,50 +117,18 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
         }
     }
 
-    private IEnumerable<Sentence> Obstacles(Dictionary<string, CutOverAnswer> found)
-    {
-        if (found.Values.All(a => !a.Report!.Observing))
-            yield return $"No node is observing, so there is nothing to take over.";
-        foreach (var (node, answer) in found)
-        {
-            if (answer.Revision != revision)
-                yield return $"{node} has not applied revision {revision} yet. Try again when it does.";
-            foreach (var obstacle in answer.Report!.Obstacles)
-                yield return $"{node}: {obstacle}";
-        }
-
-        foreach (var problem in GroupOwners.Problems(topology, found, found))
-            yield return problem;
-    }
-
-    private IEnumerable<Sentence> Findings(Dictionary<string, CutOverAnswer> found)
-    {
-        foreach (var group in topology.Groups.Where(g => !g.OnEveryMember && !g.Disabled))
-        {
-            yield return GroupOwners.Of(group.Name, found) is [var owner, ..]
-                ? (Sentence)$"The group {group.Name} runs on {owner}."
-                : $"The group {group.Name} was not found running, so the cluster will start it.";
-        }
-
-        foreach (var (node, answer) in found)
-        {
-            foreach (var difference in answer.Report!.Differences)
-                yield return $"{node}: {difference}";
-        }
-    }
-
     private async Task<bool> ConfirmAsync(Dictionary<string, CutOverAnswer> before, bool retired)
     {
         var now = await nodes.RunAsync(CutOverStep.Inspect, _all);
-        Require(Obstacles(now));
-        Require(Moves(before, now));
-        Require(now.Where(a => retired && a.Value.Report!.Predecessors.Count > 0).Select(a => (Sentence)
+        CutOverException.ThrowIfAny(Preflight.Obstacles(now));
+        CutOverException.ThrowIfAny(Moves(before, now));
+        CutOverException.ThrowIfAny(now.Where(a => retired && a.Value.Report!.Predecessors.Count > 0).Select(a => (Sentence)
             $"{string.Join(", ", a.Value.Report!.Predecessors)} runs again on {a.Key}. Stop the supervisor that restarts it."));
         return true;
     }
 
     private IEnumerable<Sentence> Moves(Dictionary<string, CutOverAnswer> before, Dictionary<string, CutOverAnswer> after) =>
-        from name in topology.Groups.Select(g => g.Name)
+        from name in Topology.Groups.Select(g => g.Name)
         let owner = GroupOwners.Of(name, before).FirstOrDefault()
         where owner is not null && !GroupOwners.Of(name, after).Contains(owner, StringComparer.Ordinal)
         select (Sentence)$"The group {name} has left {owner} during the take-over.";
@@ -172,11 +136,11 @@ public sealed class TakeOver(ClusterTopology topology, long revision, CutOverNod
     private async Task<Dictionary<string, CutOverAnswer>> VerifyAsync(Dictionary<string, CutOverAnswer> before)
     {
         // An owner that finds no quorum stops its groups some time after initdead. The hand-back has to come first.
-        var meeting = TimeSpan.FromMilliseconds(Math.Clamp(topology.Timing.InitdeadMs * 0.75, 3_000, 60_000));
+        var meeting = TimeSpan.FromMilliseconds(Math.Clamp(Topology.Timing.InitdeadMs * 0.75, 3_000, 60_000));
         await nodes.WaitAsync(_all, meeting, now =>
             from answer in now
             from peer in _all.Except([answer.Key, .. answer.Value.Peers], StringComparer.Ordinal)
             select (Sentence)$"{answer.Key} exchanges no heartbeats with {peer}. Check the paths and the firewalls.");
-        return await nodes.WaitAsync(_all, GroupOwners.LongestMove(topology), now => GroupOwners.Problems(topology, before, now));
+        return await nodes.WaitAsync(_all, GroupOwners.LongestMove(Topology), now => GroupOwners.Problems(Topology, before, now));
     }
 }

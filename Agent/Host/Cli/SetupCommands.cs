@@ -39,7 +39,8 @@ internal sealed class SetupCommands
                 Has(file) && !Has(vip, peer, check, name, import, answer) ? TopologyInput.Read(parsed.GetValue(file)!)
                 : Has(vip) && !Has(file, import, answer) ? first.OfFlags(parsed.GetValue(vip)!, parsed.GetValue(check))
                 : Has(import) && !Has(file, vip, check) ? first.OfImport(
-                    CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []))
+                    CheckConfigCommand.Files(parsed.GetValue(import)!), CheckConfigCommand.Answers(parsed.GetValue(answer) ?? []),
+                    isObserving: Predecessor.Find().Exists(found => found.Program == PredecessorProcess.Keepalived))
                 : throw new AgentException("Give --vip and --peer, or --import and --peer, or only -f FILE.", ExitCodes.Usage),
                 stored: null, Console.Out);
             node = ThisHost.NodeIn(topology, parsed.GetValue(_node)) ?? throw ThisHost.NotIn(topology, "Run init on one of them.");

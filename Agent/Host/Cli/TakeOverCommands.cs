@@ -3,6 +3,9 @@ using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 
@@ -14,28 +17,57 @@ internal sealed class TakeOverCommands(TimeProvider time)
     public Command TakeOver()
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show what runs where, and what is in the way." };
-        var command = new Command("take-over", "Replace keepalived on all nodes of a cluster that has no portal.") { dryRun, _directory };
-        command.SetAction((parsed, _) => parsed.GetValue(dryRun)
-            ? RunAsync(parsed, all => all.CheckAsync(), "Nothing is in the way of a take-over.")
-            : RunAsync(parsed, all => all.TakeOverAsync(), "The agents are in charge. hand-back undoes that."));
+        var allow = new Option<string?>("--allow") { Description = "Unless this is stop, refuse what the preflight would only warn of." }
+            .AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
+        var command = new Command("take-over", "Replace keepalived on all nodes of a cluster that has no portal.")
+        {
+            dryRun, allow, _directory,
+        };
+        command.SetAction((parsed, _) => RunAsync(parsed, async (all, state) =>
+        {
+            var terms = new TakeOverTerms
+            {
+                IsStrict = parsed.GetValue(allow) is Allowance.None or Allowance.Interruption,
+                Earlier = [.. state.Standalone.Earlier().Reverse().Select(revision => CanonicalJson.ReadStored(revision.Document))],
+                Warned = () => parsed.GetValue(allow) is null && !Console.IsInputRedirected ? PauseAsync() : Task.CompletedTask,
+            };
+            await (parsed.GetValue(dryRun) ? all.CheckAsync(terms) : all.TakeOverAsync(terms));
+            return !parsed.GetValue(dryRun) ? "The agents are in charge. hand-back undoes that."
+                : all.HasWarned ? "A take-over would go on despite these risks, unless you give --allow none."
+                : "Nothing is in the way of a take-over.";
+        }));
         return command;
     }
 
     public Command HandBack()
     {
         var command = new Command("hand-back", "Undo a take-over on all nodes of a cluster that has no portal.") { _directory };
-        command.SetAction((parsed, _) => RunAsync(parsed, all => all.HandBackAsync(), "The previous software is in charge again."));
+        command.SetAction((parsed, _) => RunAsync(parsed, async (all, _) =>
+        {
+            await all.HandBackAsync();
+            return "The previous software is in charge again.";
+        }));
         return command;
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, Func<MemberCutOver, Task> work, string result)
+    private async Task PauseAsync()
+    {
+        var pressed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => pressed.TrySetResult());
+        Console.WriteLine("Press Ctrl-C within 10 s to leave the previous software in charge. --allow stop skips this wait.");
+        if (await Task.WhenAny(pressed.Task, Task.Delay(TimeSpan.FromSeconds(10), time)) == pressed.Task)
+            throw new AgentException("Cancelled. The previous software is still in charge.");
+    }
+
+    /// <param name="work">Returns the last line to print.</param>
+    private async Task<int> RunAsync(ParseResult parsed, Func<MemberCutOver, StateDirectory, Task<string>> work)
     {
         var state = StateDirectory.Open(parsed.GetRequiredValue(_directory));
         // Half way, nothing would fail over. So neither a lost SSH connection nor Ctrl-C ends it.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
-        await work(new(JoinSecret.Of(state), state.ReadIdentity()!.Node, Members.ThroughAgent(state.Path), time, Console.Out));
-        Console.WriteLine(result);
+        var all = new MemberCutOver(JoinSecret.Of(state), state.ReadIdentity()!.Node, Members.ThroughAgent(state.Path), time, Console.Out);
+        Console.WriteLine(await work(all, state));
         return ExitCodes.Ok;
     }
 }

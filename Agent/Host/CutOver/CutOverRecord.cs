@@ -17,6 +17,9 @@ internal sealed record CutOverRecord
     /// <value>As they were before the take-over. Written before anything is done to them.</value>
     public IReadOnlyList<Predecessor> Retired { get; set; } = [];
 
+    /// <value>What keepalived was master of when it was last asked. Once it is retired, nothing else shows that.</value>
+    public IReadOnlyList<string>? Masters { get; init; }
+
     /// <value>This node put Pacemaker into maintenance mode.</value>
     public bool Maintenance { get; init; }
 }

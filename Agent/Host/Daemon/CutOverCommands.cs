@@ -99,14 +99,18 @@ internal sealed class CutOverCommands(
             case CutOverStep.Collect:
                 var files = new PredecessorFiles("").Collect([.. observer.Predecessors(), .. observer.File.Record?.Retired ?? []]);
                 return Answer() with { Files = files };
+            case CutOverStep.Rehearse:
+                return Answer() with { Conditions = observer.Rehearse() };
             case CutOverStep.Release when !observer.Observing:
                 release.Run();
                 return new CutOverAnswer(null); // the next process answers
             case CutOverStep.Inspect when observer.Observing:
+                observer.AskKeepalived();
                 observer.Look();
                 break;
             case CutOverStep.Prepare when observer.Observing:
                 _retirement.Prepare();
+                observer.AskKeepalived();
                 break;
             case CutOverStep.Retire when observer.Observing:
                 observer.Distrust();

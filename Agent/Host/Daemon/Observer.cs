@@ -11,6 +11,7 @@ using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon;
@@ -102,6 +103,9 @@ internal sealed class Observer(
         var around = new KindSurroundings(parts.Kernel, parts.Identity.Node, topology.Nodes.Count) { Copies = programs.Copies };
         var predecessors = Predecessors();
         var host = new HostFindings(topology, around, predecessors.Exists(p => p.Program == PredecessorProcess.Pacemaker), _end.Token);
+        var masters = predecessors.Count > 0 || File.Record?.Retired is [_, ..] ? File.Record?.Masters ?? [] : [];
+        host.Groups.AddRange(topology.Groups.Where(g => VrrpRoles.AreNeededFor(g) && masters.Contains(g.Name, StringComparer.Ordinal))
+            .Select(group => new FoundGroup(group, [], [])));
         if (DrbdSetup.Of(topology, around.Node) is { Grade: "bad" } drbd)
             host.Differences.Insert(0, Sentence.Reported(drbd.Detail));
         _latest = new Observation(around.Node, host, predecessors);
@@ -109,6 +113,19 @@ internal sealed class Observer(
         _trustedUntil = LeaseClock.Now + LongestTrust;
         return _latest;
     }
+
+    /// <summary>Only for the steps of a cut-over, because keepalived logs each question.</summary>
+    public void AskKeepalived()
+    {
+        if (!parts.SeesPredecessors || !memory.Topology!.Groups.Any(VrrpRoles.AreNeededFor))
+            return;
+        var masters = KeepalivedState.Masters();
+        File.Insist(record => record with { Masters = masters ?? (record.Retired.Count > 0 ? record.Masters : null) });
+    }
+
+    public Dictionary<string, IReadOnlyList<ConditionReport>> Rehearse() =>
+        new ConditionRehearsal(parts.Identity.Node, parts.Kernel, memory.Redactor)
+            .Run(memory.Topology!, director.Unusable is null ? null : IpvsSupport.Missing);
 
     /// <summary>The host may have changed, so <see cref="Join"/> must not rely on the last look.</summary>
     public void Distrust() => _trustedUntil = Instant.Past;
@@ -141,7 +158,7 @@ internal sealed class Observer(
         {
             Groups = FoundGroups.ToAdopt(host.Topology, host.Groups.Where(g => g.IsComplete).Select(g => g.Group)),
         };
-        File.Change(record => record with { Observing = false, Standby = false, AllStandby = false });
+        File.Change(record => record with { Observing = false, Standby = false, AllStandby = false, Masters = null });
         events.Emit(EventKind.ObservingEnded, EventSeverity.Info, ("groups", string.Join(", ", Adoption.Groups)));
         Joining?.Invoke();
     }

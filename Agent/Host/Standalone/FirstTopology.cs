@@ -31,11 +31,13 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             Roles = [NodeRole.Director],
             Addresses = [new(PathName, host.Address.ToString())],
         })],
-        Groups = [new() { Name = "vip", Resources = [.. vips.Select(Vip)], Conditions = check is null ? null : [Condition(check)] }],
+        Groups =
+            [new() { Name = "vip", Resources = [.. vips.Select(Vip)], Conditions = check is null ? null : OnEachNode(Condition(check)) }],
     };
 
     /// <summary>The files are this host's. What they do not say of it and its peers is answered from the flags.</summary>
-    public ClusterTopology OfImport(IReadOnlyList<ImportFile> files, Dictionary<string, string> answers)
+    /// <param name="isObserving">A take-over will follow, which reads the peers' files.</param>
+    public ClusterTopology OfImport(IReadOnlyList<ImportFile> files, Dictionary<string, string> answers, bool isObserving)
     {
         var hosts = new ImportFile("hosts", Encoding.UTF8.GetBytes(string.Concat(Hosts.Select(host => $"{host.Address} {host.Name}\n"))));
         var request = new ImportRequest { Name = name, Files = [.. files, hosts], AcceptSplitRisk = true, Answers = answers };
@@ -50,7 +52,10 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             ?? throw new AgentException("The files cannot be imported. Correct or answer what is listed above.", ExitCodes.ConfigErrors);
         if (Hosts.Find(host => topology.Nodes.All(known => known.Name != host.Name)) is { Name: { } missing })
             throw Usage($"The files name {string.Join(", ", topology.Nodes.Select(n => n.Name))}, but not {missing}. Use --answer.");
-        RequirePriorities(report, topology, given);
+        if (isObserving)
+            output.WriteLine("take-over reads each node's own files, and carries over its priority, interfaces, checks and hooks.");
+        else
+            RequirePriorities(report, topology, given);
         if (topology.Paths.Any(path => path.Kind == PathKind.Unicast) || topology.Nodes.Count != Hosts.Count)
             return topology;
         output.WriteLine("Heartbeats go to the nodes' addresses by unicast, which take-over and a witness need.");
@@ -68,7 +73,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             ["nodes", "others"] => string.Join(',', Hosts.Skip(1).Select(host => host.Name)),
             ["address", _] when !answers.ContainsValue(Hosts[0].Address.ToString()) => Hosts[0].Address.ToString(),
             ["name", _] when !answers.ContainsValue(node) => node,
-            ["priority", var subject] => PriorityBelowOwner(subject, report.Topology),
+            ["priority", var subject] => InterimPriority(subject, report.Topology, isObserving),
             _ => null,
         };
     }
@@ -76,7 +81,7 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
     /// <summary>A weight moves a group only if it exceeds the gap between the priorities, so a guess could turn the check off.</summary>
     private static void RequirePriorities(ImportReport report, ClusterTopology topology, List<string> given)
     {
-        var open = topology.Groups.Where(group => group.Conditions?.Any(condition => condition.Weight != 0) == true)
+        var open = topology.Groups.Where(IsWeighted)
             .SelectMany(group => group.Preferences.Select(one => $"priority.{one.Node}.{group.Name}"))
             .Where(key => report.Questions.Any(question => question.Key == key) && !given.Contains(key)).ToList();
         if (open.Count > 0)
@@ -86,23 +91,29 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
         }
     }
 
-    /// <summary>The import takes the peer of a BACKUP for the master. If this host has the VIP, the take-over would move it.</summary>
+    /// <summary>
+    /// Until the take-over reads the peer's file, it ranks next to this host, so that any weight moves the group. The import takes the
+    /// peer of a BACKUP for the master, which is wrong if this host has the VIP.
+    /// </summary>
     /// <param name="subject">PEER.GROUP.</param>
-    private string? PriorityBelowOwner(string subject, ClusterTopology? topology)
+    private string? InterimPriority(string subject, ClusterTopology? topology, bool isObserving)
     {
         foreach (var group in topology?.Groups ?? [])
         {
-            if (group.Preferences.FirstOrDefault(one => one.Node == node) is not { } own
-                || !group.Preferences.Any(peer => $"{peer.Node}.{group.Name}" == subject && peer.Score > own.Score)
-                || !group.Resources.OfType<IpResource>().Any(vip => ThisHost.Has(IPAddress.Parse(vip.Address))))
+            if (group.PreferenceOf(node) is not { } own
+                || group.Preferences.FirstOrDefault(one => $"{one.Node}.{group.Name}" == subject) is not { } peer)
                 continue;
-            var lower = Math.Max(1, own.Score - 1).ToString(CultureInfo.InvariantCulture);
-            output.WriteLine($"This host has the VIP, so init assumes --answer priority.{subject}={lower}.");
-            return lower;
+            var outranksOwner =
+                peer.Score > own.Score && group.Resources.OfType<IpResource>().Any(vip => ThisHost.Has(IPAddress.Parse(vip.Address)));
+            if (!outranksOwner && !IsWeighted(group))
+                return isObserving ? peer.Score.ToString(CultureInfo.InvariantCulture) : null;
+            return Math.Max(1, own.Score + (peer.Score > own.Score && !outranksOwner ? 1 : -1)).ToString(CultureInfo.InvariantCulture);
         }
 
         return null;
     }
+
+    private static bool IsWeighted(Group group) => group.Conditions?.Any(condition => condition.Weight != 0) == true;
 
     /// <summary>.NET would also read 192.0.2 and 010.0.0.1, as other addresses than were meant.</summary>
     private static IPAddress? Parse(string text) => IPAddress.TryParse(text, out var address)
@@ -125,6 +136,26 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
         PortCondition condition = url.Scheme == "tcp" ? new TcpCondition { Name = "check" }
             : new HttpCondition { Name = "check", Request = url.PathAndQuery, Tls = url.Scheme == "https", Statuses = "200-399" }; // as curl -f
         return condition with { Address = address.ToString(), Port = url.Port, Fall = 2 };
+    }
+
+    /// <summary>If all nodes checked one node's address, its failure would take the VIP from all.</summary>
+    private List<NodeCondition> OnEachNode(PortCondition check)
+    {
+        var address = IPAddress.Parse(check.Address);
+        if (!IPAddress.IsLoopback(address) && Hosts.Exists(host => host.Address.Equals(address)))
+        {
+            output.WriteLine($"Each node checks its own address: {string.Join(", ", Hosts.Select(h => $"{h.Name} {h.Address}"))}.");
+            return [.. Hosts.Select((host, i) =>
+                check with { Name = i == 0 ? check.Name : $"{check.Name}-{i + 1}", Address = $"{host.Address}", Nodes = [host.Name] })];
+        }
+
+        if (!IPAddress.IsLoopback(address) && ThisHost.Has(address))
+        {
+            output.WriteLine($"warning: Every node checks {address}, which is this host's. Unless each has that address, the VIP "
+                + "cannot fail over. Check 127.0.0.1, or apply a condition for each node.");
+        }
+
+        return [check];
     }
 
     /// <summary>It names no interface, because the other nodes may call theirs differently. Each agent finds it by the network.</summary>

@@ -10,11 +10,29 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
 {
     private readonly Guid _id = Guid.NewGuid();
 
-    public Task CheckAsync() => RunAsync(nodes => new TakeOver(held.Topology, held.Revision.Number, nodes).CheckAsync());
+    public bool HasWarned { get; private set; }
 
-    public Task TakeOverAsync() => RunAsync(nodes => new TakeOver(held.Topology, held.Revision.Number, nodes).ResumeAsync(new()));
+    public Task CheckAsync(TakeOverTerms terms) => RunAsync(nodes => TakeOver(nodes, terms).CheckAsync());
+
+    public Task TakeOverAsync(TakeOverTerms terms) => RunAsync(nodes => TakeOver(nodes, terms).ResumeAsync(new()));
 
     public Task HandBackAsync() => RunAsync(nodes => new HandBack(held.Topology, nodes).RunAsync());
+
+    private TakeOver TakeOver(CutOverNodes nodes, TakeOverTerms terms) =>
+        new(held.Topology, held.Revision.Number, nodes) { Terms = terms with { Commit = merged => Task.FromResult(Commit(merged)) } };
+
+    /// <summary>No agent runs a group yet, so the plan has nothing to say.</summary>
+    private long Commit(ClusterTopology merged)
+    {
+        try
+        {
+            return new MemberChange(held, local, TextWriter.Null) { Allow = Allowance.Stop }.Apply(merged).Number;
+        }
+        catch (AgentException e)
+        {
+            throw new CutOverException(Sentence.Verbatim(e.Message));
+        }
+    }
 
     private async Task RunAsync(Func<CutOverNodes, Task> work)
     {
@@ -71,7 +89,10 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
         try
         {
             foreach (var line in lines)
+            {
+                HasWarned |= line.ToString().StartsWith(TakeOverTerms.WarningPrefix, StringComparison.Ordinal);
                 output.WriteLine(line);
+            }
         }
         catch (IOException)
         {

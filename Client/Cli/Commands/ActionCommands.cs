@@ -15,6 +15,8 @@ internal static class ActionCommands
         var (kind, command) = (verb.Kind, verb.Build(Session.ReasonOption, Flags.NoWait, Flags.Timeout));
         if (OperationRequest.HasPlan(kind))
             Array.ForEach(ActionForecast.Options, command.Add);
+        else if (TakeOverStart.Handles(kind))
+            Array.ForEach<Option>([Consent.AllowOption, Consent.YesOption], command.Add);
         return Session.Run(command, async session =>
         {
             var body = new JsonObject { ["why"] = session.Args.GetValue(Session.ReasonOption) ?? "" };
@@ -22,6 +24,7 @@ internal static class ActionCommands
                 body[field.Member] = session.Args.GetValue<string?>(field.Name);
             var cluster = await session.ClusterAsync();
             var started = OperationRequest.HasPlan(kind) ? await ActionForecast.StartAsync(session, cluster, kind, body)
+                : TakeOverStart.Handles(kind) ? await TakeOverStart.StartAsync(session, cluster, kind, body)
                 : await session.Portal.PostAsync($"{cluster}/actions/{kind}", body);
             if (started is not null)
                 await Operations.FollowAsync(session, cluster, started);

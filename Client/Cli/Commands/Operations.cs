@@ -60,7 +60,7 @@ internal static class Operations
         return $"{rollBack}The operation continues; follow it with: clusterportal wait {arguments}";
     }
 
-    private static async Task<JsonNode> WaitAsync(Session session, string cluster, JsonNode json)
+    public static async Task<JsonNode> WaitAsync(Session session, string cluster, JsonNode json)
     {
         var (began, shown) = (Stopwatch.StartNew(), new Dictionary<string, string>(StringComparer.Ordinal));
         for (var answered = TimeSpan.Zero; ;)

@@ -12,6 +12,9 @@ internal sealed class ImportContext(ImportRequest request, IReadOnlyList<SourceF
 
     public ImportRequest Request { get; } = request;
 
+    /// <value>Set if the files come from these nodes of a cluster, each below a directory with its node's name.</value>
+    public IReadOnlyList<string>? KnownNodes { get; init; }
+
     public Func<string, string?> HostAddress { get; set; } = _ => null;
 
     public Func<string, string?> HostName { get; set; } = _ => null;

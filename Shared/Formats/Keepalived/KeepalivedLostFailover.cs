@@ -9,8 +9,7 @@ internal static partial class KeepalivedLostFailover
 {
     public static void WarnOfScripts(ImportContext context, List<KeepalivedFile> files)
     {
-        var stopping = context.Each(FormatKind.Script).Concat(context.Each(FormatKind.Unknown))
-            .Where(script => script.Statements.Any(StopsKeepalived)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
+        var (stopping, looking) = (Scripts(StopsKeepalived), Scripts(KeepalivedDependence.LooksForIt));
         foreach (var statement in files.SelectMany(file => file.Statements).Where(RunsProgram))
         {
             var command = string.Join(' ', statement.Words.Skip(1).Select(word => word.Text));
@@ -18,7 +17,19 @@ internal static partial class KeepalivedLostFailover
                 statement.Line.Warning(statement.Column,
                     $"This script stops or restarts keepalived, which no longer moves the VIPs. "
                     + $"To fail over, let a tracked script exit with 1, and remove its weight.");
+            else if (statement.Name == "script"
+                && (KeepalivedDependence.LooksForIt(command) || looking.Overlaps(command.Split(' ', '/', '\'', ';'))))
+                WarnOfDependence(statement);
         }
+
+        foreach (var tracked in files.SelectMany(file => file.Statements).Where(statement => statement.Name == "process"))
+        {
+            if (tracked.Value.Split('/')[^1] == "keepalived")
+                WarnOfDependence(tracked);
+        }
+
+        HashSet<string> Scripts(Func<string, bool> with) => context.Each(FormatKind.Script).Concat(context.Each(FormatKind.Unknown))
+            .Where(script => script.Statements.Any(with)).Select(script => script.Path[^1]).ToHashSet(StringComparer.Ordinal);
     }
 
     public static void WarnOfWeights(Topology.Group group, SourceLine line)
@@ -37,6 +48,9 @@ internal static partial class KeepalivedLostFailover
             line.Warning(1, $"The weights of {group.Name} are too small to put another node first, so these checks never move it. "
                 + $"To fail over, let the check exit with 1, and remove its weight.");
     }
+
+    private static void WarnOfDependence(Statement statement) => statement.Line.Warning(statement.Column,
+        $"This check looks for keepalived, which the take-over ends. Remove its condition from the topology before that.");
 
     private static bool RunsProgram(Statement statement) =>
         statement.Name is "script" or "misc_path" or "quorum_down" || statement.Name.StartsWith("notify", StringComparison.Ordinal);

@@ -14,10 +14,12 @@ internal static class KeepalivedNodes
         var sources = context.Each(FormatKind.Keepalived);
         var texts = sources.ToDictionary(source => source, source => new KeepalivedText(context, budget, id: null).Read(source));
         var files = new List<KeepalivedFile>();
-        foreach (var (source, id) in Readers(sources, texts, budget))
+        foreach (var (source, id) in context.KnownNodes is { } known ? OwnReaders(texts, known) : Readers(sources, texts, budget))
         {
             var text = id is null ? texts[source] : new KeepalivedText(context, budget, id).Read(source);
             var file = new KeepalivedFile(source, id).Read(KeepalivedBlocks.Read(text.Lines), budget, context.AddressOf);
+            if (context.KnownNodes is not null)
+                file.Node = source.Path[0];
             if (file.Instances.Count > 0 || file.Services.Count > 0)
                 files.Add(file);
             else if (text.Lines is [var first, ..] && id is null && text.Ids.Count == 0 && !source.Lines.Any(line => line.HasError))
@@ -45,7 +47,7 @@ internal static class KeepalivedNodes
             (file => file.Id, false),
             (file => Hints(file.Source).FirstOrDefault(hint => files.Count(other => Hints(other.Source).Contains(hint)) == 1), false),
         ];
-        var guessed = files.ToHashSet();
+        var guessed = files.Where(file => file.Node.Length == 0).ToHashSet();
         foreach (var (nameOf, sure) in sources)
         {
             var offered =
@@ -78,6 +80,23 @@ internal static class KeepalivedNodes
         && !name.Contains("keepalived", StringComparison.OrdinalIgnoreCase)
         && file.Globals.RouterId?.Value.StartsWith(name + ".", StringComparison.Ordinal) is not true
         && files.Count(other => other.Source.Path.Contains(name, StringComparer.Ordinal)) == 1);
+
+    /// <summary>Each node's file with keepalived's default config id, the host name without its domain.</summary>
+    private static List<(SourceFile Source, string? Id)> OwnReaders(
+        Dictionary<SourceFile, KeepalivedText> texts, IReadOnlyList<string> nodes)
+    {
+        var readers = new List<(SourceFile Source, string? Id)>();
+        foreach (var (source, text) in texts)
+        {
+            if (readers.Exists(other => other.Source.Path[0] == source.Path[0])
+                || (text.Ids.Count > 0 && !nodes.Any(node => text.Ids.Contains(node.Split('.')[0]))))
+                source.Lines[0].Error(1, $"This node has several configurations, or conditional lines that name no node.");
+            else
+                readers.Add((source, text.Ids.Count > 0 ? source.Path[0].Split('.')[0] : null));
+        }
+
+        return readers;
+    }
 
     /// <summary>Each file with the config id for which it is read. Ids that no file claims are further nodes that share a file.</summary>
     private static List<(SourceFile Source, string? Id)> Readers(

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ClusterPortal.Server.Tests.Real;
+using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Status;
 using Xunit.Abstractions;
 
@@ -36,7 +37,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             Assert.DoesNotContain(Password, report, StringComparison.Ordinal);
             await cluster.UntilAsync(s => s.Nodes.All(n => n.Report?.RevisionNumber == 2), "the agents hold the import");
 
-            Assert.Contains("runs on a.", await _user.OkAsync("take-over"), StringComparison.Ordinal);
+            Assert.Contains("runs on a.", await _user.OkAsync("take-over", "--allow", "none"), StringComparison.Ordinal);
             await cluster.UntilAsync(s => RealCluster.Runs(s, "a", s.Topology.Groups[0].Name), "a runs the group");
             await _user.OkAsync("hand-back");
             await cluster.UntilAsync(s =>
@@ -49,9 +50,37 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
         }
     }
 
+    [RootFact]
+    public async Task A_nodes_own_setting_is_carried_over_and_a_shared_one_refuses_only_under_allow()
+    {
+        await using var cluster = new RealCluster();
+        var imported = StartKeepalived(cluster.Network, 1, "MASTER", 255);
+        StartKeepalived(cluster.Network, 2, "BACKUP", 100, prefix: 25);
+        cluster.Topology = Importer.Read(new()
+        {
+            Name = cluster.Topology.Name,
+            Files = [new("keepalived.conf", await File.ReadAllBytesAsync(imported))],
+            Voters = [new("c", "10.88.0.3")],
+            Answers = ImportText.Answers(["nodes.others=b", "address.a=10.88.0.1", "address.b=10.88.0.2"]),
+        }).Topology!;
+        await cluster.EnrolAllAsync();
+        await cluster.UntilAsync(s => s.Nodes.All(n => n is { Connected: true, Report.RevisionNumber: 1 }), "all are connected");
+        await _user.OkAsync("login", cluster.Address.Text, "--token-file", cluster.TokenFile);
+
+        await _user.FailsAsync(1, "keepalived2.conf:15 differs", "take-over", "--allow", "none");
+        var said = await _user.OkAsync("take-over");
+        Assert.Matches("(?s)as in .*keepalived2.conf:6.*Take-over risk: b: .*Revision 2", said);
+        Assert.DoesNotContain("not tried", said, StringComparison.Ordinal);
+        var status = await cluster.UntilAsync(s => RealCluster.Runs(s, "a"), "a runs the group");
+        Assert.Equal([255, 100], status.Topology.Groups[0].Preferences.Select(own => own.Score));
+        cluster.AssertUnharmed();
+        cluster.Network.Isolate(1);
+        cluster.Agents.WaitForOwner(2);
+    }
+
     public void Dispose() => _user.Dispose();
 
-    private void StartKeepalived(TestNetwork lab, int host, string state, int priority)
+    private string StartKeepalived(TestNetwork lab, int host, string state, int priority, int prefix = 24)
     {
         var file = _user.Write($"keepalived{host}.conf", $$"""
             global_defs {
@@ -68,7 +97,7 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
                     auth_pass {{Password}}
                 }
                 virtual_ipaddress {
-                    10.88.0.50/24
+                    10.88.0.50/{{prefix}}
                 }
             }
             """);
@@ -76,5 +105,6 @@ public sealed class CutOverCliTests(ITestOutputHelper output) : IDisposable
             "ip", ["netns", "exec", lab.Host(host), "keepalived", "--vrrp", "-f", file, "-p", file + ".pid", "-r", file + ".vrrp.pid"]);
         daemon.WaitForExit();
         Assert.Equal(0, daemon.ExitCode);
+        return file;
     }
 }

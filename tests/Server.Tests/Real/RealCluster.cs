@@ -39,7 +39,7 @@ public sealed class RealCluster : IAsyncDisposable
         Topology = Declare();
     }
 
-    public ClusterTopology Topology { get; }
+    public ClusterTopology Topology { get; set; }
 
     /// <value>A program that the group "job" runs.</value>
     public LabJob Job { get; }

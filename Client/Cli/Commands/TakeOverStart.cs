@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using ClusterPortal.Client.Cli.Output;
+using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.CutOver;
+
+namespace ClusterPortal.Client.Cli.Commands;
+
+/// <summary>Starts a take-over or its preflight. A take-over cannot be cancelled, so a person sees its warnings first.</summary>
+internal static class TakeOverStart
+{
+    public static bool Handles(string kind) => kind is OperationKind.TakeOver or OperationKind.CheckTakeOver;
+
+    public static async Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
+    {
+        var allow = session.Args.GetValue(Consent.AllowOption);
+        if (kind == OperationKind.TakeOver && allow is null && Terminal.IsInteractive && !session.Args.GetValue(Consent.YesOption)
+            && !session.Args.GetValue(Operations.NoWaitOption) && session.Args.GetValue(Operations.TimeoutOption) is null)
+        {
+            var check = await session.Portal.PostAsync($"{cluster}/actions/{OperationKind.CheckTakeOver}", body);
+            var warnings = CliJson.Read<ClusterOperation>(await Operations.WaitAsync(session, cluster, check)).Findings
+                .Where(finding => finding.StartsWith(TakeOverTerms.WarningPrefix, StringComparison.Ordinal)).ToList();
+            session.Continues = null;
+            warnings.ForEach(Terminal.Note);
+            if (warnings.Count > 0)
+                await Consent.PauseAsync(session);
+        }
+
+        return await session.Portal.PostAsync($"{cluster}/actions/{kind}{PortalRequest.Query(("allow", allow))}", body);
+    }
+}

@@ -1,0 +1,46 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Shared.CutOver;
+
+/// <summary>The predecessor's files on one node, imported by themselves.</summary>
+/// <param name="files">Named by their absolute paths, the main one first.</param>
+internal sealed class NodeFiles(ClusterTopology cluster, string node, IReadOnlyList<ImportFile> files)
+{
+    public string Node => node;
+
+    public IReadOnlyList<ImportFile> Files => files;
+
+    public ImportReport Report => field ??= Import(cluster, [this]);
+
+    public static ImportReport Import(ClusterTopology cluster, IEnumerable<NodeFiles> nodes)
+    {
+        var answers = cluster.Nodes.Where(n => n.Addresses.Count > 0)
+            .ToDictionary(n => "address." + n.Name, n => n.Addresses[0].Address, StringComparer.Ordinal);
+        var request = new ImportRequest
+        {
+            Name = cluster.Name,
+            Files = [.. nodes.SelectMany(own => own.Files.Select(file => file with { Name = own.Node + file.Name }))],
+            AcceptSplitRisk = true,
+            Answers = answers,
+        };
+        List<string> names = [.. cluster.Nodes.Select(n => n.Name)];
+        var report = Importer.Read(request, names);
+        // A choice between the nodes' real servers must not hide their other settings. The comparison still reports it.
+        var choices = report.Questions.Where(question => question is { Required: true, Answered: false, Choices: [_, ..] }).ToList();
+        choices.ForEach(question => answers[question.Key] = question.Choices[0]);
+        return choices is [] ? report : Importer.Read(request, names);
+    }
+
+    public NodeFiles With(IReadOnlyList<ImportFile> others) => new(cluster, node, others);
+
+    public string PlaceOf(ImportLine line) => FormattableString.Invariant($"{PathOf(line)}:{line.Line}");
+
+    public string PathOf(ImportLine line) =>
+        line.File.StartsWith(node + "/", StringComparison.Ordinal) ? line.File[node.Length..] : line.File;
+
+    /// <param name="on">The topology's node to compare with; by default this one.</param>
+    public List<FileDifference> Differences(ClusterTopology topology, string? on = null) =>
+        [.. NodeSettings.Differences(Report.Topology!, node, topology, on ?? node)];
+}
