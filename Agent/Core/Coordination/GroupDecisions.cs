@@ -152,6 +152,8 @@ internal sealed class GroupDecisions(
         var report = members.ReportOf(target, group.Name);
         if (report.Eligibility.State == EligibilityState.Pending)
             return For(WaitReason.Conditions, target);
+        if (group.History.Awaited is { } lastOwner)
+            return new Wait(WaitReason.Conditions, lastOwner);
         if (copies.BeforeStart(group, target) is { } unordered)
             return unordered;
         group.History.NoteStart(target, report.FailCount, Backoff.Threshold(group.Declared));

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Shared.Topology;
@@ -12,6 +13,12 @@ internal sealed class GroupHistory
     /// <summary>The last start was ordered on this node in spite of so many failures.</summary>
     private (int Node, int Failures)? _retry;
 
+    /// <summary>It ends with the revision, in which the node has that position.</summary>
+    private (Group Declared, int Node)? _lastOwner;
+
+    /// <summary>The last owner's name, while a start elsewhere waits for its next check.</summary>
+    public string? Awaited { get; private set; }
+
     /// <summary>See <see cref="GroupFacts.Best"/>.</summary>
     public (int Node, Instant Since) Best { get; private set; } = (-1, Instant.Past);
 
@@ -21,6 +28,25 @@ internal sealed class GroupHistory
     public bool IsRetry(int node, int failures) => _retry == (node, failures);
 
     public void NoteStart(int node, int failures, int threshold) => _retry = failures >= threshold ? (node, failures) : null;
+
+    /// <summary>See <see cref="GroupFacts.LastOwner"/>.</summary>
+    public int LastOwner(Group declared) => _lastOwner is { } last && ReferenceEquals(last.Declared, declared) ? last.Node : -1;
+
+    /// <returns>When <see cref="Awaited"/> ends.</returns>
+    public Instant FollowOwner(GroupPlan plan, PlacementInput input)
+    {
+        var (group, until) = (plan.Group, Instant.Past);
+        if (group.Owner >= 0)
+            _lastOwner = plan.Target < 0 && IsFaulted(group.Owner) && SharedFault.MayPass(group.Declared)
+                ? (group.Declared, group.Owner) : null;
+        else if (group is { LastOwner: >= 0, MoveTarget: < 0 } && plan.Target >= 0 && IsFaulted(group.LastOwner)
+            && group.At(plan.Target).ChangedAt != Instant.Past)
+            until = group.At(plan.Target).ChangedAt + SharedFault.Lag(group.Declared);
+        Awaited = until > input.Now ? input.Nodes[group.LastOwner].Name : null;
+        return Awaited is null ? Instant.Never : until;
+
+        bool IsFaulted(int node) => group.At(node).Eligibility.State == EligibilityState.Faulted && !input.Nodes[node].Standby;
+    }
 
     public void NoteBest(int node, Instant now)
     {

@@ -61,6 +61,7 @@ internal sealed class ViewPlanner(
             var group = groups[plan.Group.Declared.Name];
             group.SetPlan(plan, plan.Target < 0 ? -1 : cluster.Roster.IndexOf(input.Nodes[plan.Target].Name));
             group.History.NoteBest(plan.Best, step.Now);
+            wakeUp.By(group.History.FollowOwner(plan, input));
             if (YieldsDespitePin(plan))
                 moves.Request(group.Name, -1);
         }
@@ -105,6 +106,7 @@ internal sealed class ViewPlanner(
         return new GroupFacts(group.Declared, group.Declared.Failback ?? cluster.Topology.Failback)
         {
             Owner = Array.IndexOf(indexes, group.Owner),
+            LastOwner = group.History.LastOwner(group.Declared),
             OwnerIsRetry = group.Owner >= 0 && group.History.IsRetry(group.Owner, members.ReportOf(group.Owner, group.Name).FailCount),
             StopsElsewhere = group.PossibleOwners != group.Running,
             AwaitsOperator = group.AwaitsOperator,

@@ -109,6 +109,7 @@ public sealed class PlannedStops(
     /// <summary>Connections outlive a VIP that restarts on this node, unless their service stops. A lost lease allows no delay.</summary>
     private List<IPAddress> Leaving(Effect order, IReadOnlyList<IpResource> vips, ClusterTopology topology) => order switch
     {
+        StopGroup { KeepsConnections: true } => [],
         StopGroup { Reason: "ordered" or "standby" or "agent-stopping" } => [.. vips.Select(AddressOf)],
         StopGroup { Reason: "failed" } stop when topology.Groups.Any(group =>
             group.Name == stop.Group && !group.Resources.All(r => r.Has(ResourceTraits.NetworkOnly))) => [.. vips.Select(AddressOf)],

@@ -1,4 +1,6 @@
+using ClusterPortal.Agent.Core.Configuration;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Wire;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -8,8 +10,10 @@ namespace ClusterPortal.Agent.Core.Groups;
 /// <summary>
 /// Starts, restarts and stops this node's groups: each transition of <see cref="LocalGroup"/> with its effect and event.
 /// </summary>
-internal sealed class GroupControl(StepContext step, string node, LocalGroups groups, GroupProbes probes)
+internal sealed class GroupControl(StepContext step, ClusterConfig cluster, PeerTable peers, LocalGroups groups, GroupProbes probes)
 {
+    private readonly string _node = cluster.Name(cluster.Self);
+
     /// <summary>False while another group here holds one of its resources, or the heartbeat has no room for it.</summary>
     public bool TryStart(LocalGroup group, Group declared, Instant leaseEnd)
     {
@@ -17,7 +21,7 @@ internal sealed class GroupControl(StepContext step, string node, LocalGroups gr
             return false;
         probes.AdoptCopies(group);
         var start = group.BeginStart(declared.Resources, leaseEnd, step.Now);
-        if (start.Change is GroupChange.Start && declared.Notify?.Where(hook => hook.RunsOn(node)).Max(hook => hook.WaitMs) is { } wait)
+        if (start.Change is GroupChange.Start && declared.Notify?.Where(hook => hook.RunsOn(_node)).Max(hook => hook.WaitMs) is { } wait)
             (start, group.RanAwaitedHooks) = (start with { HookWait = TimeSpan.FromMilliseconds(wait) }, true);
         groups.Acquired(group);
         step.Emit(EventKind.GroupStarting, EventSeverity.Info, ("group", group.Name));
@@ -111,8 +115,28 @@ internal sealed class GroupControl(StepContext step, string node, LocalGroups gr
                 || groups.All.Any(other => !other.Idle && other.State != GroupState.Blocked && groups.Needs(other, group)))
                 continue;
             group.IssueStop();
-            step.Effects.Add(new StopGroup(group.Name, group.Attempt, reason.Code()));
+            step.Effects.Add(new StopGroup(group.Name, group.Attempt, reason.Code())
+            {
+                KeepsConnections = reason == StopReason.Ordered && FailsEverywhere(group),
+            });
         }
+    }
+
+    /// <summary>A condition rules this node out, no peer can take over, and no service stops with the VIPs.</summary>
+    private bool FailsEverywhere(LocalGroup group)
+    {
+        if (group.Eligibility.State != EligibilityState.Faulted || cluster.Group(group.Name) is not { } declared
+            || !SharedFault.MayPass(declared))
+            return false;
+        foreach (var other in peers.Up)
+        {
+            if (Candidacy.IsCandidate(cluster.Topology, declared, cluster.Name(other)) && peers[other].Last is { Standby: false }
+                && cluster.Declared(other) is { Standby: false }
+                && peers[other].ReportOf(group.Name) is not { Eligibility.RulesOut: true })
+                return false;
+        }
+
+        return true;
     }
 
     private void Issue(ChangeGroup change)

@@ -17,7 +17,7 @@ internal sealed class NodeGroups
     {
         Table = new LocalGroups(cluster, self);
         Probes = new GroupProbes(step, cluster, peers, Table);
-        Control = new GroupControl(step, cluster.Name(cluster.Self), Table, Probes);
+        Control = new GroupControl(step, cluster, peers, Table, Probes);
         _restarts = new GroupRestarts(step, cluster, peers, Table, Control, Probes);
         _failures = new GroupFailures(step, cluster, self, Table, Control, _restarts);
         _handMigrations = new HandMigrations(step, peers, _failures);
@@ -30,7 +30,7 @@ internal sealed class NodeGroups
         Orders = new OrderFollower(step, cluster, Table, Control, Migrations, new FormerVips(cluster, peers), Clones);
         Inherited = new InheritedGroups(step, cluster, Table, Control, Revisions);
         Proven = new ProvenParts(peers, Table);
-        Notifications = new Notifications(step, cluster, Table, _eligibility, handover);
+        Notifications = new Notifications(step, cluster, peers, Table, _eligibility, handover);
     }
 
     public LocalGroups Table { get; }

@@ -32,6 +32,9 @@ public sealed record ChangeGroup(string Group, uint Attempt, GroupChange Change)
 /// <param name="Reason">As in <see cref="EventKind.GroupStopping"/>.</param>
 public sealed record StopGroup(string Group, uint Attempt, string Reason) : Effect
 {
+    /// <value>No node takes over and the VIPs may return here, so their clients get no reset.</value>
+    public bool KeepsConnections { get; init; }
+
     public override void DispatchTo(IEffectHandler handler) => handler.Handle(this);
 }
 

@@ -262,6 +262,9 @@ public static class Planner
             return (owner, CandidateReason.Sticky, Instant.Never); // it could not start on another node yet
         if (group.MoveTarget >= 0 && obstacles[group.MoveTarget].Count == 0)
             return (group.MoveTarget, CandidateReason.Move, Instant.Never);
+        if (owner < 0 && group.LastOwner is >= 0 and var last && last != best && obstacles[last].Count == 0
+            && FailbackTo(input, group, best).Mode == FailbackMode.Off)
+            return (last, CandidateReason.Sticky, Instant.Never);
         if (best < 0 || owner < 0 || owner == best || obstacles[owner].Count > 0)
             return (best, CandidateReason.Preferred, Instant.Never);
         var failback = FailbackTo(input, group, best);
