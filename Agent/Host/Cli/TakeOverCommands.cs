@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Standalone;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;
 
@@ -17,19 +17,18 @@ internal sealed class TakeOverCommands(TimeProvider time)
     public Command TakeOver()
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show what runs where, and what is in the way." };
-        var allow = new Option<string?>("--allow") { Description = "Unless this is stop, refuse what the preflight would only warn of." }
-            .AcceptOnlyFromAmong(Allowance.None, Allowance.Interruption, Allowance.Stop);
         var command = new Command("take-over", "Replace keepalived on all nodes of a cluster that has no portal.")
         {
-            dryRun, allow, _directory,
+            dryRun, Flags.Allow, Flags.Yes, _directory,
         };
         command.SetAction((parsed, _) => RunAsync(parsed, async (all, state) =>
         {
+            var approval = Approval.Of(parsed, time, CancellationToken.None);
             var terms = new TakeOverTerms
             {
-                IsStrict = parsed.GetValue(allow) is Allowance.None or Allowance.Interruption,
+                IsStrict = approval.IsStrict,
                 Earlier = [.. state.Standalone.Earlier().Reverse().Select(revision => CanonicalJson.ReadStored(revision.Document))],
-                Warned = () => parsed.GetValue(allow) is null && !Console.IsInputRedirected ? PauseAsync() : Task.CompletedTask,
+                Warned = () => PauseAsync(approval),
             };
             await (parsed.GetValue(dryRun) ? all.CheckAsync(terms) : all.TakeOverAsync(terms));
             return !parsed.GetValue(dryRun) ? "The agents are in charge. hand-back undoes that."
@@ -50,12 +49,11 @@ internal sealed class TakeOverCommands(TimeProvider time)
         return command;
     }
 
-    private async Task PauseAsync()
+    private static async Task PauseAsync(Approval approval)
     {
         var pressed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => pressed.TrySetResult());
-        Console.WriteLine("Press Ctrl-C within 10 s to leave the previous software in charge. --allow stop skips this wait.");
-        if (await Task.WhenAny(pressed.Task, Task.Delay(TimeSpan.FromSeconds(10), time)) == pressed.Task)
+        if (await Task.WhenAny(pressed.Task, approval.PauseAsync()) == pressed.Task)
             throw new AgentException("Cancelled. The previous software is still in charge.");
     }
 

@@ -21,12 +21,14 @@ internal sealed class MemberCutOver(JoinSecret held, string self, Members local,
     private TakeOver TakeOver(CutOverNodes nodes, TakeOverTerms terms) =>
         new(held.Topology, held.Revision.Number, nodes) { Terms = terms with { Commit = merged => Task.FromResult(Commit(merged)) } };
 
-    /// <summary>No agent runs a group yet, so the plan has nothing to say.</summary>
+    /// <summary>No agent runs a group yet, so it needs no plan. The preflight waits until all have the revision.</summary>
     private long Commit(ClusterTopology merged)
     {
         try
         {
-            return new MemberChange(held, local, TextWriter.Null) { Allow = Allowance.Stop }.Apply(merged).Number;
+            var commit = new MemberCommit(held, local);
+            return commit.Obstacle(merged, without: []) is { } obstacle ? throw new AgentException(obstacle)
+                : commit.Commit(merged).Revision.Number;
         }
         catch (AgentException e)
         {

@@ -16,7 +16,7 @@ internal static class ActionCommands
         if (OperationRequest.HasPlan(kind))
             Array.ForEach(ActionForecast.Options, command.Add);
         else if (TakeOverStart.Handles(kind))
-            Array.ForEach<Option>([Consent.AllowOption, Consent.YesOption], command.Add);
+            Array.ForEach<Option>([Flags.Allow, Flags.Yes], command.Add);
         return Session.Run(command, async session =>
         {
             var body = new JsonObject { ["why"] = session.Args.GetValue(Session.ReasonOption) ?? "" };

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using ClusterPortal.Client.Cli.Output;
 using ClusterPortal.Client.Cli.Portal;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 
@@ -13,9 +14,9 @@ internal static class TakeOverStart
 
     public static async Task<JsonNode?> StartAsync(Session session, string cluster, string kind, JsonObject body)
     {
-        var allow = session.Args.GetValue(Consent.AllowOption);
-        if (kind == OperationKind.TakeOver && allow is null && Terminal.IsInteractive && !session.Args.GetValue(Consent.YesOption)
-            && !session.Args.GetValue(Operations.NoWaitOption) && session.Args.GetValue(Operations.TimeoutOption) is null)
+        var allow = session.Args.GetValue(Flags.Allow);
+        if (kind == OperationKind.TakeOver && session.Approval.Asks
+            && !session.Args.GetValue(Flags.NoWait) && session.Args.GetValue(Flags.Timeout) is null)
         {
             var check = await session.Portal.PostAsync($"{cluster}/actions/{OperationKind.CheckTakeOver}", body);
             var warnings = CliJson.Read<ClusterOperation>(await Operations.WaitAsync(session, cluster, check)).Findings
@@ -23,7 +24,7 @@ internal static class TakeOverStart
             session.Continues = null;
             warnings.ForEach(Terminal.Note);
             if (warnings.Count > 0)
-                await Consent.PauseAsync(session);
+                await session.Approval.PauseAsync();
         }
 
         return await session.Portal.PostAsync($"{cluster}/actions/{kind}{PortalRequest.Query(("allow", allow))}", body);
