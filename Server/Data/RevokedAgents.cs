@@ -19,4 +19,14 @@ public sealed class RevokedAgents(IDbContextFactory<PortalDb> databases)
             .MaxAsync(r => (long?)r.Number, cancellationToken);
         return (row.ClusterId, row.Node, number);
     }
+
+    /// <summary>It was revoked when that left a node in service, and no other agent has taken its node's name since.</summary>
+    public async Task<bool> IsSparedAsync(Guid agent, CancellationToken cancellationToken)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellationToken);
+        return await db.Agents.FromSql($"SELECT agents.* FROM agents JOIN spared_agents USING (id, revoked_at)").AnyAsync(
+            a => a.Id == agent && !db.Agents.Any(other => other.ClusterId == a.ClusterId && other.Node == a.Node
+                && (other.RevokedAt == null || other.RevokedAt > a.RevokedAt)),
+            cancellationToken);
+    }
 }

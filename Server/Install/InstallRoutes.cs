@@ -57,10 +57,11 @@ public static class InstallRoutes
         if (await agents.FindAsync(agent, hash, cancellationToken) is not var (cluster, node, held)
             || live.Find(cluster)?.Head is not { } head)
             return Results.NotFound();
+        var isNamed = head.Topology.Nodes.Any(n => n.Name == node);
+        if (isNamed && await agents.IsSparedAsync(agent, cancellationToken))
+            return Results.NotFound();
         // A removal stops what runs there. So it must follow from the agent's own revision, and must not be on trial.
-        var removedIn = held < head.Revision.Number && head.Trial is null && head.Topology.Nodes.All(n => n.Name != node)
-            ? head.Revision.Number
-            : 0;
+        var removedIn = held < head.Revision.Number && head.Trial is null && !isNamed ? head.Revision.Number : 0;
         return await signer.SignAsync(cluster, PortalDismissal.Statement(cluster, agent, nonce, removedIn), cancellationToken) is { } signed
             ? Results.Text(FormattableString.Invariant($"{removedIn}\n{Convert.ToBase64String(signed)}"))
             : Results.NotFound();

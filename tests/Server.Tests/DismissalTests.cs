@@ -3,8 +3,10 @@ using System.Security.Cryptography;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Portal;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Server.Data.Migrations;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
+using Microsoft.EntityFrameworkCore.Migrations.Operations;
 
 namespace ClusterPortal.Server.Tests;
 
@@ -31,6 +33,21 @@ public sealed class DismissalTests(PortalFixture portal)
         Assert.True(removed.IsSuccessStatusCode, await removed.Content.ReadAsStringAsync());
         Assert.Equal(new PortalRevoked(RemovedIn: 2), await AskAsync(identity, held));
         Assert.Equal(new PortalRevoked(RemovedIn: 0), await AskAsync(identity, held with { Hash = new('0', 64) })); // another history
+    }
+
+    [Fact]
+    public async Task An_agent_that_an_early_release_revoked_stays_in_service_until_another_takes_its_name()
+    {
+        var (identity, held) = await EnrolAsync();
+        await RevokeAsync();
+        await portal.SqlAsync($"UPDATE agents SET revoked_at = '2000-01-01' WHERE id = '{identity.AgentId}'");
+        var upgrade = new SparedAgents();
+        foreach (var step in upgrade.DownOperations.Concat(upgrade.UpOperations).Cast<SqlOperation>())
+            await portal.SqlAsync(step.Sql);
+        Assert.Null(await AskAsync(identity, held));
+
+        await using var successor = await TestAgent.ConnectAsync(portal, _topology.Name, "lb1");
+        Assert.Equal(new PortalRevoked(RemovedIn: 0), await AskAsync(identity, held));
     }
 
     [Fact]
