@@ -41,7 +41,7 @@ public static class Grades
     public static string Of(ClientOutcome outcome) => outcome switch
     {
         { State: ServedState.NotServed } => "bad",
-        { State: ServedState.Served, Seen: { FailsFor.Count: > 0 } or { LossyFor.Count: > 0 } } => "warn",
+        { Seen: { FailsFor.Count: > 0 } or { LossyFor.Count: > 0 } } => "warn",
         { State: ServedState.Served } => "good",
         _ => "waiting",
     };

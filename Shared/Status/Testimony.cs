@@ -48,6 +48,15 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         if (answered.Count + failed.Count == 0)
             return Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
         var (passing, failing) = (Nodes(answered), Nodes(failed));
+        if (answered.Count == 0 && IsOnlyPingLost(failed))
+        {
+            return Unverified(group, $"It no longer answers ping from {Some(failing)}, but still ARP or neighbour discovery.") with
+            {
+                FailsFor = failing,
+                Since = failed.Min(s => view.OnPortalClock(s.Report, s.Result.Since)),
+            };
+        }
+
         var lossy = Nodes(answered.FindAll(s => s.Result.Lossy));
 
         // A probe stands where the clients are, so the nodes' answers do not make up for those that it misses.
@@ -71,6 +80,10 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
                 : $"It answers ARP or neighbour discovery from {Some(passing)}."),
         };
     }
+
+    /// <summary>Many firewalls drop ping and admit the clients. Only a client check can tell that from an outage.</summary>
+    private bool IsOnlyPingLost(List<Sighting> failed) => failed.TrueForAll(s => s.Result.Test == ClientTest.Echo)
+        && seen.Any(s => s.Result is { Test: ClientTest.Neighbour, State: ObservationState.Answered });
 
     private bool IsProbe(Sighting sighting) => !view.IsReporting(sighting.Node);
 

@@ -36,6 +36,24 @@ public sealed class ServedTests
     }
 
     [Fact]
+    public void Lost_ping_with_working_ARP_is_a_warning_and_rolls_back_only_a_change_of_that_VIP()
+    {
+        var arp = Echo(Answered) with { Test = ClientTest.Neighbour };
+        var status = Seen(("lb2", Lost), ("lb2", arp));
+        var problem = Assert.Single(ClusterView.Of(status).Problems);
+        Assert.Equal(("partly-served:vip", ProblemSeverity.Warning), (problem.Key, problem.Severity));
+        Assert.All(ClusterView.Of(status).Clients, one => Assert.Equal(ServedState.Unverified, one.State));
+        Assert.Equal("not-served", Word(Seen(("lb2", Lost), ("lb2", arp), ("lb2", Lost with { Test = ClientTest.Check }))));
+
+        var resources = Plain.Groups[0].Resources.Select(r => r is IpResource ip ? ip with { PrefixLength = 25 } : r);
+        var altered = Plain with { Groups = [Plain.Groups[0] with { Resources = [.. resources] }] };
+        Assert.Equal((null, FindingKind.Suspect, null), (Harm(Healthy, Plain), Harm(Healthy, altered), Harm(status, altered)));
+
+        FindingKind? Harm(ClusterStatus before, ClusterTopology after) => TrialJudge.Of(TrialBaseline.Of(before, Plain, after, revision: 1),
+            ClusterView.Of(status), new HashSet<string> { "lb1" }, isLast: true, TimeSpan.Zero)?.Kind;
+    }
+
+    [Fact]
     public void An_answer_names_who_saw_it_and_says_nothing_about_a_service()
     {
         var served = ClusterView.Of(Seen(("lb1", Echo(Local)), ("lb2", Echo(Answered)))).Served;

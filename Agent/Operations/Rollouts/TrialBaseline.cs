@@ -92,7 +92,8 @@ internal sealed record TrialBaseline
                 .Select(s => s.Name).Where(name => !dead.Contains(name)).Distinct(StringComparer.Ordinal)],
             Known =
             [
-                .. view.Problems.Where(IsHarm).Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
+                .. view.Problems.Where(p => IsHarm(p) || p.Code == ProblemCode.PartlyServed)
+                    .Select(p => ClusterProblem.KeyOf(p.Code, p.Subject, p.Item)),
                 .. nodes.SelectMany(report => FaultsOf(report, delta, running)),
                 .. from report in nodes
                    where ServiceHealth.ReachesNoServer(report, view)

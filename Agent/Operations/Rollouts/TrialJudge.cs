@@ -62,6 +62,7 @@ internal sealed class TrialJudge
             .. !isLast ? judge.OfOldGroups() : Without(before, view, released).Count == 0 ? judge.OfProblems() : [],
             .. judge._updated.SelectMany(judge.OfNode),
             .. judge.OfClientTests(),
+            .. judge.OfLostPing(),
             .. new FailoverLoss(before, view, age).Findings(judge._updated, isLast),
         ];
         var found = findings.OfType<TrialFinding>().ToList();
@@ -154,6 +155,15 @@ internal sealed class TrialJudge
         from seen in report.Observations ?? []
         where seen is { State: ObservationState.Pending, Worked: true, Addresses: [_, ..] } && _running.Contains(seen.Group)
         select new TrialFinding(FindingKind.Pending, $"{seen.Service ?? seen.Addresses[0]} has stopped answering {report.Node}");
+
+    /// <summary>Lost ping alone is no harm, unless the revision has altered that very VIP, as by giving it a virtual MAC.</summary>
+    private IEnumerable<TrialFinding> OfLostPing() =>
+        from vip in _view.Served.All
+        where vip is { State: ServedState.Unverified, FailsFor.Count: > 0 } && _running.Contains(vip.Group) && _before.Known is not null
+            && !_known.Contains(ClusterProblem.KeyOf(ProblemCode.PartlyServed, vip.Group))
+        where _view.Group(vip.Group)!.Declared.Resources.OfType<IpResource>()
+            .Any(ip => ip.Address == vip.Address && _before.Staging.Resources.Contains(ip.Name, StringComparer.Ordinal))
+        select Suspect($"{vip.Address} has stopped answering {vip.FailsFor[0]}");
 
     /// <summary>A start, stop or first check that this group may be waiting for is under way.</summary>
     private bool IsBusy(string group)

@@ -48,8 +48,9 @@ internal static class ServedRules
         var subject = first.Service ?? first.Group;
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
+                : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
                 : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
-            !isDown ? ProblemRemedies.CheckObserver(Some(observers))
+            first.State == ServedState.Served ? ProblemRemedies.CheckObserver(Some(observers))
                 : owners.Count > 0 ? ProblemRemedies.CheckOwner(Some(owners)) : ProblemRemedies.FixCauses)
         {
             Nodes = isDown ? owners : observers,

@@ -7,7 +7,7 @@ namespace ClusterPortal.Agent.Host.Tests.Verification;
 /// <summary>
 /// Compares a cluster's status with what a client gets. The client has its own host and shares no code with the agent.
 /// </summary>
-internal sealed class TruthJudge(TruthCluster cluster) : IDisposable
+internal sealed class TruthJudge(TruthCluster cluster, bool hasCheck) : IDisposable
 {
     /// <summary>The time within which the status must follow the client, in either direction.</summary>
     public static readonly TimeSpan Detection = TimeSpan.FromMilliseconds(TruthCluster.DeadtimeMs + 5_000);
@@ -48,6 +48,9 @@ internal sealed class TruthJudge(TruthCluster cluster) : IDisposable
         var now = _clock.Elapsed;
         var status = cluster.Status();
         var (isCritical, span) = (status.Contains("critical:", StringComparison.Ordinal), now - _lookedAt);
+
+        // Without a client check, an outage that spares ARP looks like a firewall that only drops ping, which is a warning.
+        isCritical |= !hasCheck && status.Contains($"{cluster.Vip} may not be served", StringComparison.Ordinal);
         _lookedAt = now;
         score.Outage += answered ? TimeSpan.Zero : span;
         if (status.Length == 0 || isCritical != answered)

@@ -62,7 +62,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         ConcurrentQueue<(TruthFault, TruthScore)> results)
     {
         using var cluster = new TruthCluster(kind.Nodes, kind.IPv6, kind.HasCheck);
-        using var judge = new TruthJudge(cluster);
+        using var judge = new TruthJudge(cluster, kind.HasCheck);
         foreach (var fault in faults)
         {
             cluster.WaitUntilServed();
