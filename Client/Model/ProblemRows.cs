@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Client.Model;
 
@@ -9,12 +10,9 @@ public static class ProblemRows
 {
     /// <param name="problems">Causes before their effects.</param>
     public static IEnumerable<ClusterProblem> Of(IReadOnlyList<ClusterProblem> problems) =>
-        BelowCauses(problems).OrderByDescending(IsOutage);
+        BelowCauses(problems).OrderByDescending(ClientOutcome.IsOutage);
 
-    public static bool IsIndented(ClusterProblem problem) => problem is { Causes.Count: > 0 } && !IsOutage(problem);
-
-    private static bool IsOutage(ClusterProblem problem) =>
-        problem is { Severity: ProblemSeverity.Critical, SubjectKind: SubjectKind.Group or SubjectKind.Service };
+    public static bool IsIndented(ClusterProblem problem) => problem is { Causes.Count: > 0 } && !ClientOutcome.IsOutage(problem);
 
     private static IEnumerable<ClusterProblem> BelowCauses(IReadOnlyList<ClusterProblem> problems)
     {

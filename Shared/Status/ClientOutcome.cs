@@ -27,9 +27,11 @@ public sealed record ClientOutcome(ServedStatus Seen, int Addresses, ClusterProb
         or ProblemCode.ServiceDead or ProblemCode.NotServed or ProblemCode.NotAnnounced or ProblemCode.NotAttached
         or ProblemCode.ProbePortClosed or NodeWarning.NoCarrier or NodeWarning.CannotCommit;
 
+    public static bool IsOutage(ClusterProblem problem) => problem is { Severity: ProblemSeverity.Critical } && IsOutage(problem.Code);
+
     internal static List<ClientOutcome> Of(ClusterView view)
     {
-        var outages = view.Problems.Where(p => p.Severity == ProblemSeverity.Critical && IsOutage(p.Code))
+        var outages = view.Problems.Where(IsOutage)
             .ToLookup(p => (p.SubjectKind, p.Subject));
         return [.. view.Served.All.Select(seen => new ClientOutcome(seen, 1, outages.Count == 0 ? null : OutageOf(seen)))
             .GroupBy(one => one.Subject).Select(alike => alike.MinBy(one => one.Rank)! with { Addresses = alike.Count() })];

@@ -17,9 +17,9 @@ public sealed class ProblemRowsTests
     [Fact]
     public void An_outage_comes_first_and_is_not_indented()
     {
-        var outage = Problem("down", "of-a") with { Severity = ProblemSeverity.Critical, SubjectKind = SubjectKind.Group };
+        var outage = Problem("group-down", "of-a") with { Severity = ProblemSeverity.Critical, SubjectKind = SubjectKind.Group };
 
-        Assert.Equal([("down", false), ("a", false), ("of-a", true)],
+        Assert.Equal([("group-down", false), ("a", false), ("of-a", true)],
             ProblemRows.Of([Problem("a"), Problem("of-a", "a"), outage]).Select(problem => (problem.Key, ProblemRows.IsIndented(problem))));
     }
 

@@ -1,3 +1,4 @@
+using ClusterPortal.Agent.Host.Checks;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;
@@ -14,9 +15,8 @@ internal sealed class ConditionMonitor : IDisposable
     public ConditionMonitor(NodeCondition condition, Reading? assumed, IKernel kernel, Action changed)
     {
         _verdict = assumed;
-        var (probe, counter, end) = (new ConditionProbe(condition, kernel), new RiseAndFall(condition, assumed), _end.Token);
-        var interval = TimeSpan.FromMilliseconds(condition.IntervalMs);
-        new Thread(() => Run(probe, counter, interval, changed, end)) { Name = "condition", IsBackground = true }.Start();
+        var (probe, end) = (new ConditionProbe(condition, kernel), _end.Token);
+        new Thread(() => Run(probe, condition, changed, end)) { Name = "condition", IsBackground = true }.Start();
     }
 
     /// <value>Null: there is no result yet.</value>
@@ -25,15 +25,21 @@ internal sealed class ConditionMonitor : IDisposable
     /// <summary>Ends a script that is running, and does not wait for it.</summary>
     public void Dispose() => _end.Cancel();
 
-    private void Run(ConditionProbe probe, RiseAndFall counter, TimeSpan interval, Action changed, CancellationToken end)
+    /// <summary>Without a verdict the first result decides, because a group waits for it.</summary>
+    internal static CheckCounter Count(CheckCounter counter, NodeCondition condition, bool passes) =>
+        counter.Add(passes, counter.IsUp is null ? 1 : condition.Fall, condition.Rise);
+
+    private void Run(ConditionProbe probe, NodeCondition condition, Action changed, CancellationToken end)
     {
+        var (counter, interval) = (new CheckCounter(_verdict?.Passes), TimeSpan.FromMilliseconds(condition.IntervalMs));
         for (var wait = TimeSpan.Zero; !end.WaitHandle.WaitOne(wait);)
         {
             var next = LeaseClock.Now + interval;
             var result = probe.Read(end);
-            if (!end.IsCancellationRequested && counter.Take(result))
+            counter = Count(counter, condition, result.Passes);
+            if (!end.IsCancellationRequested && counter.IsUp == result.Passes && _verdict != result)
             {
-                _verdict = counter.Verdict;
+                _verdict = result;
                 changed();
             }
 

@@ -83,11 +83,13 @@ public sealed class ConditionProbeTests : IDisposable
     [Fact]
     public void The_verdict_changes_after_rise_or_fall_results_in_a_row()
     {
-        var counter = new RiseAndFall(new InterfaceCondition { Name = "i", Interface = "eth0", Fall = 3, Rise = 2 }, assumed: null);
+        var condition = new InterfaceCondition { Name = "i", Interface = "eth0", Fall = 3, Rise = 2 };
+        var counter = new Host.Checks.CheckCounter();
+        Assert.False(ConditionMonitor.Count(counter, condition, passes: false).IsUp);
         var verdicts = string.Concat("+--+---+-++".Select(result =>
         {
-            counter.Take(new Reading(result == '+', $""));
-            return counter.Verdict!.Passes ? '+' : '-';
+            counter = ConditionMonitor.Count(counter, condition, result == '+');
+            return counter.IsUp == true ? '+' : '-';
         }));
         Assert.Equal("++++++----+", verdicts);
     }
