@@ -109,24 +109,17 @@ public sealed class PortalTrust(string? fingerprint = null, string? caFile = nul
         return policy.CustomTrustStore.Count > 0 ? policy : throw new AgentException($"{file} holds no certificate. {Remedy}");
     }
 
-    private string? Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
-    {
-        if (certificate is not X509Certificate2 leaf)
-            return "It showed no certificate.";
-        var shown = PortalFingerprint.Of(leaf);
-        if (Fingerprint is not null && shown != Fingerprint)
+    private string? Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        CertificateRefusal.Of(certificate, chain, errors, Fingerprint, pinSuffices: caFile is null) switch
         {
-            return $"Its fingerprint is {shown}, not the expected {Fingerprint}. "
-                + "Check the URL, and copy a new command from the dashboard. If that fails too, another server is answering.";
-        }
-
-        if (errors == SslPolicyErrors.None || (Fingerprint is not null && caFile is null))
-            return null;
-        if (errors == SslPolicyErrors.RemoteCertificateNameMismatch)
-            return "Its certificate is not trusted (it is issued for another host name). Use a host name that the certificate lists.";
-        var why = chain?.ChainStatus.Select(s => s.StatusInformation.Trim()).FirstOrDefault() ?? "it cannot be verified";
-        return $"Its certificate, issued by \"{string.Concat(leaf.Issuer.Where(c => !char.IsControl(c)))}\", is not trusted ({why}). "
-            + "Give the certificate of that CA with --ca-file when you enrol, or as ca-file in agent.conf. "
-            + "If the portal generated its own certificate, use the command from the dashboard.";
-    }
+            null => null,
+            { Shown: null } => "It showed no certificate.",
+            { Why: null, Shown: var shown } => $"Its fingerprint is {shown}, not the expected {Fingerprint}. "
+                + "Check the URL, and copy a new command from the dashboard. If that fails too, another server is answering.",
+            { Why: CertificateRefusal.OtherName and var why } =>
+                $"Its certificate is not trusted ({why}). Use a host name that the certificate lists.",
+            var (_, issuer, why) => $"Its certificate, issued by \"{issuer}\", is not trusted ({why}). "
+                + "Give the certificate of that CA with --ca-file when you enrol, or as ca-file in agent.conf. "
+                + "If the portal generated its own certificate, use the command from the dashboard.",
+        };
 }

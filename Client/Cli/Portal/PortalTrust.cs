@@ -47,22 +47,14 @@ internal sealed class PortalTrust(Login login)
             : throw new CliException(ExitCode.Invalid, $"{file} holds no certificate. Name the CA's certificate in PEM format.");
     }
 
-    private string? Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
-    {
-        if (certificate is not X509Certificate2 leaf)
-            return "it showed no certificate.";
-        var shown = PortalFingerprint.Of(leaf);
-        if (login.Fingerprint is { } pin)
+    private string? Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        CertificateRefusal.Of(certificate, chain, errors, login.Fingerprint, pinSuffices: true) switch
         {
-            return shown == pin ? null : $"its fingerprint is {shown}, not the expected {pin}. "
-                + "If the portal's key was replaced, log in again with the new fingerprint. Otherwise another server is answering.";
-        }
-
-        if (errors == SslPolicyErrors.None)
-            return null;
-        var why = errors == SslPolicyErrors.RemoteCertificateNameMismatch ? "it is issued for another host name"
-            : chain?.ChainStatus.Select(s => s.StatusInformation.Trim()).FirstOrDefault() ?? "it cannot be verified";
-        return $"its certificate, issued by \"{leaf.Issuer}\", is not trusted ({why}). Its fingerprint is {shown}. "
-            + "If the portal shows the same one, log in with --fingerprint; for a private CA, use --ca-file.";
-    }
+            null => null,
+            { Shown: null } => "it showed no certificate.",
+            { Why: null, Shown: var shown } => $"its fingerprint is {shown}, not the expected {login.Fingerprint}. "
+                + "If the portal's key was replaced, log in again with the new fingerprint. Otherwise another server is answering.",
+            var (shown, issuer, why) => $"its certificate, issued by \"{issuer}\", is not trusted ({why}). Its fingerprint is {shown}. "
+                + "If the portal shows the same one, log in with --fingerprint; for a private CA, use --ca-file.",
+        };
 }
