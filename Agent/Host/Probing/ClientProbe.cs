@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Errors;
 using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Agent.Linux.Time;
+using ClusterPortal.Agent.Linux.Connect;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Probing;
@@ -19,9 +18,6 @@ public sealed class ClientProbe : IDisposable
 {
     private const int MostOutstanding = 50;
 
-    /// <summary>In microseconds: nobody can wake it.</summary>
-    private const int LongestSelect = 500_000;
-
     private static readonly TimeSpan ShortestPatience = TimeSpan.FromMilliseconds(100);
 
     private readonly Uri _target;
@@ -29,10 +25,7 @@ public sealed class ClientProbe : IDisposable
     private readonly EventLog _events;
     private readonly IPEndPoint _endpoint;
     private readonly byte[] _request;
-    private readonly List<HttpProbe> _outstanding = [];
-    private readonly List<Socket> _writing = [];
-    private readonly List<Socket> _reading = [];
-    private readonly EventLoopWaiter _waiter = new(capacity: 0);
+    private readonly ConnectPoll<HttpProbe> _requests = new(MostOutstanding) { Resets = true };
     private readonly Thread _thread;
     private volatile bool _ending;
 
@@ -62,9 +55,9 @@ public sealed class ClientProbe : IDisposable
     public void Dispose()
     {
         _ending = true;
-        _waiter.Wake();
+        _requests.Wake();
         if (!_thread.IsAlive || _thread.Join(TimeSpan.FromSeconds(2)))
-            _waiter.Dispose();
+            _requests.Dispose();
     }
 
     private void Run()
@@ -79,67 +72,24 @@ public sealed class ClientProbe : IDisposable
                 next = Instant.Max(next + _interval, now);
             }
 
-            Wait(next);
-            Expire(LeaseClock.Now);
+            _requests.Wait((int)Math.Max(0, Math.Ceiling((next - LeaseClock.Now).TotalMilliseconds)), End);
+            _requests.Expire(LeaseClock.Now.Ticks, End);
         }
-
-        foreach (var probe in _outstanding)
-            probe.Dispose();
     }
 
     private void Send(Instant now)
     {
-        if (_outstanding.Count >= MostOutstanding)
-            return;
-        if (HttpProbe.Begin(_endpoint, _request) is { } probe)
-            _outstanding.Add(probe);
-        else
+        if (!_requests.IsFull && _requests.Begin(_endpoint, new(_request, now), (now + Patience).Ticks) is not null)
             Lose(now);
     }
 
-    private void Wait(Instant until)
+    private void End(HttpProbe probe, int errno)
     {
-        if (_outstanding.Count == 0)
+        if (errno != 0 || probe.Server is not { } by)
         {
-            _waiter.Wait(until.Ticks);
-            return;
-        }
-
-        _writing.Clear();
-        _reading.Clear();
-        foreach (var probe in _outstanding)
-            (probe.Writing ? _writing : _reading).Add(probe.Socket);
-        Socket.Select(_reading, _writing, checkError: null, Math.Clamp((int)(until - LeaseClock.Now).TotalMicroseconds, 0, LongestSelect));
-        for (var i = _outstanding.Count - 1; i >= 0; i--)
-        {
-            var probe = _outstanding[i];
-            if (!(probe.Writing ? _writing : _reading).Contains(probe.Socket) || probe.Advance(out var by) is not { } answered)
-                continue;
-            _outstanding.RemoveAt(i);
-            if (answered)
-                Answered(probe, by);
-            else
-                Lose(probe.SentAt);
-            probe.Dispose();
-        }
-    }
-
-    private void Expire(Instant now)
-    {
-        for (var i = _outstanding.Count - 1; i >= 0; i--)
-        {
-            var probe = _outstanding[i];
-            if (now - probe.SentAt <= Patience)
-                continue;
-            _outstanding.RemoveAt(i);
             Lose(probe.SentAt);
-            probe.Dispose();
         }
-    }
-
-    private void Answered(HttpProbe probe, string by)
-    {
-        if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
+        else if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
         {
             _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
                 ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));

@@ -14,6 +14,7 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     private const int NonBlockingCloseOnExec = 0x800 | 0x80000; // SOCK_, EFD_ NONBLOCK | CLOEXEC
     private const int SocketLevel = 1; // asm-generic/socket.h SOL_SOCKET
     private const int PendingError = 4; // SO_ERROR
+    private const int Linger = 13; // SO_LINGER
     private const int NoSignal = 0x4000; // MSG_NOSIGNAL
 
     private readonly FileDescriptor _wake;
@@ -34,6 +35,9 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
     /// <value>Connects under way.</value>
     public int Count { get; private set; }
 
+    /// <value>Connections end with a reset, so that a request that was given up is not sent again.</value>
+    public bool Resets { get; init; }
+
     public bool IsFull => Count == _connects.Length - 1;
 
     /// <summary>Begins to connect; there must be room.</summary>
@@ -46,6 +50,12 @@ public sealed unsafe class ConnectPoll<T> : IDisposable
         var socket = Libc.OpenSocket(ipv6 ? InternetAddress.Version6 : InternetAddress.Version4, (int)SocketType.Stream | NonBlockingCloseOnExec, 0);
         if (socket < 0)
             return Errno.Last;
+        if (Resets)
+        {
+            var linger = stackalloc int[] { 1, 0 }; // on, for 0 s
+            _ = Libc.SetOption(socket, SocketLevel, Linger, linger, 2 * sizeof(int));
+        }
+
         var address = InternetAddress.Of(server);
         var errno = Libc.Connect(socket, &address, ipv6 ? InternetAddress.Length6 : InternetAddress.Length4) == 0 ? 0 : Errno.Last;
         if (errno != Errno.InProgress && (errno != 0 || who is not IExchange))

@@ -105,6 +105,9 @@ internal static unsafe partial class Libc
 
     /// <summary>setsockopt(2).</summary>
     [LibraryImport(Name, EntryPoint = "setsockopt", SetLastError = true)]
+    public static partial int SetOption(int socket, int level, int option, void* value, uint length);
+
+    [LibraryImport(Name, EntryPoint = "setsockopt", SetLastError = true)]
     public static partial int SetOption(FileDescriptor socket, int level, int option, void* value, uint length);
 
     /// <summary>sendto(2).</summary>
