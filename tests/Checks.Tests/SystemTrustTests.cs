@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
+using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Shared.Topology;
 
@@ -16,23 +18,24 @@ public sealed class SystemTrustTests(Nginx nginx) : IClassFixture<Nginx>
         new() { Service = "https", Request = "lvs_testpage.html", VirtualHost = Authority.Name, VerifyCertificate = true };
 
     [ServerFact("nginx")]
-    public async Task Unchanged_authorities_are_not_read_again()
+    public async Task A_replaced_copy_of_the_authorities_is_freed()
     {
-        LetMinutesPass(6);
         await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);
-        var loaded = Cache("s_nativeCollections");
+        var replaced = await Task.Run(() => new WeakReference(Cache("s_nativeCollections")));
+        GC.Collect(); // two collections make it as old as in a running agent
+        GC.Collect();
 
         LetMinutesPass(6);
-        await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);
+        SystemTrust.Refresh(LeaseClock.Now + TimeSpan.FromMinutes(6));
 
-        Assert.Same(loaded, Cache("s_nativeCollections"));
+        Assert.False(replaced.IsAlive);
     }
 
     [ServerFact("nginx")]
     public async Task A_removed_authority_is_no_longer_trusted_and_an_added_one_is()
     {
         var bundle = Path.Combine(Path.GetTempPath(), $"cpct-{Environment.ProcessId}.pem"); // see Authority.Trust
-        LetMinutesPass(1);
+        LetMinutesPass(6);
         await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);
         var authority = await File.ReadAllTextAsync(bundle);
         try
@@ -41,13 +44,13 @@ public sealed class SystemTrustTests(Nginx nginx) : IClassFixture<Nginx>
             var written = File.GetLastWriteTimeUtc(bundle);
             await File.WriteAllTextAsync(bundle, new string('\n', authority.Length));
             File.SetLastWriteTimeUtc(bundle, written);
-            LetMinutesPass(1);
+            LetMinutesPass(6);
             await nginx.FailsAsync(Verified, "not trusted", Nginx.Tls);
         }
         finally
         {
             await File.WriteAllTextAsync(bundle, authority);
-            LetMinutesPass(1);
+            LetMinutesPass(6);
         }
 
         await nginx.PassesAsync(Verified, "http 200", Nginx.Tls);

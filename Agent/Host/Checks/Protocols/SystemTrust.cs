@@ -1,81 +1,55 @@
-using System.Diagnostics;
-using System.Reflection;
-using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Scheduling;
 
 namespace ClusterPortal.Agent.Host.Checks.Protocols;
 
-/// <summary>Has .NET read the system's CA certificates again only when their files have changed.</summary>
+/// <summary>Keeps .NET's copies of the system's CA certificates from piling up.</summary>
 /// <remarks>
-/// .NET reads them every five minutes, once for each handshake that is waiting then. A copy holds nearly a megabyte of OpenSSL's memory
-/// until a full garbage collection, which an agent rarely has. No setting changes this, so this class resets the cache's private clock.
-/// With a runtime that lacks these members it does nothing, and SystemTrustTests fails.
+/// .NET reads them every five minutes, once for each handshake that is waiting then, even if the handshake brings roots of its own.
+/// A copy holds nearly a megabyte of OpenSSL's memory until a full garbage collection, which an agent rarely has.
 /// </remarks>
 internal static class SystemTrust
 {
-    private const BindingFlags Private = BindingFlags.NonPublic | BindingFlags.Static;
-
-    private const string Cache =
-        "System.Security.Cryptography.X509Certificates.OpenSslCachedSystemStoreProvider, System.Security.Cryptography";
-
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+    private static readonly Lock Gate = new();
 
-    // Constant names, so that the trimmer keeps the members. The clock is also the cache's lock.
-    private static readonly Stopwatch? Age = Type.GetType(Cache)?.GetField("s_recheckStopwatch", Private)?.GetValue(null) as Stopwatch;
-    private static readonly FieldInfo? Bundle = Type.GetType(Cache)?.GetField("s_rootStoreFile", Private);
-    private static readonly FieldInfo? Folders = Type.GetType(Cache)?.GetField("s_rootStoreDirectories", Private);
-    private static readonly FieldInfo? Cached = Type.GetType(Cache)?.GetField("s_nativeCollections", Private);
-    private static readonly MethodInfo? Load = Type.GetType(Cache)?.GetMethod("LoadMachineStores", Private, Type.EmptyTypes);
-
-    private static string? _files;
-    private static object? _loaded;
+    /// <summary>One root of the latest copy. While it is held, no later copy can have its address.</summary>
+    private static X509Certificate2? _witness;
+    private static Instant _looked = Instant.Past;
 
     /// <summary>Call it before each handshake.</summary>
-    public static void Refresh()
+    public static void Refresh() => Refresh(LeaseClock.Now);
+
+    internal static void Refresh(Instant now)
     {
-        if (Age is null || Bundle is null || Folders is null || Cached is null || Load is null)
-            return;
-        lock (Age)
+        lock (Gate)
         {
-            if (_files is not null && Age.Elapsed < Interval)
+            // This store is nearly empty, and is loaded with the roots. So one thread does a load that is due, and the others wait here.
+            FirstOf(StoreName.CertificateAuthority)?.Dispose();
+            if (now < _looked + Interval)
                 return;
-            try
-            {
-                var files = DescribeFiles();
-                // If .NET has loaded by itself since, it may have seen other files.
-                if (files is not null && files == _files && ReferenceEquals(_loaded, Cached.GetValue(null)))
-                    Age.Restart();
-                else
-                    Load.Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null);
-                _files = files ?? DescribeFiles();
-                _loaded = Cached.GetValue(null);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The cache expires by itself.
-            }
+            using var former = _witness;
+            (_witness, _looked) = (FirstOf(StoreName.Root), now);
+            if (former is not null && former.Handle != _witness?.Handle)
+                GC.Collect();
         }
     }
 
-    /// <summary>Null before the first load, which finds the paths.</summary>
-    private static string? DescribeFiles() => Folders!.GetValue(null) is string[] folders
-        ? string.Join('\n', folders.Where(Directory.Exists).SelectMany(Directory.GetFiles).Append(Bundle!.GetValue(null) as string)
-            .OfType<string>().Select(Describe))
-        : null;
-
-    // By content, because a file can change and keep its size and time.
-    private static string Describe(string path)
+    private static X509Certificate2? FirstOf(StoreName name)
     {
+        using var store = new X509Store(name, StoreLocation.LocalMachine);
         try
         {
-            // A pipe or a device has no size, and reading it might never end.
-            if ((File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true, Length: 0 })
-                return "";
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
-            return Convert.ToBase64String(SHA256.HashData(file));
+            store.Open(OpenFlags.ReadOnly);
+            var all = store.Certificates;
+            foreach (var other in all.Skip(1))
+                other.Dispose();
+            return all.FirstOrDefault();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return "";
+            return null; // the handshake reports it
         }
     }
 }
