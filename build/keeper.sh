@@ -54,12 +54,14 @@ start_host() {
   set_state "$1" on
 }
 
-# The variable matters only on a kernel without ip_vs, where the demo's forwarder then balances.
+# The variables matter only on a kernel without ip_vs, where the demo's forwarder then balances. A published agent cannot load it.
 # The failover benchmark holds the agent back with a file, until the service behind the VIP listens.
 start_agent() {
+  local forwarder=
+  [ -n "${CLUSTERPORTAL_AGENT:-}" ] || forwarder=$programs/demo-agent/ClusterPortal.Agent.Demo.dll
   # shellcheck disable=SC2016
   briefly supervise "$1" agent sh -c 'while [ -e "$0" ]; do sleep 0.05; done; exec "$@"' "$data/hold-agents" \
-    env CLUSTERPORTAL_SIMULATE_IPVS=forward "$agent_program" run --state-dir "$data/nodes/$1"
+    env CLUSTERPORTAL_SIMULATE_IPVS=forward DOTNET_STARTUP_HOOKS="$forwarder" "$agent_program" run --state-dir "$data/nodes/$1"
 }
 
 start_web_server() {

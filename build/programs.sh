@@ -58,6 +58,7 @@ build_programs() {
   # A copy, so that the next build does not replace the files of running agents.
   rm -rf "$programs/demo-agent"
   cp -r "$root/Agent/Host/bin/Release/net10.0" "$programs/demo-agent"
+  cp "$root/Agent/Demo/bin/Release/net10.0/ClusterPortal.Agent.Demo.dll" "$programs/demo-agent"
   say "$fingerprint" >"$stamp"
   say "built in $(($(now) - began)) s"
 }

@@ -113,7 +113,7 @@ public sealed partial class Director : IAsyncDisposable
 
     /// <summary>Why a simulated table balances nothing, or not every service; null: it does, or it is the kernel's.</summary>
     internal Sentence? NotForwarding =>
-        Kind != TableKind.Memory ? null : _ipvs is DemoForwarder forwarder ? forwarder.Trouble : IpvsSupport.Simulated;
+        Kind != TableKind.Memory ? null : _ipvs is IForwardingTable forwarder ? forwarder.Trouble : IpvsSupport.Simulated;
 
     private string[] IpvsWarnings => _needsTable && (NotForwarding ?? Unusable) is { } reason
         ? [NodeWarning.NoIpvs, NodeWarning.Of(NodeWarning.Forwarding, reason)]

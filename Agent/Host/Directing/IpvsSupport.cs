@@ -15,12 +15,22 @@ public static class IpvsSupport
 
     public static Sentence Forwarded { get; } = $"the kernel has no ip_vs, so the demo's forwarder balances with nftables";
 
+    public static Sentence BeyondForwarder { get; } =
+        $"a service is not balanced: the demo's forwarder handles only TCP ports over IPv4 with direct routing";
+
+    /// <value>Agent/Demo sets it before the agent starts. Without it, <c>forward</c> means the same as 1.</value>
+    public static Func<IKernel, IForwardingTable>? Forwarder { get; set; }
+
     /// <value>What stands in for ip_vs where the kernel has none; null: nothing does. For demonstrations.</value>
-    public static Sentence? StandInNote => Requested switch { "1" => Simulated, "forward" => Forwarded, _ => null };
+    public static Sentence? StandInNote => Forwards ? Forwarded : Requested is "1" or "forward" ? Simulated : null;
 
     private static string? Requested => Environment.GetEnvironmentVariable("CLUSTERPORTAL_SIMULATE_IPVS");
 
+    private static bool Forwards => Requested == "forward" && Forwarder is not null;
+
+    public static Sentence ForwarderFailed(Sentence reason) =>
+        $"nothing is balanced: the kernel has no ip_vs, and nft failed for the demo's forwarder: {reason}";
+
     /// <summary>The table that <see cref="StandInNote"/> describes.</summary>
-    public static IIpvs? StandInTable(IKernel kernel) =>
-        Requested switch { "1" => new MemoryIpvs(), "forward" => new DemoForwarder(kernel), _ => null };
+    public static IIpvs? StandInTable(IKernel kernel) => Forwards ? Forwarder!(kernel) : StandInNote is null ? null : new MemoryIpvs();
 }

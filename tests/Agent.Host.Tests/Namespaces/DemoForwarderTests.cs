@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Demo;
 using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Tests.Namespaces;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Directing;
 using ClusterPortal.Agent.Host.Programs;
 using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux;
@@ -7,13 +8,13 @@ using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
 
-namespace ClusterPortal.Agent.Host.Directing;
+namespace ClusterPortal.Agent.Demo;
 
 /// <summary>
 /// For the demo on a kernel without ip_vs: a simulated IPVS table that nftables also carries out. It balances TCP over IPv4 by direct
 /// routing, at random in proportion to the weights, whatever the scheduler.
 /// </summary>
-public sealed class DemoForwarder(IKernel kernel) : IIpvs
+internal sealed class DemoForwarder(IKernel kernel) : IForwardingTable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -28,7 +29,6 @@ public sealed class DemoForwarder(IKernel kernel) : IIpvs
     private string? _written;
     private volatile Sentence? _trouble;
 
-    /// <value>Why some service is not balanced; null: all are. Readable from any thread.</value>
     public Sentence? Trouble => _trouble;
 
     public bool Available => true;
@@ -158,13 +158,12 @@ public sealed class DemoForwarder(IKernel kernel) : IIpvs
         var script = ForwarderRules.Script(table, kernel.Addresses.List().Select(a => a.Address).ToHashSet());
         if (script != _written && Nft("-f -", script) is { Ok: false } refused)
         {
-            _trouble = $"nothing is balanced: the kernel has no ip_vs, and nft failed for the demo's forwarder: {refused.Reason}";
+            _trouble = IpvsSupport.ForwarderFailed(refused.Reason);
             _written = null;
             return;
         }
 
         _written = script;
-        _trouble = table.Services.All(ForwarderRules.Covers) ? null
-            : (Sentence)$"a service is not balanced: the demo's forwarder handles only TCP ports over IPv4 with direct routing";
+        _trouble = table.Services.All(ForwarderRules.Covers) ? null : IpvsSupport.BeyondForwarder;
     }
 }

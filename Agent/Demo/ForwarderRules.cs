@@ -3,10 +3,10 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using ClusterPortal.Shared.Ipvs;
 
-namespace ClusterPortal.Agent.Host.Directing;
+namespace ClusterPortal.Agent.Demo;
 
 /// <summary>
-/// The nftables table of <see cref="DemoForwarder"/>. Like IPVS it hooks into the input path, after the VIP filter, so only a node that
+/// The nftables table of the demo's forwarder. Like IPVS it hooks into the input path, after the VIP filter, so only a node that
 /// has the VIP and may use it forwards anything. Each real server has a set of its connections, which keeps them there during a drain.
 /// </summary>
 internal static class ForwarderRules
