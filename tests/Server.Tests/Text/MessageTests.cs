@@ -30,8 +30,9 @@ public sealed partial class MessageTests
     private static readonly Dictionary<string, string> Released =
         MessageCatalog.Read(typeof(ReleasedMessages), CultureInfo.InvariantCulture);
 
-    /// <summary>Records and agents of 0.2.0 and 0.3.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
-    private static readonly Dictionary<string, string> Keyed = ((Upgrade.Release[])[Upgrade.Release.Second, Upgrade.Release.Third])
+    /// <summary>Records and agents since 0.2.0 carry these keys. A key keeps its arguments, so one wording suffices.</summary>
+    private static readonly Dictionary<string, string> Keyed =
+        ((Upgrade.Release[])[Upgrade.Release.Second, Upgrade.Release.Third, Upgrade.Release.Fourth])
         .SelectMany(release => System.Text.Json.JsonSerializer.Deserialize<Dictionary<string, string>>(release.Text("messages.json"))!)
         .DistinctBy(message => message.Key, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
 

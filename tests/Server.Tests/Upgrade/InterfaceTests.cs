@@ -109,5 +109,9 @@ public abstract class InterfaceTests(UpgradedPortal portal)
     public sealed class SecondRelease(SecondBackup restored) : SinceSecond(restored);
 
     [Collection(nameof(ThirdBackup))]
+    [Trait("Suite", "soak")]
     public sealed class ThirdRelease(ThirdBackup restored) : SinceSecond(restored);
+
+    [Collection(nameof(FourthBackup))]
+    public sealed class FourthRelease(FourthBackup restored) : SinceSecond(restored);
 }

@@ -39,8 +39,9 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
 
         var released = portal.Release.Text("metrics.txt").Split('\n')
             .Where(line => !Occasional.Any(name => line.Contains(name, StringComparison.Ordinal))).ToList();
-        // Only the agent of node a is connected. The values of the framework's labels depend on the traffic.
-        var expected = Shape(released).Where(line => !OtherNodes().IsMatch(line)).ToList();
+        // Only the agent of node a is connected, so nobody observes its VIP. The values of the framework's labels depend on the traffic.
+        var expected = Shape(released).Where(line => !OtherNodes().IsMatch(line))
+            .Select(line => line.Replace("state=\"served\"", "state=\"unverified\"", StringComparison.Ordinal)).ToList();
         var today = await ScrapeUntilAsync(hub, ReleasedReport, lines => !expected.Except(Shape(lines), StringComparer.Ordinal).Any());
         Release.AssertNoneGone(expected, Shape(today));
         Assert.DoesNotContain(today, line => line.Contains("otel_", StringComparison.Ordinal));
@@ -128,5 +129,9 @@ public abstract partial class MetricsTests(UpgradedPortal portal)
     public sealed class SecondRelease(SecondBackup restored) : MetricsTests(restored);
 
     [Collection(nameof(ThirdBackup))]
+    [Trait("Suite", "soak")]
     public sealed class ThirdRelease(ThirdBackup restored) : MetricsTests(restored);
+
+    [Collection(nameof(FourthBackup))]
+    public sealed class FourthRelease(FourthBackup restored) : MetricsTests(restored);
 }

@@ -6,11 +6,15 @@ public sealed class SecondBackup() : UpgradedPortal.FromBackup(Release.Second);
 
 public sealed class ThirdBackup() : UpgradedPortal.FromBackup(Release.Third);
 
+public sealed class FourthBackup() : UpgradedPortal.FromBackup(Release.Fourth);
+
 public sealed class FirstDatabase() : UpgradedPortal.FromDatabase(Release.First);
 
 public sealed class SecondDatabase() : UpgradedPortal.FromDatabase(Release.Second);
 
 public sealed class ThirdDatabase() : UpgradedPortal.FromDatabase(Release.Third);
+
+public sealed class FourthDatabase() : UpgradedPortal.FromDatabase(Release.Fourth);
 
 [CollectionDefinition(nameof(FirstBackup))]
 public sealed class FirstBackupCollection : ICollectionFixture<FirstBackup>;
@@ -20,3 +24,6 @@ public sealed class SecondBackupCollection : ICollectionFixture<SecondBackup>;
 
 [CollectionDefinition(nameof(ThirdBackup))]
 public sealed class ThirdBackupCollection : ICollectionFixture<ThirdBackup>;
+
+[CollectionDefinition(nameof(FourthBackup))]
+public sealed class FourthBackupCollection : ICollectionFixture<FourthBackup>;

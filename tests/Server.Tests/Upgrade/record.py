@@ -125,7 +125,8 @@ def rare_fields():
                   {"kind": "process", "name": "process", "process": "sshd", "arguments": ["-D"], "match": "partial", "maximum": 9},
                   {"kind": "systemd", "name": "unit", "unit": "ssh.service", "rise": 2, "fall": 3, "initFail": True},
                   {"kind": "interface", "name": "link", "interface": "eth0", "nodes": ["a"]},
-                  {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True}]
+                  {"kind": "file", "name": "file", "file": "/run/drain", "reverse": True},
+                  {"kind": "tcp", "name": "port", "port": 22}, {"kind": "http", "name": "page", "port": 80, "request": "/health"}]
     routing = [{"kind": "ip", "name": "ip", "address": "192.0.2.100", "trackCarrier": False},
                {"kind": "director", "name": "table", "conntrack": True},
                {"kind": "route", "name": "route", "destination": "default", "via": "192.0.2.254", "table": 7, "metric": 5, "prepend": True},
@@ -141,6 +142,7 @@ def rare_fields():
     return {
         "name": "rare", "nodes": nodes, "paths": [{"name": "lan", "kind": "broadcast", "network": "192.0.2.0"}],
         "groups": [{"name": "vip", "resources": routing, "conditions": conditions, "scoreRange": {"lowest": 1, "highest": 254},
+                    "clientCheck": {**check, "port": 80}, "moveWhenNotServed": True,
                     "preferences": [{"node": "a", "score": 100, "failback": {"mode": "after", "afterMs": 5000}}],
                     "notify": [{"on": "start", "command": ["/bin/true", "{score}"], "user": "nobody", "timeoutMs": 5000}]},
                    {"name": "services", "resources": services, "takeover": "timeout", "unmanaged": True,
