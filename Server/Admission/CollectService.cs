@@ -41,15 +41,6 @@ public sealed class CollectService(
             return preview;
         if (read.Topology is { } collected) // the files know no marks, and nobody has entered their values
             read = read with { Topology = SecretMark.AddTo(collected, head.MarksSince(0)) };
-        if (read.Topology is { } tested && status.Nodes.Any(node => node is { Enrolled: true, Report.Observations: null }))
-        {
-            read = read with
-            {
-                Topology = OlderAgents.WithoutClientChecks(tested),
-                Notes = [.. read.Notes.Where(note => note.Word != "client-checks")],
-            };
-        }
-
         var report = read with { Problems = [.. read.Problems, .. Unnamed(status, read.Topology)] };
         if (!dryRun && await SaveAsync(actor, head, report, cancellationToken) is { } error)
             return new(null, error);

@@ -100,7 +100,6 @@ public static class PortalServices
     {
         services.AddSingleton<OperationRunner>();
         services.AddHostedService<OperationAdopter>();
-        services.AddHostedService<ImportDowngrade>();
         services.AddSingleton<ActionService>();
         services.AddSingleton<CollectService>();
         services.AddSingleton<CutOverService>();

@@ -12,6 +12,7 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
     public static ProbeTargets Of(long revision, ClusterTopology topology, Uri? url)
     {
         ArgumentNullException.ThrowIfNull(topology);
+        topology = DefaultClientChecks.Add(topology);
         var (groups, services, own) = (new List<Group>(), new List<VirtualService>(), CheckOf(url));
         foreach (var declared in topology.Groups)
         {

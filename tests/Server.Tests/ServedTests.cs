@@ -112,7 +112,7 @@ public sealed class ServedTests
         Assert.Equal([("http", 80, null)], Checks(Checked(new())));
         Assert.Equal([("http", 80, "/a?b")], Checks(Checked(new()), $"http://{Vip}/a?b"));
         Assert.Equal([(null, 81, "/"), ("http", 80, null)], Checks(Checked(new()), $"http://{Vip}:81"));
-        Assert.Empty(Checks(Plain, "http://192.0.2.9/"));
+        Assert.Equal([("http", 80, null)], Checks(Plain, "http://192.0.2.9/"));
         Assert.Empty(Checks(Checked(new() { Password = "hunter2" })));
         Assert.Empty(Checks(OfGroup(new() { Port = 80, Request = "/?token=hunter2" })));
         Assert.Empty(Checks(OfGroup(new() { Type = CheckType.Command, Command = ["/bin/true"] })));

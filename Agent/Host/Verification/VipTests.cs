@@ -40,6 +40,7 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
     /// <summary>A VIP that is removed, disabled or unmanaged loses its history, so its return is a first start.</summary>
     public void Follow(ClusterTopology topology)
     {
+        topology = DefaultClientChecks.Add(topology);
         var known = Vips.DistinctBy(vip => vip.Text, StringComparer.Ordinal).ToDictionary(vip => vip.Text, StringComparer.Ordinal);
         var vips = new List<(TestedVip Vip, int Place)>();
         foreach (var group in topology.Groups.Where(ClientCheck.IsTested))

@@ -23,12 +23,6 @@ public static class OlderAgents
             ?? NewInFourth(before, after, status);
     }
 
-    internal static ClusterTopology WithoutClientChecks(ClusterTopology topology) => topology with
-    {
-        Groups = [.. topology.Groups.Select(group => group with { ClientCheck = null })],
-        VirtualServices = [.. topology.VirtualServices.Select(service => service with { ClientCheck = null })],
-    };
-
     private static PortalError? NewInFourth(ClusterTopology before, ClusterTopology after, ClusterStatus status)
     {
         var older = status.Nodes.Where(n => n is { Enrolled: true, Report.Observations: null }).Select(n => n.Name).ToList();

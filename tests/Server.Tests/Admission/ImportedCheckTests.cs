@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
@@ -6,8 +5,7 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Server.Tests.Admission;
 
-[Collection(PortalCollection.Name)]
-public sealed class ImportedCheckTests(PortalFixture portal)
+public sealed class ImportedCheckTests
 {
     [Theory]
     [InlineData("/usr/bin/curl -f http://127.0.0.1:8080/health", 8080)]
@@ -21,27 +19,20 @@ public sealed class ImportedCheckTests(PortalFixture portal)
     {
         var report = Importer.Read(Request("web", script));
         Assert.DoesNotContain(report.Problems, problem => problem.Severity == "error");
-        Assert.Equal(port, report.Topology!.Groups[0].ClientCheck?.Port);
-        Assert.Equal([80], report.Topology.VirtualServices.Where(s => s.ClientCheck is not null).Select(s => s.Port));
+        Assert.False(ClientCheck.IsIn(report.Topology!));
+        var tested = DefaultClientChecks.Add(report.Topology!);
+        Assert.Equal(port, tested.Groups[0].ClientCheck?.Port);
+        Assert.Equal([80], tested.VirtualServices.Where(s => s.ClientCheck is not null).Select(s => s.Port));
     }
 
-    [Fact]
-    public async Task An_older_agent_gets_an_imported_cluster_without_its_client_checks()
+    [Theory]
+    [InlineData(CheckType.Off)]
+    [InlineData(CheckType.Ping)]
+    public void A_declared_check_ends_the_default_ones_of_its_group(CheckType type)
     {
-        var name = "c" + Guid.NewGuid().ToString("N")[..8];
-        using var admin = portal.Admin();
-        (await admin.PostAsJsonAsync("/api/v1/import", Request(name, "/bin/nc -z localhost 443"))).EnsureSuccessStatusCode();
-        var imported = await TopologyAsync();
-        Assert.True(ClientCheck.IsIn(imported));
-
-        await using var older = await TestAgent.ConnectAsync(portal, name, imported.Nodes[0].Name);
-        await older.HelloAsync();
-        await older.ReportAsync(TestAgent.Report(imported.Nodes[0].Name, 1) with { RevisionNumber = 0, Observations = null });
-        await Wait.UntilAsync(async () => !ClientCheck.IsIn(await TopologyAsync()), () => "the checks stay");
-        Assert.DoesNotContain("clientCheck", (await older.HelloAsync()).Revision!.Document, StringComparison.Ordinal);
-
-        async Task<ClusterTopology> TopologyAsync() =>
-            (await admin.GetFromJsonAsync<ClusterStatus>($"/api/v1/clusters/{name}/status"))!.Topology;
+        var imported = Importer.Read(Request("web", "/bin/nc -z localhost 443")).Topology!;
+        var declared = imported with { Groups = [imported.Groups[0] with { ClientCheck = new() { Type = type } }] };
+        Assert.Equal(CanonicalJson.Write(declared), CanonicalJson.Write(DefaultClientChecks.Add(declared)));
     }
 
     private static ImportRequest Request(string name, string script) => new()

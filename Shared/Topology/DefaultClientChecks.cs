@@ -1,21 +1,27 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Ipvs;
-using ClusterPortal.Shared.Topology;
-using Group = ClusterPortal.Shared.Topology.Group;
 
-namespace ClusterPortal.Shared.Formats;
+namespace ClusterPortal.Shared.Topology;
 
-/// <summary>Gives each group and virtual service whose TCP port the files name a client check of that port.</summary>
-internal static partial class ImportedClientChecks
+/// <summary>
+/// Checks of the TCP ports that a topology names. Observers derive them and nothing stores them, so releases before 0.4.0 can read an
+/// imported topology.
+/// </summary>
+public static partial class DefaultClientChecks
 {
+    /// <summary>A group that declares a check, for itself or for one of its services, gets no other.</summary>
     public static ClusterTopology Add(ClusterTopology topology)
     {
-        var left = ClientCheck.MostChecks;
-        List<Group> groups = [.. topology.Groups.Select(group => PortOf(group) is { } port && IsTolerant(port) && left-- > 0
+        ArgumentNullException.ThrowIfNull(topology);
+        var declared = topology.Groups.SelectMany(group => ClientCheck.Of(topology, group)).ToList();
+        var decided = declared.Select(check => check.Group.Name).ToHashSet(StringComparer.Ordinal);
+        var left = ClientCheck.MostChecks - declared.Count;
+        List<Group> groups = [.. topology.Groups.Select(group =>
+            !decided.Contains(group.Name) && group.ClientCheck is null && PortOf(group) is { } port && IsTolerant(port) && left-- > 0
             ? group with { ClientCheck = new() { Port = port } }
             : group)];
-        var tested = groups.SelectMany(group => IpvsCompiler.ServicesOf(topology, group)
+        var tested = groups.Where(group => !decided.Contains(group.Name)).SelectMany(group => IpvsCompiler.ServicesOf(topology, group)
                 .Where(service => IsTestable(service) && ClientCheck.VipOf(group, service) is not null))
             .Take(left).Select(service => service.Name).ToHashSet(StringComparer.Ordinal);
         return topology with
@@ -33,7 +39,7 @@ internal static partial class ImportedClientChecks
     /// <summary>SSH and MySQL servers lock out a host that keeps connecting without signing in.</summary>
     private static bool IsTolerant(int port) => port is > 0 and <= ushort.MaxValue and not (22 or 3306);
 
-    /// <summary>Of several VIPs, the files do not say which has the port.</summary>
+    /// <summary>Of several VIPs, the topology does not say which has the port.</summary>
     private static int? PortOf(Group group) => group.Resources.Count(resource => resource is IpResource) != 1 ? null
         : group.Resources.OfType<OcfResource>().Select(PortOf).Concat(GroupConditions.Of(group).OfType<ScriptCondition>().Select(PortOf))
             .Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : (int?)null)
