@@ -22,6 +22,7 @@ public sealed class CoordinatedCloneTests : IDisposable
                     "$OCF_RESKEY_CRM_meta_notify_master_uname>$OCF_RESKEY_CRM_meta_notify_promote_uname" >>notices
                 [ ! -e deaf ] ;;
             monitor)
+                if [ -e unscored ]; then insist crm_master -l reboot -D; fi
                 if [ -e ban ]; then rm ban; crm_resource --ban -r db; fi
                 if [ -e ahead ]; then rm ahead; insist crm_resource -B -r db -N a -Q; fi
                 if [ -e hang ]; then mv hang hangs; while :; do crm_attribute -N b -n seen -v yes; sleep 1; done; fi
@@ -74,6 +75,20 @@ public sealed class CoordinatedCloneTests : IDisposable
     }
 
     [RootFact]
+    [Trait("Suite", "soak")]
+    public void A_move_to_a_MariaDB_secondary_says_how_to_switch_over()
+    {
+        Start("mariadb");
+        MoveTo(1);
+        _hosts.WaitForStatus(2, "db on b: secondary, score 10");
+        File.WriteAllText(_hosts.Own(2, "unscored"), "");
+        _hosts.Until(() => Enumerable.Range(1, 3).SelectMany(host => _hosts.Report(host).Placement)
+            .Any(plan => plan.Candidates.Any(c => c is { Node: "b", Verdict: "ruled-out" })), "b keeps its score");
+
+        Assert.Contains("To switch over, run standby on the primary.", _hosts.Command(1, "move store b"), StringComparison.Ordinal);
+    }
+
+    [RootFact]
     public void Ping_and_ethmonitor_work_as_conditions()
     {
         Directory.CreateDirectory(_hosts.StateOf(1));
@@ -99,15 +114,15 @@ public sealed class CoordinatedCloneTests : IDisposable
         _hosts.WaitForAgentEnd(host);
     }
 
-    private void Start()
+    private void Start(string type = "database")
     {
-        Tool.Feed(Agent, "install", "-D", "/dev/stdin", _hosts.PathOf("ocf/resource.d/heartbeat/database"));
+        Tool.Feed(Agent, "install", "-D", "/dev/stdin", _hosts.PathOf("ocf/resource.d/heartbeat/" + type));
         var enter = _hosts.Wrapper;
         _hosts.Wrapper = host => [.. enter(host), "env", "OCF_ROOT=" + _hosts.PathOf("ocf")];
         var clone = new OcfResource
         {
             Name = "db",
-            Type = "database",
+            Type = type,
             OnEveryMember = true,
             Promotable = true,
             Coordinated = true,

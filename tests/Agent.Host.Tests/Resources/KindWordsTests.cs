@@ -75,6 +75,17 @@ public class KindWordsTests
             OcfAgent.Read(new ProgramEnd(6, "", "noise\nocf-exit-reason:no such device\nmore noise\n")).Detail.ToString());
 
     [Fact]
+    [Trait("Needs", "/run")]
+    public void Only_pgsqlms_is_told_to_leave_out_its_debug_output()
+    {
+        Assert.Equal("0", DebugLevel("pgsqlms"));
+        Assert.Null(DebugLevel("azure-events"));
+
+        static string? DebugLevel(string type) => OcfAgent.Call(new() { Name = "db", Type = type }, "/usr/lib/ocf", "a", nodes: 3,
+            new("status", TimeSpan.Zero, TimeSpan.Zero)).Environment.GetValueOrDefault("HA_debug");
+    }
+
+    [Fact]
     public void What_is_mounted_is_read_with_its_blanks()
     {
         var mounts = MountTable.Read("36 35 98:0 /mnt1 /mnt/my\\040disk rw,noatime master:1 - ext3 /dev/root rw,errors=continue\n37 36 0:1 / /x rw - tmpfs tmpfs rw\nrubbish\n");

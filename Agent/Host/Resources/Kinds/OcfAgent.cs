@@ -111,6 +111,9 @@ internal static class OcfAgent
             environment["OCF_RESKEY_CRM_meta_globally_unique"] = "false";
         }
 
+        // Its debug lines would be quoted as the reason of a failure. Agents in Python take any value, even 0, as a request for them.
+        if (resource.Type == "pgsqlms")
+            environment["HA_debug"] = "0";
         foreach (var (name, value) in resource.Parameters)
             environment["OCF_RESKEY_" + name] = value;
         return environment;
