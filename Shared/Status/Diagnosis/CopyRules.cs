@@ -16,6 +16,27 @@ internal static class CopyRules
             || (found is PrimaryResource && CopyView.On(view, report).Any(copy => copy.Resource == clone
                 && (copy.State == "behind" || (copy.State == "stopped" && report.Membership.Standby)))));
 
+    /// <summary>The resource is the role of a copy that is starting, or that waits for a primary to score it.</summary>
+    public static bool IsJoining(ClusterView view, NodeReport report, GroupView group, string? resource) =>
+        group.Declared.Resources.FirstOrDefault(r => r.Name == resource) is PrimaryResource role
+        && CopyView.On(view, report).FirstOrDefault(copy => copy.Resource == role.Of) switch
+        {
+            { State: "starting" or "replicating" } => true,
+            { State: "stopped" } => IsToStart(view, report, role.Of),
+            { Running.Replicating: false } => group.Reports.Any(other => other.Report.State == GroupState.Starting),
+            _ => false,
+        };
+
+    /// <summary>
+    /// The failed copy or role is ruled out by its built-in condition. A cleanup cannot change that, and the node clears the failure
+    /// itself when the condition passes.
+    /// </summary>
+    public static bool ClearsItself(NodeReport report, GroupView group, GroupReport failed) =>
+        failed.State is GroupState.Failed or GroupState.Stopped or GroupState.Stopping
+        && group.Declared.Resources.FirstOrDefault(r => r.Name == failed.FailedResource) is { } found && CloneOf(found) is not null
+        && found.OnFail is not (FailureAction.Stop or FailureAction.Fence) && !group.AwaitsElection(report.Node, found.Name)
+        && report.Conditions.Any(c => c is { Kind: ConditionReport.HostKind, State: ConditionState.Failing } && c.Name == found.Name);
+
     /// <summary>The keys of the warnings about the copies that the group runs or promotes.</summary>
     public static IEnumerable<string> KeysOf(GroupView group, string node) =>
         group.Declared.Resources.Select(CloneOf).OfType<string>().SelectMany(clone => KeysOf(clone, node));
@@ -30,6 +51,11 @@ internal static class CopyRules
             .Any(role => WarningDescriptors.Names([warning], NodeWarning.NoCurrentCopy, role.Of))) is { } found
             ? WarningDescriptors.RemedyOf(found, view.Status.Topology)
             : null;
+
+    private static bool IsToStart(ClusterView view, NodeReport report, string clone) =>
+        view.Groups.FirstOrDefault(group => group.Declared.Resources.Any(r => r.Name == clone)) is { IsWanted: true, Plan: { } plan }
+        && plan.Candidates.Any(c => c.Node == report.Node && c.Verdict == "chosen")
+        && !report.Groups.Any(own => own.Group == plan.Group && own.NeedsCleanup());
 
     private static IEnumerable<string> KeysOf(string? clone, string node) => Codes.Select(code => ClusterProblem.KeyOf(code, node, clone));
 

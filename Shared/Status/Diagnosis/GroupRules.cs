@@ -59,13 +59,19 @@ internal static class GroupRules
             ByReason(alike.Select(f => (f.Report.Node, Said(f.Condition.Detail))), (some, detail) => detail is null
                 ? (Sentence)$"Condition {alike.Key} of {@group.Name} fails on {some}."
                 : $"Condition {alike.Key} of {@group.Name} fails on {some}: {detail}"),
-            hasYielded ? ProblemRemedies.CleanUp(@group.Name, Names(nodes)) : ProblemRemedies.FixCondition(Names(nodes)))
+            hasYielded ? ProblemRemedies.CleanUp(@group.Name, Names(nodes))
+                : FixCondition(view, @group, alike.Select(f => (f.Report, f.Condition.Name))))
         {
             Action = hasYielded ? new(OperationKind.Cleanup, Group: @group.Name) : null,
             Nodes = nodes,
             Since = alike.Min(f => view.OnPortalClock(f.Report, f.Condition.Since)),
             Data = [("group", @group.Name), ("condition", alike.Key)],
         };
+
+    private static Sentence FixCondition(ClusterView view, GroupView group, IEnumerable<(NodeReport Report, string Name)> failing) =>
+        failing.Where(f => !CopyRules.IsJoining(view, f.Report, group, f.Name)).Select(f => f.Report.Node).ToList() is [_, ..] nodes
+            ? ProblemRemedies.FixCondition(Names(nodes))
+            : ProblemRemedies.Wait;
 
     /// <summary>A node on probation can be used, so its earlier failure is only worth knowing.</summary>
     private static IEnumerable<Finding> Undelivered(
@@ -106,16 +112,18 @@ internal static class GroupRules
             || group.Plan?.Candidates.Any(c => c.Reason is "failed" or "stopped-by-failure") == true;
         var report = view.ReportOf(node)!;
         var last = LastFailure(node);
+        var needsCleanup = failed.Exists(r => !CopyRules.ClearsItself(view.ReportOf(r.Node)!, group, r.Report));
         yield return new(ProblemCode.GroupFailed, excludes ? Warning : Info, SubjectKind.Group, group.Name,
             ByReason(failed.Select(r => (r.Node, ErrorOf(r.Node, r.Report))), (some, error) => error is null
                 ? (Sentence)$"Group {group.Name} has failed on {some}."
                 : $"Group {group.Name} has failed on {some}: {error}"),
-            ProblemRemedies.CleanUp(group.Name, Names(nodes)))
+            needsCleanup ? ProblemRemedies.CleanUp(group.Name, Names(nodes))
+                : FixCondition(view, group, failed.Select(r => (view.ReportOf(r.Node)!, r.Report.FailedResource!))))
         {
             Nodes = nodes,
             Since = FailedAt(view, node, first) ?? view.OnPortalClock(report, last?.Since),
             Data = [("resource", first.FailedResource ?? last?.Resource), ("failures", first.Failures is { } n ? Number(n) : null)],
-            Action = new(OperationKind.Cleanup, Group: group.Name),
+            Action = needsCleanup ? new(OperationKind.Cleanup, Group: group.Name) : null,
         };
 
         ResourceReport? LastFailure(string on) =>

@@ -42,6 +42,44 @@ public sealed class CopyProblemTests
             forecast.Predict().Outlook.Impacts.Where(impact => impact.Effect == ImpactEffect.Stop).Select(impact => impact.Subject));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rebuilt_copy_without_a_score_needs_only_time(bool runs)
+    {
+        var view = WithThird(runs ? Replicating with { Score = -1000 } : null, r => r with { Conditions = [Unfit("store", "db-primary")] });
+
+        Assert.StartsWith("Wait", RemedyOf(view, ProblemCode.ConditionFailed), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "Fix the failing condition on host3.")]
+    [InlineData(false, "Fix the cause on host3, then clear the fail count")]
+    public void A_failure_that_ends_with_its_full_disk_needs_no_cleanup(bool isFull, string remedy)
+    {
+        var view = WithThird(copy: null, report => report with
+        {
+            Conditions = [isFull ? Unfit("servers", "db") : Unfit("store", "db-primary")],
+            Groups = [.. report.Groups.Select(group =>
+                group.Group == "servers" ? group with { State = GroupState.Failed, FailCount = 3, FailedResource = "db" } : group)],
+        });
+
+        Assert.StartsWith(remedy, RemedyOf(view, ProblemCode.GroupFailed), StringComparison.Ordinal);
+        Assert.StartsWith("Fix", RemedyOf(view, ProblemCode.ConditionFailed), StringComparison.Ordinal);
+    }
+
+    private static string RemedyOf(ClusterView view, string code) => view.Problems.Single(problem => problem.Code == code).Remedy.Message;
+
+    private static ConditionReport Unfit(string group, string name) =>
+        new() { Group = group, Name = name, Kind = ConditionReport.HostKind, State = ConditionState.Failing, RulesOut = true };
+
+    private static ClusterView WithThird(CopyReport? copy, Func<NodeReport, NodeReport> change)
+    {
+        var status = View((Primary, null), (Replicating, null), (copy, null)).Status;
+        var third = status.Nodes[2] with { Report = change(status.Nodes[2].Report!) };
+        return ClusterView.Of(ClusterView.Judged(status with { Nodes = [.. status.Nodes.Take(2), third] }, null));
+    }
+
     private static ClusterView View(params (CopyReport? Copy, string? Warning)[] nodes)
     {
         var player = new Player("""
