@@ -1,4 +1,3 @@
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Shared.Monitoring;

@@ -114,7 +114,7 @@ public sealed class ServiceWatch
     private IEnumerable<ClusterProblem> New(ClusterView now) => now.Problems.Where(problem => !_known.Contains(KeyOf(problem)));
 
     /// <summary>Of a virtual service, or of a VIP whose group runs.</summary>
-    private bool IsLoss(ClusterProblem problem) => problem.Severity == ProblemSeverity.Critical && ClientOutcome.IsOutage(problem.Code)
+    private bool IsLoss(ClusterProblem problem) => ClientOutcome.IsOutage(problem)
         && _expected.Contains(problem.SubjectKind == SubjectKind.Service
             ? (ImpactKind.Service, problem.Subject)
             : (ImpactKind.Vip, problem.Data.GetValueOrDefault("address", "")));

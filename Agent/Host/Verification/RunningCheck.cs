@@ -1,7 +1,9 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
+using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Checks.Protocols;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;
@@ -12,6 +14,8 @@ namespace ClusterPortal.Agent.Host.Verification;
 /// <summary>A client check on this node. It is a health check whose server is the VIP.</summary>
 internal sealed class RunningCheck
 {
+    private (Instant Due, PhysicalAddress? Owner, bool Rests) _pace = (Instant.Past, null, false);
+
     /// <param name="earlier">The VIP's checks in the previous revision. An unchanged one keeps its history.</param>
     public RunningCheck(ClientCheck declared, ClusterTopology topology, string node, IEnumerable<RunningCheck> earlier)
     {
@@ -56,6 +60,26 @@ internal sealed class RunningCheck
     public Sentence? Obstacle { get; }
 
     public int UnderWay { get; set; }
+
+    /// <value>Nobody has asked for it, so it must stay far below a site's rate limits.</value>
+    public bool IsDefault { get; init; }
+
+    /// <summary>A default check keeps its interval, except to confirm a miss or to ask a new owner.</summary>
+    /// <param name="owner">Who answered the last ARP request.</param>
+    public bool TakeTurn(Instant now, PhysicalAddress? owner)
+    {
+        var isSettled = Record is { State: ObservationState.Failed } or { State: ObservationState.Answered, IsMissing: false };
+        if (IsDefault && isSettled && now < _pace.Due && (owner is null || owner.Equals(_pace.Owner)))
+        {
+            _pace.Rests = true;
+            return false;
+        }
+
+        if (_pace.Rests && !Record.IsMissing)
+            Record.Resume(now);
+        _pace = (now + TimeSpan.FromMilliseconds(Target.Check.IntervalMs), owner ?? _pace.Owner, false);
+        return true;
+    }
 
     private static List<VirtualService> Balanced(ClientCheck check, ClusterTopology topology) =>
     [

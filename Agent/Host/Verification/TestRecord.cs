@@ -15,6 +15,7 @@ internal sealed class TestRecord(string key, ClientTest test)
     private Sentence? _failure;
     private string? _path;
     private Instant? _aliveAt;
+    private Instant _resumedAt = Instant.Past;
     private int _misses;
 
     public string Key => key;
@@ -64,6 +65,9 @@ internal sealed class TestRecord(string key, ClientTest test)
         (_path, _aliveAt, OnLink) = (name, now, !path.IsRouted);
     }
 
+    /// <summary>The time in which nothing was asked does not count as silence.</summary>
+    public void Resume(Instant now) => _resumedAt = now;
+
     /// <summary>Attempts overlap, so one that began before the last success or on another path is ignored.</summary>
     /// <param name="failure">Null: it was answered.</param>
     /// <param name="grace">How long answers may be missing.</param>
@@ -91,7 +95,7 @@ internal sealed class TestRecord(string key, ClientTest test)
     {
         if (_misses < LeastMisses)
             return;
-        if (now - _aliveAt!.Value >= grace)
+        if (now - _aliveAt!.Value >= grace && _resumedAt + grace <= now)
         {
             // An outage is reported as such, and is not counted as loss afterwards.
             (State, Detail) = (ObservationState.Failed, _failure);

@@ -40,6 +40,7 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
     /// <summary>A VIP that is removed, disabled or unmanaged loses its history, so its return is a first start.</summary>
     public void Follow(ClusterTopology topology)
     {
+        var declaring = topology.Groups.Where(g => ClientCheck.Of(topology, g).Any()).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
         topology = DefaultClientChecks.Add(topology);
         var known = Vips.DistinctBy(vip => vip.Text, StringComparer.Ordinal).ToDictionary(vip => vip.Text, StringComparer.Ordinal);
         var vips = new List<(TestedVip Vip, int Place)>();
@@ -50,7 +51,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             {
                 var vip = known.GetValueOrDefault(resource.Address) ?? new(resource.Address);
                 (vip.Group, vip.IsResolved) = (group.Name, resource.Routed != true && !group.IsInCloud(resource));
-                vip.Checks = [.. checks[resource.Address].Select(check => new RunningCheck(check, topology, node, vip.Checks))];
+                vip.Checks = [.. checks[resource.Address]
+                    .Select(check => new RunningCheck(check, topology, node, vip.Checks) { IsDefault = !declaring.Contains(group.Name) })];
                 vips.Add((vip, vip.Checks.Count > 0 ? -1 : place));
             }
         }
@@ -79,10 +81,10 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
             foreach (var record in Usable(vip, path))
             {
                 record.Use(path!, began);
-                if (record.Test == ClientTest.Check)
-                    start(vip.Checks.Find(check => check.Record == record)!, began);
-                else
+                if (record.Test != ClientTest.Check)
                     questions.Add((new(vip.Address, path!, record.Test == ClientTest.Echo), vip, record));
+                else if (vip.Checks.Find(one => one.Record == record) is { } check && check.TakeTurn(began, vip.Hardware))
+                    start(check, began);
             }
         }
 

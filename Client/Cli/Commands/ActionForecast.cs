@@ -22,17 +22,23 @@ internal static class ActionForecast
         var request = body.DeepClone();
         request["kind"] = kind;
         return RunAsync(session, () => PlanAsync(session, cluster, "/actions/plan", request, since: "0.3.0"),
-            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body }, impact => IsNamed(kind, body, impact),
-            mayAsk: kind != OperationKind.Cleanup);
+            query => new(HttpMethod.Post, $"{cluster}/actions/{kind}{query}") { Json = body },
+            shown => session.Approval.ObtainAsync(shown, impact => IsNamed(kind, body, impact), mayAsk: kind != OperationKind.Cleanup));
     }
 
     /// <inheritdoc cref="StartAsync"/>
     public static Task<JsonNode?> CancelAsync(Session session, string cluster, Guid operation) =>
         RunAsync(session, () => PlanAsync(session, cluster, $"/operations/{operation}/cancel/plan", request: null, since: "0.4.0"),
-            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), _ => false, mayAsk: false);
+            query => new(HttpMethod.Post, $"{cluster}/operations/{operation}/cancel{query}"), shown =>
+            {
+                // It only warns: during a question or a pause, the rollout would go on to the owners.
+                session.Approval.Enforce(shown);
+                Approval.PrintImpacts(shown);
+                return Task.CompletedTask;
+            });
 
     private static async Task<JsonNode?> RunAsync(
-        Session session, Func<Task<ShownPlan?>> plan, Func<string, PortalRequest> request, Func<Impact, bool> isNamed, bool mayAsk)
+        Session session, Func<Task<ShownPlan?>> plan, Func<string, PortalRequest> request, Func<ShownPlan, Task> approve)
     {
         if (session.Args.GetValue(Flags.DryRun) && await plan() is { } shown)
         {
@@ -51,7 +57,7 @@ internal static class ActionForecast
             foreach (var note in forecast.Plan.Notes)
                 Terminal.Note("Note: " + note);
             Warn(session, forecast.Plan);
-            await session.Approval.ObtainAsync(forecast, isNamed, mayAsk);
+            await approve(forecast);
             return forecast;
         }
     }

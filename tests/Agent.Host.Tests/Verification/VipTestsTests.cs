@@ -162,6 +162,35 @@ public sealed class VipTestsTests : IVipClient
         Assert.Equal(_path.Gateway, Assert.Single(_asked, query => !query.IsEcho).Address);
     }
 
+    [Fact]
+    public void A_default_check_is_rare_also_when_it_is_refused_and_a_short_gap_is_no_failure()
+    {
+        var script = new ScriptCondition { Name = "web", Command = ["curl", "http://127.0.0.1/"] };
+        _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { Conditions = [script] }] });
+        var record = Assert.Single(_tests.Vips[0].Checks).Record;
+
+        Assert.InRange(Attempts(61, failure: null), 6, 7);
+        Assert.InRange(Attempts(3, $"refused"), 2, 3);
+        Assert.Equal(ObservationState.Pending, record.State);
+        Assert.InRange(Attempts(60, $"refused"), 6, 9);
+        Assert.Equal(ObservationState.Failed, record.State);
+
+        int Attempts(int seconds, Sentence? failure)
+        {
+            var count = 0;
+            for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += TimeSpan.FromSeconds(1))
+            {
+                _tests.Round((_, began) =>
+                {
+                    count++;
+                    record.Note(began, _now, failure, _tests.Grace);
+                });
+            }
+
+            return count;
+        }
+    }
+
     public IReadOnlyList<ClientPath?> PathsTo(IReadOnlyList<IPAddress> addresses) =>
         [.. addresses.Select(_ => _path is null ? null : _path with { Received = _frames })];
 
