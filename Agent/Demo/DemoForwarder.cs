@@ -1,8 +1,8 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Attributes;
 using ClusterPortal.Agent.Host.Cli;
-using ClusterPortal.Agent.Host.Ipvsadm;
+using ClusterPortal.Agent.Host.Cli.Ipvsadm;
+using ClusterPortal.Agent.Host.Resources.Attributes;
 
 return ToolProgram.TryRun(args) ?? IpvsadmProgram.TryRun(args) ?? await AgentCommandLine.InvokeAsync(args, TimeProvider.System);

@@ -2,7 +2,7 @@
  * Linked into the NativeAOT agent: passes a call of a Pacemaker tool to the daemon before the .NET runtime starts.
  *
  * The runtime first unpacks megabytes of type tables, which takes over ten times as long as the call, and an OCF agent makes dozens of
- * calls in one failover. Agent/Host/Attributes/ToolProgram.cs does the same in the other builds, and here explains a failure to connect.
+ * calls in one failover. Agent/Host/Resources/Attributes/ToolProgram.cs does the same in the other builds, and here explains a failure to connect.
  */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Daemon;
-using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Daemon.Succession;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;

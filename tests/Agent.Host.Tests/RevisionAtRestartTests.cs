@@ -1,10 +1,10 @@
 using System.Net.NetworkInformation;
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Daemon;
+using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Agent.Linux.Time;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Checks.Tests;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using FsCheck;
 using FsCheck.Fluent;
 

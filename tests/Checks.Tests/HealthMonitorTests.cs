@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Checks.Protocols;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
-using EventLog = ClusterPortal.Agent.Host.Events.EventLog;
+using EventLog = ClusterPortal.Agent.Host.State.Events.EventLog;
 
 namespace ClusterPortal.Checks.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Checks.Tests;

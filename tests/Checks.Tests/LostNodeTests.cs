@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
-using ClusterPortal.Agent.Host.Checks.Protocols;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Checks.Tests.Servers;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Host.Ipvsadm;
+using ClusterPortal.Agent.Host.Cli.Ipvsadm;
 using ClusterPortal.Lab.Tests.Network;
 
 namespace ClusterPortal.Lab.Tests;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Lab.Tests.Directing;
 using ClusterPortal.Shared.Topology;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Lab.Tests.Pair;
 using ClusterPortal.Shared.CutOver;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Lab.Tests.Network;
 using ClusterPortal.Shared.Topology;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Data.Migrations;
 using ClusterPortal.Shared.Contracts;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Server.Agents;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.SignalR;

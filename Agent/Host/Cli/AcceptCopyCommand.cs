@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Control;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Agent.Operations.Planning;
 using ClusterPortal.Client.Shell.Output;

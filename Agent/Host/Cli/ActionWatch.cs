@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Operations.Actions;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Shared.Contracts;

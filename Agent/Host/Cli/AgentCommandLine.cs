@@ -1,6 +1,6 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Core.Coordination;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;

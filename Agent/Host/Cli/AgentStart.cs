@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 
 namespace ClusterPortal.Agent.Host.Cli;

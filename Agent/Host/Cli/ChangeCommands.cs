@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Client.Shell.Errors;

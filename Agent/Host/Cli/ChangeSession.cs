@@ -1,6 +1,7 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Client.Shell.Output;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats;
 

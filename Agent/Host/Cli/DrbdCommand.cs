@@ -1,12 +1,12 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.CutOver;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Replication;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.Resources.Replication;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

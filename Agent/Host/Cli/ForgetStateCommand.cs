@@ -1,7 +1,7 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

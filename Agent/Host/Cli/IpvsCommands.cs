@@ -1,7 +1,7 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Ipvsadm;
+using ClusterPortal.Agent.Host.Cli.Ipvsadm;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Ipvs;

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Storage;
 using ClusterPortal.Shared.Topology;
 using Command = System.CommandLine.Command;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 

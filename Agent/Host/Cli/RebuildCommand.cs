@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.Resources.Databases;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Inspection.Support;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Support;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.CutOver;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Bgp;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Vips.Bgp;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;

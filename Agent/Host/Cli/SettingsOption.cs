@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Portal;
-using ClusterPortal.Agent.Host.Settings;
+using ClusterPortal.Agent.Host.Daemon.Settings;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 
 namespace ClusterPortal.Agent.Host.Cli;

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.CutOver;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Topology;
 

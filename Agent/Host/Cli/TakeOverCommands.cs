@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.CutOver;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

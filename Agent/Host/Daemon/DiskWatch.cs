@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux.Files;
 using ClusterPortal.Shared.Contracts;

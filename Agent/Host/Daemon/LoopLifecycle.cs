@@ -1,11 +1,11 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Conditions;
-using ClusterPortal.Agent.Host.CutOver;
-using ClusterPortal.Agent.Host.Fencing;
-using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Daemon.Loop;
+using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;

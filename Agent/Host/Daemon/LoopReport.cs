@@ -1,4 +1,5 @@
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Daemon.Commands;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 

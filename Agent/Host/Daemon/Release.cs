@@ -1,6 +1,7 @@
 using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Daemon.Succession;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.CutOver;

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Daemon.Succession;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Scheduling;
-using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Contracts;

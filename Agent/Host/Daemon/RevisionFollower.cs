@@ -1,10 +1,11 @@
+using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Peers.Revisions;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Revisions;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Succession;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
-using ClusterPortal.Agent.Host.Loop;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Daemon;

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Loop;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Daemon.Loop;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;

@@ -1,8 +1,8 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Daemon.Succession;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.State.Events;
 
 namespace ClusterPortal.Agent.Host.Daemon;
 

@@ -1,9 +1,8 @@
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Heartbeat;
-using ClusterPortal.Agent.Host.Portal;
-using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

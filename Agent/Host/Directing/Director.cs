@@ -1,10 +1,10 @@
 using System.Collections.Frozen;
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;

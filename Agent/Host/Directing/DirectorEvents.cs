@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;

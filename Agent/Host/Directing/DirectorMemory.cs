@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;
 

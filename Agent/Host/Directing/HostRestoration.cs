@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;

@@ -1,6 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Formats;
 using ClusterPortal.Shared.Ipvs;
 

@@ -1,11 +1,10 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Conditions;
-using ClusterPortal.Agent.Host.Daemon;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Peers;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Verification;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

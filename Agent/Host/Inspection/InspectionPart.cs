@@ -1,10 +1,9 @@
-using ClusterPortal.Agent.Host.CutOver;
-using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Inspection.Support;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Support;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,8 +1,8 @@
 using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Heartbeat;
-using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 

@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Startup;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

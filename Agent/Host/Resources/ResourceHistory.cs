@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources;

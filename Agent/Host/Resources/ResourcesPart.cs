@@ -1,10 +1,10 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Replication;
-using ClusterPortal.Agent.Host.Daemon;
-using ClusterPortal.Agent.Host.Replication;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.Resources.Replication;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Revisions;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.State;

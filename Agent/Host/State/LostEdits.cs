@@ -1,6 +1,6 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Revisions;
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Storage;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Storage;
 
 namespace ClusterPortal.Agent.Host.State;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Storage;
-using ClusterPortal.Shared.Contracts;
 using System.Text;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Storage;
+using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.State;
 

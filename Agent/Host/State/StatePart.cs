@@ -1,7 +1,5 @@
-using ClusterPortal.Agent.Host.Daemon;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Loop;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;

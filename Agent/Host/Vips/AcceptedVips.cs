@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Topology;
 

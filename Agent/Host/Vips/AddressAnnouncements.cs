@@ -1,8 +1,8 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging;

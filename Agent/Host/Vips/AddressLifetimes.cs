@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 

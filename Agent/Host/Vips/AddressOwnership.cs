@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Gate;
 using ClusterPortal.Shared.Networking;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using Microsoft.Extensions.Logging;
 

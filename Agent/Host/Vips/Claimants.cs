@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Networking;

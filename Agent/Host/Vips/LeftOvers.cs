@@ -1,6 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Networking;

@@ -1,6 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Resets;
 using ClusterPortal.Agent.Linux.Time;

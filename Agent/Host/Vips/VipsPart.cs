@@ -1,5 +1,4 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Daemon;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

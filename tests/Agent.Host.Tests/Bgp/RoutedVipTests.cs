@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Bgp;
+using ClusterPortal.Agent.Host.Vips.Bgp;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Tests.Support.RoutedCluster;

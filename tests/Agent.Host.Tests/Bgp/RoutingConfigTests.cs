@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Bgp;
+using ClusterPortal.Agent.Host.Vips.Bgp;
 
 namespace ClusterPortal.Agent.Host.Tests.Bgp;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Cloud;
+using ClusterPortal.Agent.Host.Vips.Cloud;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Cloud;

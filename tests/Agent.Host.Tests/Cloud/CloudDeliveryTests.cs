@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Cloud;
+using ClusterPortal.Agent.Host.Vips.Cloud;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

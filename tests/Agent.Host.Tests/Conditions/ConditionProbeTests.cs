@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Conditions;
+using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
@@ -84,7 +84,7 @@ public sealed class ConditionProbeTests : IDisposable
     public void The_verdict_changes_after_rise_or_fall_results_in_a_row()
     {
         var condition = new InterfaceCondition { Name = "i", Interface = "eth0", Fall = 3, Rise = 2 };
-        var counter = new Host.Checks.CheckCounter();
+        var counter = new Host.Health.Checks.CheckCounter();
         Assert.False(ConditionMonitor.Count(counter, condition, passes: false).IsUp);
         var verdicts = string.Concat("+--+---+-++".Select(result =>
         {

@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Conditions;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Tests.Control;
 

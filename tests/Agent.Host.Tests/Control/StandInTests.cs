@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Daemon.Succession;
 using ClusterPortal.Agent.Host.State;
-using ClusterPortal.Agent.Host.Succession;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Agent.Host.Tests.Control;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Errors;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.CutOver;
 using ClusterPortal.Shared.Topology;

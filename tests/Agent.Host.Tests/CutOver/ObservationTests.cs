@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.CutOver;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Tests.CutOver;

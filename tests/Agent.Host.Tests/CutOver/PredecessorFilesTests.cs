@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterPortal.Agent.Host.CutOver;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
 using ClusterPortal.Shared.CutOver;
 
 namespace ClusterPortal.Agent.Host.Tests.CutOver;

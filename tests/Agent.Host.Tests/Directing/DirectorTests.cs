@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Ipvs;

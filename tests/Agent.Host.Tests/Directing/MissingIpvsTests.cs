@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Shared.Contracts;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;
 

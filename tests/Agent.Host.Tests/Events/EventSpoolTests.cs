@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Events;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using Microsoft.Extensions.Time.Testing;
 
 namespace ClusterPortal.Agent.Host.Tests.Events;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Shared.Topology;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Fencing;
+using ClusterPortal.Agent.Host.Resources.Fencing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Fencing;

@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Wire;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using Packet = ClusterPortal.Agent.Core.Model.Heartbeat;
 

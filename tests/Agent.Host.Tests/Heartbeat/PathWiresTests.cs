@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Networking;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Wire;
-using ClusterPortal.Agent.Host.Heartbeat;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using FsCheck;
 using FsCheck.Fluent;
 

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using FsCheck;
 using FsCheck.Fluent;
 

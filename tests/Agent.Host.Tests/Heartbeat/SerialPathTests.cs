@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using ClusterPortal.Agent.Host.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Topology;
 

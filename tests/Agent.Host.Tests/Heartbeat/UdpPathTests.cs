@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Heartbeat;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux.Time;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Loop;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Daemon.Loop;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 
 namespace ClusterPortal.Agent.Host.Tests.Loop;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;

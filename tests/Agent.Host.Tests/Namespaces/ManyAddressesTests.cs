@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using ClusterPortal.Agent.Host.Events;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

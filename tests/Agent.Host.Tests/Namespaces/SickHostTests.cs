@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Tests.Resources;
 using ClusterPortal.Agent.Host.Tests.State;
 using ClusterPortal.Agent.Linux.Processes;

@@ -1,9 +1,9 @@
 using System.Net.WebSockets;
 using ClusterPortal.Agent.Host.Cli;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.AspNetCore.Http.Connections.Client;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Probing;
+using ClusterPortal.Agent.Host.Health.Probing;
 
 namespace ClusterPortal.Agent.Host.Tests.Probing;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Tests.Programs;

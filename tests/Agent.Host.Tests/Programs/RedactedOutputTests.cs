@@ -1,5 +1,5 @@
-using ClusterPortal.Agent.Host.Checks.Protocols;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Shared.Topology;
 using FsCheck;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Readiness;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

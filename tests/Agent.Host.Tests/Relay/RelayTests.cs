@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Relay;
+using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Relay;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;

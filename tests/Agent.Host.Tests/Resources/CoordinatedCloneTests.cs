@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Tests.Conditions;
 using ClusterPortal.Shared.Topology;
 

@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Databases;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Shared.Topology;
 

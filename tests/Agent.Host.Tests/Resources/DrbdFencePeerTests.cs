@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Host.Cli;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Readiness;
-using ClusterPortal.Agent.Host.Replication;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Resources.Replication;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;

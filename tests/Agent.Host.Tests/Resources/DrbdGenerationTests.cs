@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Replication;
+using ClusterPortal.Agent.Host.Resources.Replication;
 using ClusterPortal.Agent.Host.State;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;

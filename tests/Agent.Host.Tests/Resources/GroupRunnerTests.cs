@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Host.Tests.Programs;
 using ClusterPortal.Agent.Host.Vips;
 using ClusterPortal.Shared.Contracts;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 
 namespace ClusterPortal.Agent.Host.Tests.Resources;
 

@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Host.Tests.Programs;

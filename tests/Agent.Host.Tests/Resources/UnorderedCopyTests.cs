@@ -75,7 +75,7 @@ public sealed class UnorderedCopyTests : IDisposable
 
     private List<string> Faults(int host) => _hosts.TryReport(host) is not { } report ? [] :
     [
-        .. Host.Control.PeerReports.None.ViewFrom(report, Topology())!.Problems
+        .. Host.State.Control.PeerReports.None.ViewFrom(report, Topology())!.Problems
             .Where(p => p.Severity > ProblemSeverity.Info && p.Data.ContainsKey("warning")).Select(p => p.Code),
     ];
 

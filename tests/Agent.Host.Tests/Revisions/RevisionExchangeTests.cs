@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Revisions;
-using ClusterPortal.Agent.Host.Revisions;
+using ClusterPortal.Agent.Host.Peers.Revisions;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using ClusterPortal.Agent.Core.Revisions;
-using ClusterPortal.Agent.Host.Conditions;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Health.Conditions;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Standalone;

@@ -1,10 +1,10 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Cli;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Portal;
-using ClusterPortal.Agent.Host.Standalone;
+using ClusterPortal.Agent.Host.Cli.Standalone;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Tests.Portal;
 using ClusterPortal.Agent.Host.Tests.Upgrade;
 using ClusterPortal.Shared.Contracts;

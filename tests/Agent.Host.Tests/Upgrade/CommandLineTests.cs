@@ -1,6 +1,6 @@
 using System.Text;
 using ClusterPortal.Agent.Host.Cli;
-using ClusterPortal.Agent.Host.Settings;
+using ClusterPortal.Agent.Host.Daemon.Settings;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;
 

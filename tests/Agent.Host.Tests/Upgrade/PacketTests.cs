@@ -2,10 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Core.Wire;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Heartbeat;
-using ClusterPortal.Agent.Host.Relay;
-using ClusterPortal.Agent.Host.Revisions;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Peers.Revisions;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Tests.Upgrade;

@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Agent.Host.Tests.Portal;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Ipvs;

@@ -17,7 +17,7 @@ public sealed class ServedTests
         Assert.Contains("cleanup web", cluster.Status(), StringComparison.Ordinal);
 
         repair();
-        cluster.Order(3, new Host.Control.ControlRequest("cleanup", Group: "web"));
+        cluster.Order(3, new Host.State.Control.ControlRequest("cleanup", Group: "web"));
         cluster.WaitForOwner(1);
     }
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Verification;
+using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,6 +1,6 @@
 using System.Net.Http.Json;
 using System.Security.Cryptography;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Server.Tests;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,5 @@
 using System.Net;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Shared.Topology;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Benchmarks.Failover;
 using ClusterPortal.Benchmarks.Probes;
 using ClusterPortal.Shared.Topology;

@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Control;
+using ClusterPortal.Agent.Host.State.Control;
 
 namespace ClusterPortal.Benchmarks.Soak;
 

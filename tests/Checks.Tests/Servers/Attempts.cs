@@ -1,6 +1,6 @@
 using System.Net;
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 

@@ -1,8 +1,8 @@
-using ClusterPortal.Agent.Host.Checks;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
 using Microsoft.Extensions.Logging.Abstractions;
-using EventLog = ClusterPortal.Agent.Host.Events.EventLog;
+using EventLog = ClusterPortal.Agent.Host.State.Events.EventLog;
 
 namespace ClusterPortal.Checks.Tests.Servers;
 

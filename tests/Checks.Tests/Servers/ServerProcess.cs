@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
-using ClusterPortal.Agent.Host.Checks.Protocols;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 

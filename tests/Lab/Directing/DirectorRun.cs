@@ -1,6 +1,6 @@
 using System.Net;
 using ClusterPortal.Agent.Host.Directing;
-using ClusterPortal.Agent.Host.Events;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Linux.Memory;
 using ClusterPortal.Lab.Tests.Network;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Placement;
-using ClusterPortal.Agent.Host.Conditions;
+using ClusterPortal.Agent.Host.Health.Conditions;
 using ClusterPortal.Agent.Simulation;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -1,5 +1,5 @@
 using System.Text;
-using ClusterPortal.Agent.Host.Settings;
+using ClusterPortal.Agent.Host.Daemon.Settings;
 
 namespace ClusterPortal.Server.Tests.Install;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Install;
 using Microsoft.Extensions.Configuration;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Monitoring;

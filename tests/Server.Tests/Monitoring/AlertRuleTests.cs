@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Server.Monitoring;
 using ClusterPortal.Server.Tests.Manual;
 using ClusterPortal.Shared.Monitoring;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Monitoring;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using ClusterPortal.Agent.Host.Monitoring;
+using ClusterPortal.Agent.Host.Daemon.Monitoring;
 using ClusterPortal.Server.Tests.Real;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;

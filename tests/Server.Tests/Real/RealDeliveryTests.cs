@@ -58,7 +58,7 @@ public sealed class RealDeliveryTests(ITestOutputHelper output)
         cluster.WaitForService(1);
         cluster.Reconfigure(2, "s/export filter clusterportal/export where false/");
         var move = new ActionPlanner(new(OperationKind.Move, Group: "vip", Target: "node2"), Now()).Plan().Value!;
-        cluster.Order(1, new Agent.Host.Control.ControlRequest("move", Group: "vip", Target: "node2"));
+        cluster.Order(1, new Agent.Host.State.Control.ControlRequest("move", Group: "vip", Target: "node2"));
         Assert.Contains("cannot reach node2: the routing daemon does not export", $"{End(move)}", StringComparison.Ordinal);
         cluster.WaitForService(1);
 

@@ -1,5 +1,5 @@
 using System.Net.Http.Json;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
 using Xunit.Abstractions;

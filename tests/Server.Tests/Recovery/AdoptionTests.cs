@@ -1,9 +1,9 @@
 using System.Net.Http.Json;
 using System.Security.Cryptography;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Events;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
+using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

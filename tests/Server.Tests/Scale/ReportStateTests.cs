@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
-using ClusterPortal.Agent.Host.Portal;
+using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Server.Tests.Scale;

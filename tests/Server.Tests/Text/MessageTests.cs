@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core;
-using ClusterPortal.Agent.Host.Checks;
+using ClusterPortal.Agent.Host.Health.Checks;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Text;

@@ -3,10 +3,10 @@ using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
-using ClusterPortal.Agent.Host.Attributes;
-using ClusterPortal.Agent.Host.Control;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Resources.Attributes;
 using ClusterPortal.Agent.Host.Resources.Kinds;
+using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

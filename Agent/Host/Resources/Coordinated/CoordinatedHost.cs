@@ -1,11 +1,11 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
-using ClusterPortal.Agent.Host.Attributes;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.Resources.Attributes;
 using ClusterPortal.Agent.Host.Resources.Databases;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

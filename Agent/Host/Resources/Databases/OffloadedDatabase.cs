@@ -2,7 +2,7 @@ using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
 using ClusterPortal.Agent.Core.Routines;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;

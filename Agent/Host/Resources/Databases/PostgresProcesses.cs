@@ -1,5 +1,5 @@
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.Resources.Kinds;
-using ClusterPortal.Agent.Host.Scheduling;
 using ClusterPortal.Agent.Linux.Processes;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ClusterPortal.Agent.Core.Databases;
-using ClusterPortal.Agent.Host.Errors;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 
 namespace ClusterPortal.Agent.Host.Resources.Databases;

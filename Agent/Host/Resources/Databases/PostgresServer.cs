@@ -2,8 +2,8 @@ using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Core.Promotion;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Databases;
 using ClusterPortal.Agent.Core.Model;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Agent.Host.Resources.Kinds;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Agent.Linux.Time;

@@ -1,5 +1,5 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

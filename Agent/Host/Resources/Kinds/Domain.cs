@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -1,6 +1,6 @@
 using System.Xml;
 using System.Xml.Linq;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 

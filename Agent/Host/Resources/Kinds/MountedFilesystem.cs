@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux.Processes;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

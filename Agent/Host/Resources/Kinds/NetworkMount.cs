@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 

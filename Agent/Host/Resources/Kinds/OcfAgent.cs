@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Promotion;
-using ClusterPortal.Agent.Host.Programs;
+using ClusterPortal.Agent.Host.Platform.Programs;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

@@ -3,8 +3,8 @@ using System.Globalization;
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Promotion;
-using ClusterPortal.Agent.Host.Programs;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;

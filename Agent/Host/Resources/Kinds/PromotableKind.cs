@@ -1,6 +1,6 @@
 using ClusterPortal.Agent.Core.Execution;
 using ClusterPortal.Agent.Core.Promotion;
-using ClusterPortal.Agent.Host.Scheduling;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 

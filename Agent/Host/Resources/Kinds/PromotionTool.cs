@@ -1,4 +1,4 @@
-using ClusterPortal.Agent.Host.Storage;
+using ClusterPortal.Agent.Host.Platform.Storage;
 
 namespace ClusterPortal.Agent.Host.Resources.Kinds;
 

@@ -1,0 +1,72 @@
+using System.Net;
+using ClusterPortal.Agent.Host.Inspection.CutOver;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli.Standalone;
+
+/// <summary>Proves a join secret against the running members, and gets their newest revision. A witness also adds itself.</summary>
+internal static class Joining
+{
+    /// <param name="named">What --node says, if anything.</param>
+    /// <returns>Standby: this host would take observing members for dead, and start what their predecessor runs.</returns>
+    public static (JoinSecret Current, string Node, bool Standby) Run(JoinSecret secret, string? named, bool asWitness, TextWriter output)
+    {
+        using var relay = new DirectRelay(secret.Revision.ClusterId, secret.Keys, secret.Topology);
+        var node = ThisHost.NodeIn(secret.Topology, named);
+        var others = secret.Topology.Nodes.Select(other => other.Name).Where(other => other != node).ToList();
+        var hasUnicast = secret.Topology.Paths.Any(path => path.Kind == PathKind.Unicast);
+        var (present, predecessors) = (relay.Members.Survey(others), Predecessor.Names(Predecessor.Find()));
+        for (var tries = 1; present is [] && hasUnicast && tries < Members.FirstTries; tries++)
+            present = relay.Members.Survey(others);
+        if (present.MaxBy(member => member.Revision.Number) is { } newest)
+            secret = newest.Revision.Number > secret.Revision.Number ? secret.With(newest.Revision) : secret;
+        else if (node is null || (hasUnicast && !predecessors.Contains(PredecessorProcess.LinuxHa, StringComparer.Ordinal)))
+            throw Unanswered(secret.Topology, others, hasUnicast); // beside heartbeat, which has the port, no agent answers
+        else
+            output.WriteLine("warning: The secret was not verified, because no member can answer. Check that status shows the peers up.");
+        var topology = relay.Topology = secret.Topology;
+        if (ThisHost.NodeIn(topology, named) is { } member)
+        {
+            var standby = predecessors is [] && topology.Quorum.Witness != member
+                && present.Exists(other => other.Report.CutOver is { Observing: true });
+            return !asWitness || topology.Quorum.Witness == member ? (secret, member, standby)
+                : throw new AgentException($"This host is {member}, which is no witness. Run join without --witness.");
+        }
+
+        if (!asWitness)
+            throw ThisHost.NotIn(topology, "Add it with apply first, or give --witness.");
+        var witness = named ?? Environment.MachineName;
+        var change = new MemberChange(secret, relay.Members, output)
+        {
+            Approval = new(Allowance.None, yes: true, TimeProvider.System, CancellationToken.None),
+        };
+        var (_, revision) = change.ApplyAsync(WithWitness(topology, witness), CancellationToken.None).GetAwaiter().GetResult();
+        return (secret.With(revision), witness, false);
+    }
+
+    public static string Ports(ClusterTopology topology) =>
+        string.Join(", ", topology.Paths.Where(path => path.Kind != PathKind.Serial).Select(path => path.Port).Distinct());
+
+    private static AgentException Unanswered(ClusterTopology topology, List<string> asked, bool hasUnicast) => !hasUnicast
+        ? ThisHost.NotIn(topology, "Give --node. Without a unicast path, add a new node with apply, and copy the secret afterwards.")
+        : new($"Nothing was changed, because there is no answer from {string.Join(", ", asked)}. Check that the agent runs there, that "
+            + $"the firewall admits UDP port {Ports(topology)}, and that the secret is not from another cluster or an earlier init.");
+
+    private static ClusterTopology WithWitness(ClusterTopology topology, string name)
+    {
+        if (topology.Quorum.Witness is { } present)
+            throw new AgentException($"{present} is the witness. To replace it, apply this host's name and address in its place first.");
+        if (topology.Nodes.Sum(node => node.Votes) % 2 == 1)
+            throw new AgentException("The cluster has an odd number of votes, so it needs no witness. Add other nodes with apply.");
+        var addresses = topology.Nodes.SelectMany(node => node.Addresses).DistinctBy(peer => peer.Path, StringComparer.Ordinal)
+            .Select(peer => peer with { Address = ThisHost.AddressTowards(IPAddress.Parse(peer.Address)).ToString() });
+        return topology with
+        {
+            Quorum = new() { Policy = QuorumPolicy.Witness, Witness = name, NoQuorum = topology.Quorum.NoQuorum },
+            Nodes = [.. topology.Nodes, new Node { Name = name, Priority = 1, Addresses = [.. addresses] }],
+        };
+    }
+}

@@ -1,0 +1,98 @@
+using System.Runtime.InteropServices;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Operations.Planning;
+using ClusterPortal.Client.Shell.Output;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli.Standalone;
+
+/// <summary>One change of a cluster without a portal: planned as the portal would, approved, committed and confirmed.</summary>
+internal sealed class MemberChange(JoinSecret held, Members members, TextWriter output)
+{
+    public required Approval Approval { get; init; }
+
+    /// <value>The members that need not answer.</value>
+    public IReadOnlyList<string> Without { get; init; } = [];
+
+    public bool IsDryRun { get; init; }
+
+    public bool ShowsAllWarnings { get; init; }
+
+    /// <value>A stop is what the command itself asks for.</value>
+    public bool MayStop { get; init; }
+
+    /// <value>The action that the change carries out, if any.</value>
+    public OperationRequest? Action { get; init; }
+
+    /// <value>The reasons against these differences, other than their impacts.</value>
+    public Func<IReadOnlyList<TopologyChange>, IReadOnlyList<string>> Objections { get; init; } = _ => [];
+
+    /// <value>Null: the change ends with its commit.</value>
+    public MemberUndo? Undo { get; init; }
+
+    /// <returns>The plan, and the revision in force afterwards.</returns>
+    public async Task<(ShownPlan Plan, RevisionEnvelope Revision)> ApplyAsync(ClusterTopology given, CancellationToken cancel)
+    {
+        var (draft, warnings) = TopologyInput.Check(given, held.Topology);
+        var commit = new MemberCommit(held, members);
+        if (commit.IsSettled && CanonicalJson.Write(draft) == CanonicalJson.Write(held.Topology))
+        {
+            Print([$"Unchanged: revision {held.Revision.Number} has this topology."]);
+            return (ShownPlan.OnNode(new([], [])), held.Revision);
+        }
+
+        Refuse(commit.Obstacle(draft, IsDryRun ? null : Without));
+        var status = members.WithEvents(MemberStatus.Of(Secrets.Hide(held.Topology), commit.Reports));
+        var plan = await PlanAsync(status, draft, warnings, cancel);
+        Refuse(plan.Refusal);
+        var shown = ShownPlan.OnNode(plan) with { Objections = Objections(plan.Changes) };
+        Print([.. PlanView.Warnings(plan, ShowsAllWarnings), .. PlanView.Lines(shown, ShowsAllWarnings), .. commit.Warnings(draft)]);
+        if (IsDryRun)
+            return (shown, held.Revision);
+        if (!MayStop)
+            Approval.RefuseStops(shown);
+        await Approval.ProceedAsync(shown);
+
+        // The operator's own session may run over the VIP. Its end must not keep a harmful change in force.
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => signal.Cancel = true);
+        var next = Commit(commit, draft);
+        if (Undo is not null)
+            Print(await Undo.ConfirmAsync(held, next, ClusterView.Of(status), plan, cancel));
+        return (shown, next);
+    }
+
+    private static void Refuse(string? obstacle)
+    {
+        if (obstacle is not null)
+            throw new AgentException("Nothing was changed. " + obstacle);
+    }
+
+    private async Task<TopologyPlan> PlanAsync(
+        ClusterStatus status, ClusterTopology draft, IReadOnlyList<ValidationProblem> warnings, CancellationToken cancel)
+    {
+        var planner = new RequestPlanner(new MemberAccess(status, held.Topology, new MemberChannel(members, status, !IsDryRun)));
+        var plan = Action is not null ? await planner.PlanActionAsync(Action, cancel)
+            : Answers.Ok(await planner.PlanChangeAsync(new(warnings, TopologyDiff.Compute(held.Topology, draft)), draft, true, cancel));
+        Refuse(plan.Error?.Message);
+        return plan.Value!;
+    }
+
+    private RevisionEnvelope Commit(MemberCommit commit, ClusterTopology draft)
+    {
+        var (next, stored, late) = commit.Commit(draft);
+        Print([$"Revision {next.Number} is on {string.Join(", ", stored)}. status shows the result, and rollback undoes it."]);
+        Print(held.Topology.Nodes.Where(old => draft.Nodes.All(node => node.Name != old.Name)).Select(removed =>
+            $"{removed.Name} still has the cluster's keys, which give root on every node. Purge the agent's package there."));
+        return late.Count == 0 ? next : throw new AgentException(
+            $"{string.Join(", ", late)} did not confirm revision {next.Number}. A node fetches it from any member that it hears. "
+            + "If status there still shows the old one after ten seconds, stop its agent and run join --replace.");
+    }
+
+    private void Print(IEnumerable<string> lines) => output.Write(string.Concat(lines.Select(line => Terminal.Safe(line) + "\n")));
+}

@@ -1,0 +1,75 @@
+using ClusterPortal.Agent.Core.Placement;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Verbs;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli.Standalone;
+
+/// <summary>Confirms service after a change without a portal, and rolls back one that has ended it unannounced.</summary>
+/// <param name="seconds">The user's limit for the wait, if any.</param>
+internal sealed class MemberUndo(Members members, int? seconds, TimeProvider time)
+{
+    /// <param name="held">From before the change.</param>
+    /// <returns>Lines for the user.</returns>
+    /// <exception cref="CliException">Service was lost.</exception>
+    public async Task<IEnumerable<string>> ConfirmAsync(
+        JoinSecret held, RevisionEnvelope next, ClusterView before, TopologyPlan plan, CancellationToken cancel)
+    {
+        var (changed, watch) = (held.With(next), new ServiceWatch(before, plan, next.Number));
+        if (!watch.IsNeeded)
+            return [];
+        var (result, reasons) = await AwaitAsync(watch, changed.Topology, before, cancel);
+        if (result != ServiceResult.Lost)
+            return [Confirmation.Line(result)];
+        // A removed node cannot be called back, and a second change of the voters must wait for the first.
+        if (VoterSet.Differs(held.Topology, changed.Topology) || held.Topology.Nodes.Count != changed.Topology.Nodes.Count)
+            return [$"warning: {Confirmation.Line(result)} A change of the members is not rolled back.", .. reasons];
+        var (restored, obstacle) = RollBack(changed, held.Topology);
+        var outcome = restored is null ? $"Revision {next.Number} could not be rolled back. {obstacle}"
+            : $"Revision {restored.Number} has rolled the change back"
+            + (await AwaitAsync(new(before, new([], []), restored.Number) { IsRepair = true }, held.Topology, before, cancel)
+                is (ServiceResult.Confirmed, _) ? ", and service has returned." : ", but service has not returned yet. See status.");
+        throw new CliException(ExitCode.Failed, $"{Confirmation.Line(result)} {outcome}")
+        {
+            Details = [.. reasons, "To keep such a change, apply it with --no-wait."],
+        };
+    }
+
+    private (RevisionEnvelope? Restored, string? Obstacle) RollBack(JoinSecret changed, ClusterTopology previous)
+    {
+        try
+        {
+            var commit = new MemberCommit(changed, members);
+            return commit.Obstacle(previous, without: null) is { } obstacle ? (null, obstacle) : (commit.Commit(previous).Revision, null);
+        }
+        catch (AgentException e)
+        {
+            return (null, e.Message);
+        }
+    }
+
+    private async Task<(ServiceResult, List<string>)> AwaitAsync(
+        ServiceWatch watch, ClusterTopology topology, ClusterView before, CancellationToken cancel)
+    {
+        var (hidden, asked) = (Secrets.Hide(topology), topology.Nodes.Select(node => node.Name).Where(before.IsReporting).ToList());
+        return await Confirmation.AwaitAsync(watch, () => Task.FromResult(Read() ?? before.Status), seconds, time, cancel);
+
+        ClusterStatus? Read()
+        {
+            try
+            {
+                return members.Reports(asked) is [_, ..] reports ? MemberStatus.Of(hidden, reports) : null;
+            }
+            catch (AgentException)
+            {
+                return null; // the local agent restarts
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using System.Text;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Cli.Standalone;
+
+/// <summary>Reads and validates what an administrator gives to init, join and apply.</summary>
+internal static class TopologyInput
+{
+    /// <param name="path">- for standard input.</param>
+    public static string ReadText(string path)
+    {
+        try
+        {
+            var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+            using var reader = new StreamReader(path == "-" ? Console.OpenStandardInput() : File.OpenRead(path), strict);
+            var text = new char[CanonicalJson.MaxLength + 1];
+            return reader.ReadBlock(text) is var length && length < text.Length ? new string(text, 0, length)
+                : throw new AgentException($"{path} has more than {CanonicalJson.MaxLength} characters. Check that it is the right file.");
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new AgentException($"{path} is not UTF-8 text. Save it as UTF-8.", e);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new AgentException($"{path} cannot be read: {e.Message} Check the path and its permissions.", e);
+        }
+    }
+
+    /// <summary>YAML or JSON.</summary>
+    public static ClusterTopology Read(string path, string? text = null)
+    {
+        text ??= ReadText(path);
+        if (string.IsNullOrWhiteSpace(text))
+            throw new AgentException($"{path} is empty. Give a topology in YAML or JSON.", ExitCodes.ConfigErrors);
+        try
+        {
+            var parsed = CanonicalJson.Parse(text);
+            if (parsed.Problems.Any(problem => problem.Code == "not-json") && !path.EndsWith(".json", StringComparison.OrdinalIgnoreCase))
+                parsed = CanonicalJson.Parse(Yaml.ToJsonOnSameLines(text));
+            return parsed.Topology ?? throw Invalid(path, parsed.Problems);
+        }
+        catch (FormatException e)
+        {
+            throw new AgentException($"{path}: {e.Message}", ExitCodes.ConfigErrors);
+        }
+    }
+
+    /// <summary>The draft with the stored secrets in the place of ***. Prints its new warnings.</summary>
+    /// <param name="stored">Null for a new cluster.</param>
+    public static ClusterTopology Validate(ClusterTopology draft, ClusterTopology? stored, TextWriter output)
+    {
+        var (meant, warnings) = Check(draft, stored);
+        var known = stored is null ? [] : TopologyRules.Check(stored).Select(Line);
+        foreach (var line in warnings.Select(Line).Except(known, StringComparer.Ordinal))
+            output.WriteLine(line);
+        return meant;
+    }
+
+    /// <exception cref="AgentException">It is not valid.</exception>
+    public static (ClusterTopology Meant, IReadOnlyList<ValidationProblem> Warnings) Check(ClusterTopology draft, ClusterTopology? stored)
+    {
+        if (stored is not null && stored.Name != draft.Name)
+            throw new AgentException($"The topology is named {draft.Name}, but this cluster is {stored.Name}.", ExitCodes.ConfigErrors);
+        var (meant, missing) = TopologySecrets.Restore(draft, stored);
+        var problems = missing.Count > 0 ? missing : TopologyRules.CheckChange(meant, stored);
+        if (TopologyRules.Forbid(problems))
+            throw Invalid("The topology", problems);
+        const string unsent = "Only a portal sends alerts. Until one adopts this cluster, use notify hooks or metrics.";
+        var hasRecipients = meant.Alerts.Mail.Count + meant.Alerts.Webhooks.Count > 0;
+        return (meant, hasRecipients ? [.. problems, new("/alerts", "needs-portal", unsent, "warning")] : problems);
+    }
+
+    public static string Line(ValidationProblem problem) =>
+        string.Concat($"{problem.Severity}: {problem.Pointer}: {problem.Message}".Select(c => char.IsControl(c) ? ' ' : c));
+
+    private static AgentException Invalid(string what, IEnumerable<ValidationProblem> problems) =>
+        new($"{what} is not valid, so nothing was changed.\n{string.Join('\n', problems.Select(Line))}", ExitCodes.ConfigErrors);
+}

@@ -1,7 +1,0 @@
-using ClusterPortal.Shared.Contracts;
-
-namespace ClusterPortal.Agent.Host.Conditions;
-
-/// <summary>One result of checking a condition.</summary>
-/// <param name="Value">The number in a tracked file; null for other kinds, and for a file that could not be read.</param>
-public sealed record Reading(bool Passes, Sentence Detail, long? Value = null);

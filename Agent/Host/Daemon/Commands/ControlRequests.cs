@@ -1,0 +1,64 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Host.Daemon.Succession;
+using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
+
+namespace ClusterPortal.Agent.Host.Daemon.Commands;
+
+/// <summary>The control socket's handlers for this node alone. They word the result for the command line.</summary>
+internal sealed class ControlRequests(
+    AgentIdentity identity, string incarnation, StatusReporter status, NodeCommands commands, ClusterCommands cluster,
+    Director director, CutOverCommands cutOver)
+{
+    public const string Sender = "command line";
+
+    /// <param name="portal">The state of the portal connection.</param>
+    public ControlResponse Status(bool askPeers, string portal)
+    {
+        var (peers, own) = (askPeers ? cluster.Survey() : PeerReports.None, status.Report());
+        var view = peers.ViewFrom(own, status.Topology);
+        return new(true, StatusText.Of(own, peers, view, identity.Cluster, portal)) { Healthy = StatusSummary.IsHealthy(view) };
+    }
+
+    /// <param name="askPeers">Adds the cluster's verdict and problems.</param>
+    public ControlResponse Report(bool askPeers)
+    {
+        var (peers, own) = (askPeers ? cluster.Survey() : null, status.Report());
+        var (json, view) = (JsonSerializer.SerializeToNode(own, ContractJson.Default.NodeReport)!, peers?.ViewFrom(own, status.Topology));
+        return new(true, StatusSummary.WithVerdict(json, view)) { Healthy = StatusSummary.IsHealthy(view) };
+    }
+
+    public ControlResponse CutOver(AgentCommand command) =>
+        new(true, JsonSerializer.Serialize(cutOver.StepAsync(command).GetAwaiter().GetResult(), ContractJson.Default.CommandResult));
+
+    public ControlResponse Online(bool force)
+    {
+        if (!cutOver.Observing)
+            return SetStandby(standby: false);
+        var joined = cutOver.OnlineAsync(force, Sender).GetAwaiter().GetResult();
+        return new ControlResponse(joined.Ok, $"{identity.Node} joins the cluster and adopts what runs.\n", joined.Error);
+    }
+
+    public ControlResponse SetStandby(bool standby)
+    {
+        var answer = commands.SetStandby(standby, Sender);
+        var now = standby ? "standby: its groups move to other nodes" : "online";
+        return new ControlResponse(answer.Ok, answer.Ok ? $"{identity.Node} is {now}.\n" : null, answer.Error, answer.Findings?[0]);
+    }
+
+    public ControlResponse Drill(AgentCommand command)
+    {
+        var result = commands.Practise(command);
+        return new ControlResponse(result.Ok, Error: result.Error);
+    }
+
+    public ControlResponse Incarnation() => new(true, incarnation, Note: StandIn.Here ? "standing in" : null);
+
+    public ControlResponse ListTable() => director.Unusable is { } unusable
+        ? new ControlResponse(false, Error: unusable.ToString())
+        : new ControlResponse(true, IpvsadmListing.Print(director.Read(), new IpvsInfo("1.2.1", 4096)),
+            Note: director.Kind == TableKind.Memory ? (director.NotForwarding ?? IpvsSupport.Forwarded).ToString() : null);
+}

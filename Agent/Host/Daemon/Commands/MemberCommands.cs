@@ -1,0 +1,88 @@
+using System.Text.Json;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Peers.Relay;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Control;
+using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Daemon.Commands;
+
+/// <summary>The daemon's part in a change without a portal. The command line plans and signs it, in a process of its own.</summary>
+internal sealed class MemberCommands(
+    StateDirectory state, AgentMemory memory, RevisionFollower revisions, StatusReporter status, RelayClient relay)
+{
+    private static readonly TimeSpan TurnLasts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _storing = new();
+    private (Guid Command, Instant Ends) _turn = (Guid.Empty, Instant.Past);
+    private volatile Task<List<NodeEvent>>? _reading;
+
+    /// <summary>If the command has a target, the earlier revision whose hash starts with it.</summary>
+    public RelayAnswer Held(AgentCommand command) => Refusal() ?? (command.Target is { } hash
+        ? new RelayAnswer(new(Ok: true)) { Revision = state.Standalone.Find(hash) }
+        : new(new(Ok: true), status.Report()) { Revision = memory.Revision });
+
+    /// <summary>A disk that hangs or fails must not hold up the operator's command, so the answer may have no events.</summary>
+    public RelayAnswer Events(int count)
+    {
+        if (_reading is { IsCompleted: false })
+            return new(new(Ok: false));
+        var reading = _reading = Task.Run(() => EventSpool.Latest(state.EventsFolder).Take(count).Select(memory.Redactor.Clean).ToList());
+        Task.WaitAny([reading], LongestRead);
+        return new(new(reading.IsCompletedSuccessfully)) { Events = reading.IsCompletedSuccessfully ? reading.Result : null };
+    }
+
+    public RelayAnswer Check(AgentCommand command, DraftChecker drafts, bool observing) =>
+        Refusal() ?? new(memory.Redactor.Clean(drafts.CheckAsync(command.Draft, observing).GetAwaiter().GetResult()));
+
+    /// <summary>If the command has a target, only in the place of the revision with that hash.</summary>
+    public RelayAnswer Store(AgentCommand command)
+    {
+        lock (_storing)
+        {
+            if (Refusal() is { } refusal)
+                return refusal;
+            if (command.Revision is not { } next || (command.Target is { } expected && memory.Revision?.Hash != expected))
+                return new(new CommandResult(Ok: false, "another change came first. Look at export, then try again."));
+            revisions.ApplyRevision(next);
+            if (memory.Revision?.Hash != next.Hash)
+                return new(new CommandResult(Ok: false, "it has refused the revision. Its log says why."));
+            memory.LostEdits.Settle(next);
+            return new(new CommandResult(Ok: true));
+        }
+    }
+
+    /// <summary>For one command at a time: a second would take the first one's steps for a failure, and undo them.</summary>
+    public RelayAnswer CutOver(AgentCommand command, CutOverCommands steps)
+    {
+        var isEnd = command.Step == Members.EndStep;
+        lock (_storing)
+        {
+            if (Refusal() is { } refusal)
+                return refusal;
+            if (command.Id != _turn.Command && LeaseClock.Now < _turn.Ends)
+                return new(new(Ok: false, $"another take-over or hand-back runs. If it was killed, wait {TurnLasts.TotalSeconds} s."));
+            _turn = (command.Id, isEnd ? Instant.Past : LeaseClock.Now + TurnLasts);
+        }
+
+        return new(isEnd ? new(Ok: true) : steps.StepAsync(command).GetAwaiter().GetResult());
+    }
+
+    /// <summary>Passes a command from the control socket to the members that the request names, which may include this one.</summary>
+    public ControlResponse Ask(ControlRequest request, Func<AgentCommand, RelayAnswer> here)
+    {
+        var (command, self) = (JsonSerializer.Deserialize(request.Command ?? "", RelayJson.Default.AgentCommand)!, memory.Identity.Node);
+        var own = request.Peers.Contains(self, StringComparer.Ordinal) ? Task.Run(() => here(command)) : null;
+        var answers = relay.Ask(request.Peers.Where(node => node != self), command);
+        if (own is not null)
+            answers[self] = own.GetAwaiter().GetResult();
+        return new ControlResponse(true, JsonSerializer.Serialize(answers, RelayJson.Default.DictionaryStringRelayAnswer));
+    }
+
+    private RelayAnswer? Refusal() => memory.IsStandalone ? null
+        : new(new CommandResult(Ok: false, "a portal manages it. Adopt or enrol the other nodes too, and make changes in that portal."));
+}

@@ -1,0 +1,115 @@
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Verification;
+using ClusterPortal.Agent.Host.Inspection.Readiness;
+using ClusterPortal.Agent.Host.Peers.Heartbeat;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Daemon.Commands;
+
+/// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
+internal sealed class NodeCommands(
+    AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, UnservedGroups unserved,
+    VipDelivery delivery, TimeProvider time)
+{
+    private volatile Drill _drill = Drill.None;
+
+    /// <value>The drill that was started last; it may be over.</value>
+    public Drill Drill => _drill;
+
+    private string Node => memory.Identity.Node;
+
+    public static Task<CommandResult> DescribeAsync(AgentCommand command) => InstalledAgents.DescribeAsync(command.Agent);
+
+    public Task<CommandResult> RunCheckAsync(AgentCommand command) => CheckNow.RunAsync(memory.Topology, command, time);
+
+    public Task<CommandResult> SelfTestAsync(AgentCommand command) => director.SelfTestAsync(command.Service);
+
+    public CommandResult Cleanup(AgentCommand command)
+    {
+        flaps.Forget(command.Group ?? "");
+        delivery.Forget(command.Group ?? "");
+        unserved.Forget(command.Group ?? "");
+        return Act(command, new CleanupRequested(command.Group ?? ""));
+    }
+
+    public CommandResult RestartGroup(AgentCommand command) => Act(command, new RestartRequested(command.Group ?? ""));
+
+    public CommandResult Fence(AgentCommand command) => OnNode(command, new FenceRequested(command.Target ?? ""));
+
+    public CommandResult SetStandby(bool standby, string by)
+    {
+        memory.SetStandby(standby);
+        loop.Current?.Post(new StandbyChanged(standby, by));
+        return new CommandResult(true, Findings: memory.StandbyRefusal is { } reason
+            ? [Sentence.Text($"{Node} cannot store this, so a restart of its agent undoes it: {reason}")]
+            : null);
+    }
+
+    /// <summary>Also one way only: a node whose heartbeats arrive is not off.</summary>
+    public static bool Hears(NodeReport? report, string? node) =>
+        report?.Peers.Any(p =>
+            p.Node == node && (p.Up || p.Paths.Any(path => path.State is PathState.Up or PathState.ReceiveOnly))) == true;
+
+    public static bool AwaitsRemoved(NodeReport? report, string? node) =>
+        report?.Membership.Removed?.Contains(node, StringComparer.Ordinal) == true;
+
+    public CommandResult Move(AgentCommand command) =>
+        NoCoordinator(command, mayBeRemoved: false) ?? Act(command, new MoveRequested(command.Group ?? "", command.Target));
+
+    public CommandResult ConfirmFenced(AgentCommand command) => Hears(board.Latest, command.Target)
+        ? CommandResult.Refused($"{command.Target} is not off: {Node} receives its heartbeats.")
+        : OnNode(command, new NodeFenced(command.Target ?? ""));
+
+    private CommandResult OnNode(AgentCommand command, NodeInput input)
+    {
+        if (command.Target is null || command.Target == Node)
+            return CommandResult.Refused($"{Node} is the coordinator. Name a different node.");
+        if (NoCoordinator(command, mayBeRemoved: input is NodeFenced) is { } refusal)
+            return refusal;
+        // Nobody cuts itself off: who coordinates is cut off by the best of the others, who are all asked.
+        if (input is FenceRequested && board.Latest?.Membership.Coordinator is var best && best != Node && best != command.Target)
+            return CommandResult.Refused($"{Node} is not the coordinator. Send the command to {best}.");
+        loop.Current?.Post(input);
+        return new CommandResult(true);
+    }
+
+    /// <summary>Any member may take a move or a confirmation: its heartbeats carry them to the coordinator.</summary>
+    private CommandResult? NoCoordinator(AgentCommand command, bool mayBeRemoved)
+    {
+        if (command.Target is { } target && memory.Topology?.Nodes.Any(n => n.Name == target) != true
+            && !(mayBeRemoved && AwaitsRemoved(board.Latest, target)))
+            return CommandResult.Refused($"There is no node {target} in revision {memory.Revision?.Number ?? 0}.");
+        return board.Latest?.Membership.Coordinator is null
+            ? CommandResult.Refused($"{Node} is not the coordinator, and the cluster has none right now.")
+            : null;
+    }
+
+    public CommandResult Practise(AgentCommand command)
+    {
+        if (command.Seconds is < 0 or > Drill.LongestSeconds)
+            return CommandResult.Refused($"A drill lasts at most {Drill.LongestSeconds} s, not {command.Seconds}; 0 ends it.");
+        if (command.Peers.FirstOrDefault(peer => memory.Topology?.Nodes.Any(n => n.Name == peer) != true) is { } stranger)
+            return CommandResult.Refused($"There is no node {stranger} in revision {memory.Revision?.Number ?? 0}.");
+        if (loop.Current is not { } current)
+            return CommandResult.Refused($"The agent of {Node} has not joined the cluster yet.");
+        _drill = new Drill(command.Peers, LeaseClock.Now + TimeSpan.FromSeconds(command.Seconds));
+        current.Post(_drill);
+        return new CommandResult(true);
+    }
+
+    private CommandResult Act(AgentCommand command, NodeInput input)
+    {
+        if (memory.Topology?.Groups.Any(g => g.Name == command.Group) != true)
+            return CommandResult.Refused($"There is no group {command.Group} in revision {memory.Revision?.Number ?? 0}.");
+        if (loop.Current is not { } current)
+            return CommandResult.Refused($"The agent of {Node} has not joined the cluster yet.");
+        current.Post(input);
+        return new CommandResult(true);
+    }
+}

@@ -1,0 +1,17 @@
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Health.Checks.Protocols;
+
+/// <summary>The server did not do what the check asks for; the message says what it did instead.</summary>
+internal class CheckFailedException(Sentence message) : Exception(message.ToString())
+{
+    public Sentence Said => message;
+}
+
+/// <summary>A database server refuses.</summary>
+/// <param name="code">Its own: an SQLSTATE, or the number of an error of MySQL.</param>
+/// <param name="message">Its own words.</param>
+internal sealed class RefusedException(string code, Sentence message) : CheckFailedException(message)
+{
+    public string Code => code;
+}

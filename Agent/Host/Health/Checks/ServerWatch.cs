@@ -1,0 +1,226 @@
+using System.Globalization;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health.Checks;
+
+/// <summary>What is known of one real server of one service, for as long as it is declared so. How it is asked is the matter of those that derive from this.</summary>
+/// <param name="target">Who is asked, and what.</param>
+/// <param name="around">What all watches share.</param>
+internal abstract class ServerWatch(CheckTarget target, CheckSurroundings around) : IAsyncDisposable
+{
+    /// <summary>From so many days on the end of a certificate is announced, once a day.</summary>
+    private const int CertificateDays = 14;
+
+    private readonly Lock _lock = new();
+    private CheckCounter _counter;
+    private CheckOutcome _last;
+    private DateTimeOffset? _since;
+    private DateTimeOffset? _at;
+    private int _certificateDays = CertificateDays + 1;
+    private long _newestBegan = long.MinValue;
+    private bool _presumedDown;
+    private int? _weight;
+    private NodeLoss? _loss;
+    private volatile LossInquiry? _inquiry;
+
+    public CheckTarget Target => target;
+
+    /// <value>Its node was just lost, and it has not answered since.</value>
+    public bool InDoubt => _inquiry is { Pending: true };
+
+    /// <value>How long the last attempt took; null: it failed, or there was none.</value>
+    public TimeSpan? LastSuccessTook
+    {
+        get
+        {
+            lock (_lock)
+                return _last.Ok ? _last.Took : null;
+        }
+    }
+
+    /// <value>Null: not known yet.</value>
+    public bool? IsUp
+    {
+        get
+        {
+            lock (_lock)
+                return _counter.IsUp;
+        }
+    }
+
+    /// <value>What its last good check asked for; null: the declared weight.</value>
+    public int? Weight
+    {
+        get
+        {
+            lock (_lock)
+                return target.Check.DynamicWeight is true ? _weight : null;
+        }
+    }
+
+    public CheckReport Report
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return new CheckReport
+                {
+                    Service = target.Service,
+                    RealServer = target.Name,
+                    State = _counter.State,
+                    Since = _since,
+                    At = _at,
+                    DurationMs = Math.Round(_last.Took.TotalMilliseconds, 2),
+                    FailuresInARow = _counter.FailuresInARow,
+                    Detail = Sentence.TextOrNull(_last.Detail) ?? "",
+                    Said = _last.Ok || _last.Said is null or "" ? null : _last.Said,
+                    CertificateEnds = _last.CertificateEnds,
+                };
+            }
+        }
+    }
+
+    protected CheckSurroundings Around => around;
+
+    /// <value>The pause before the next attempt while it is failing but not out yet; null: the usual interval holds.</value>
+    protected TimeSpan? RetryPause
+    {
+        get
+        {
+            lock (_lock)
+                return _counter.State is CheckState.Failing && target.Check.RetryIntervalMs is { } pause
+                    ? TimeSpan.FromMilliseconds(pause) : null;
+        }
+    }
+
+    /// <inheritdoc cref="HealthMonitor.IsDecided"/>
+    public bool IsDecided(long since)
+    {
+        lock (_lock)
+        {
+            return target.Check.Type is CheckType.On or CheckType.Off || _counter.IsUp is true
+                || (_counter is { IsUp: false, SuccessesInARow: 0 } && _newestBegan >= since);
+        }
+    }
+
+    /// <summary>Before it is asked: what was known of the server goes on being true until the next answer.</summary>
+    public void Inherit(ServerWatch? before)
+    {
+        if (before is null)
+            return;
+        lock (before._lock)
+            (_counter, _last, _since, _at, _weight) = (before._counter, before._last, before._since, before._at, before._weight);
+    }
+
+    /// <summary>Asks it from now on: the first time at once.</summary>
+    /// <param name="phase">From 0 to 1: where in the interval its later attempts lie.</param>
+    public abstract void Start(double phase);
+
+    /// <param name="loss">Null: its node is not lost, or no longer.</param>
+    public void Suspect(NodeLoss? loss)
+    {
+        if (loss == _loss || target.Check.Type is CheckType.On or CheckType.Off)
+            return;
+        _loss = loss;
+        var before = _inquiry;
+        var wasInDoubt = InDoubt;
+        _inquiry = new LossInquiry(this, loss, around);
+        _ = before?.DisposeAsync().AsTask();
+        _inquiry.Start();
+        if (wasInDoubt)
+            around.Changed(target.Service);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        if (_inquiry is { } inquiry)
+            await inquiry.DisposeAsync();
+    }
+
+    /// <summary>One attempt with the check's own timeout, unless the server is marked for maintenance.</summary>
+    public async Task<CheckOutcome> AttemptAsync(bool negotiate, CancellationToken cancellationToken)
+    {
+        if (MaintenanceMarker.Find(target) is { } marker)
+            return new CheckOutcome(Ok: false, Sentence.Verbatim("maintenance: " + marker), TimeSpan.Zero) { Decisive = true };
+        var places = target.Check.Type == CheckType.Command ? around.Processes : around.Sockets;
+        await places.WaitAsync(cancellationToken);
+        try
+        {
+            return await CheckRunner.RunAsync(target, negotiate, around.Time, cancellationToken);
+        }
+        finally
+        {
+            places.Release();
+        }
+    }
+
+    /// <summary>Takes it out while an attempt is still under way. One good answer undoes that, whatever the recovery count is.</summary>
+    public void PresumeDown(Sentence detail, TimeSpan waited) =>
+        Take(new CheckOutcome(Ok: false, detail, waited) { Decisive = true }, presumed: true);
+
+    public void Take(CheckOutcome outcome) => Take(outcome, presumed: false);
+
+    protected abstract ValueTask StopAsync();
+
+    private void Take(CheckOutcome outcome, bool presumed)
+    {
+        var now = around.Time.GetUtcNow();
+        var began = (around.Time.GetElapsedTime(0) - outcome.Took).Ticks;
+        CheckCounter before, after;
+        bool reweighted;
+        lock (_lock)
+        {
+            // Attempts overlap around the loss of a node. One that began while it was off must not time out after it has returned.
+            if (!outcome.Ok && !outcome.Decisive && began < _newestBegan)
+                return;
+            _newestBegan = Math.Max(_newestBegan, began);
+            before = _counter;
+            var (failures, successes) = (outcome.Decisive ? 1 : target.Check.FailureCount, _presumedDown ? 1 : target.Check.RecoveryCount);
+            after = _counter = outcome.Counts ? before.Add(outcome.Ok, failures, successes) : before;
+            _presumedDown = presumed && (_presumedDown || before.IsUp is not false);
+            reweighted = outcome.Ok && outcome.Weight != _weight;
+            _weight = outcome.Ok ? outcome.Weight : _weight;
+            if (after.State != before.State || _since is null)
+                _since = now;
+            _at = now;
+            _last = outcome with
+            {
+                Detail = outcome.Detail.Equals(_last.Detail) ? _last.Detail : outcome.Detail,
+                Said = outcome.Ok ? "" : outcome.Said,
+            };
+        }
+        SayCertificate(outcome.CertificateEnds, now);
+        if (after.IsUp == before.IsUp && !reweighted)
+            return;
+        if (after.IsUp is false && before.IsUp is not false)
+            around.Events.Emit(EventKind.CheckFailed, EventSeverity.Warning, ("service", target.Service), ("server", target.Name),
+                ("detail", Sentence.Text(outcome.Detail)));
+        else if (after.IsUp is true && before.IsUp is false)
+            around.Events.Emit(EventKind.CheckRecovered, EventSeverity.Info, ("service", target.Service), ("server", target.Name),
+                ("detail", Sentence.Text(outcome.Detail)));
+        around.Changed(target.Service);
+    }
+
+    private void SayCertificate(DateTimeOffset? ends, DateTimeOffset now)
+    {
+        if (ends is not { } end)
+            return;
+        var days = (int)Math.Floor((end - now).TotalDays);
+        if (days < _certificateDays)
+            around.Events.Emit(EventKind.CertificateEnding, EventSeverity.Warning, ("service", target.Service), ("server", target.Name), ("days", days.ToString(CultureInfo.InvariantCulture)), ("ends", end.ToString("u", CultureInfo.InvariantCulture)));
+        _certificateDays = Math.Min(CertificateDays + 1, days);
+    }
+}
+
+/// <param name="Sockets">Places for attempts that open one.</param>
+/// <param name="Processes">Places for attempts that start one.</param>
+/// <param name="Changed">The verdict about a server of this service changed.</param>
+/// <param name="HasOthers">Whether another server of the same service takes connections.</param>
+internal sealed record CheckSurroundings(
+    EventLog Events, TimeProvider Time, SemaphoreSlim Sockets, SemaphoreSlim Processes, HostProbe Hosts, Action<string> Changed,
+        Func<ServerWatch, bool> HasOthers);

@@ -1,0 +1,49 @@
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health.Conditions;
+
+/// <summary>Checks one condition at its interval, on a thread of its own: a script that hangs holds up no other.</summary>
+internal sealed class ConditionMonitor : IDisposable
+{
+    private readonly CancellationTokenSource _end = new();
+    private volatile Reading? _verdict;
+
+    /// <param name="changed">Called on the monitor's thread when <see cref="Verdict"/> is new.</param>
+    public ConditionMonitor(NodeCondition condition, Reading? assumed, IKernel kernel, Action changed)
+    {
+        _verdict = assumed;
+        var (probe, end) = (new ConditionProbe(condition, kernel), _end.Token);
+        new Thread(() => Run(probe, condition, changed, end)) { Name = "condition", IsBackground = true }.Start();
+    }
+
+    /// <value>Null: there is no result yet.</value>
+    public Reading? Verdict => _verdict;
+
+    /// <summary>Ends a script that is running, and does not wait for it.</summary>
+    public void Dispose() => _end.Cancel();
+
+    /// <summary>Without a verdict the first result decides, because a group waits for it.</summary>
+    internal static CheckCounter Count(CheckCounter counter, NodeCondition condition, bool passes) =>
+        counter.Add(passes, counter.IsUp is null ? 1 : condition.Fall, condition.Rise);
+
+    private void Run(ConditionProbe probe, NodeCondition condition, Action changed, CancellationToken end)
+    {
+        var (counter, interval) = (new CheckCounter(_verdict?.Passes), TimeSpan.FromMilliseconds(condition.IntervalMs));
+        for (var wait = TimeSpan.Zero; !end.WaitHandle.WaitOne(wait);)
+        {
+            var next = LeaseClock.Now + interval;
+            var result = probe.Read(end);
+            counter = Count(counter, condition, result.Passes);
+            if (!end.IsCancellationRequested && counter.IsUp == result.Passes && _verdict != result)
+            {
+                _verdict = result;
+                changed();
+            }
+
+            wait = next - LeaseClock.Now is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+        }
+    }
+}

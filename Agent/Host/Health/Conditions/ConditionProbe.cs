@@ -1,0 +1,107 @@
+using System.Globalization;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.Health.Checks;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
+using ClusterPortal.Agent.Host.Platform.Programs;
+using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health.Conditions;
+
+/// <summary>Checks one condition once, within its timeout. Used by one thread at a time.</summary>
+public sealed class ConditionProbe(NodeCondition condition, IKernel kernel)
+{
+    private const int LongestNumber = 128;
+
+    private Task<Reading>? _stuck;
+
+    public Reading Read(CancellationToken cancellation) => condition switch
+    {
+        ScriptCondition script => Script(script, cancellation),
+        SystemdCondition unit => Unit(unit.Unit, cancellation),
+        InterfaceCondition link => InTime(() => Interface(link.Interface)),
+        ProcessCondition process => InTime(() => Processes(process)),
+        FileCondition file => InTime(() => Number(file.Path)),
+        PortCondition server => Connect(server, cancellation),
+        _ => throw new NotSupportedException(condition.GetType().Name),
+    };
+
+    private static Reading Connect(PortCondition server, CancellationToken cancellation)
+    {
+        var service = new VirtualService { Name = server.Name, Address = server.Address, Port = server.Port, Check = server.AsCheck() };
+        var target = new CheckTarget(service, new RealServer { Address = server.Address, Port = server.Port });
+        try
+        {
+            var outcome = CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, cancellation).GetAwaiter().GetResult();
+            return new Reading(outcome.Ok, outcome.Detail);
+        }
+        catch (OperationCanceledException)
+        {
+            return new Reading(Passes: false, CheckOutcome.TooLate(target.Check.TimeoutMs));
+        }
+    }
+
+    private static Reading Processes(ProcessCondition process)
+    {
+        var count = ProcessTable.Count(process);
+        return new Reading(count >= process.Minimum && !(count > process.Maximum), $"processes named {process.Process}: {count}");
+    }
+
+    /// <summary>As keepalived reads it: the number at the start, and 0 for other text or a missing file.</summary>
+    private static Reading Number(string path)
+    {
+        if (!File.Exists(path))
+            return new Reading(Passes: true, $"{path} does not exist") with { Value = 0 };
+        using var reader = new StreamReader(path, new FileStreamOptions { Share = FileShare.ReadWrite | FileShare.Delete });
+        var buffer = new char[LongestNumber];
+        var text = buffer.AsSpan(0, reader.ReadBlock(buffer)).TrimStart();
+        var sign = text is ['-' or '+', ..] ? 1 : 0;
+        var digits = text[sign..].IndexOfAnyExceptInRange('0', '9') is >= 0 and var end ? text[..(sign + end)] : text;
+        var value = double.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? (long)Math.Clamp(number, int.MinValue, int.MaxValue)
+            : 0;
+        return new Reading(value == 0, $"{path} holds {value}") with { Value = value };
+    }
+
+    private static Reading Script(ScriptCondition script, CancellationToken cancellation) =>
+        UserCommand.Run(new ProgramCall(script.Command) { LeavesDaemon = true }, script.User, script.Timeout, cancellation) is { } trouble
+            ? new Reading(Passes: false, trouble)
+            : new Reading(Passes: true, $"exit status {0}");
+
+    // is-active exits with 0 for active, reloading and refreshing units (systemctl(1)).
+    private Reading Unit(string unit, CancellationToken cancellation)
+    {
+        var end = ProgramRun.Run(new ProgramCall("systemctl", "is-active", "--", unit), condition.Timeout, cancellation);
+        return new Reading(end.Ok, end.Reason);
+    }
+
+    private Reading Interface(string name) =>
+        AddressPlace.TroubleOf(name,
+            ServiceAddresses.StateOf(kernel.Links.List().FirstOrDefault(link => link.Name == name))) is { } trouble
+        ? new Reading(Passes: false, $"{trouble}")
+        : new Reading(Passes: true, $"{name} is up");
+
+    /// <summary>A read may hang in the kernel (NFS, a FIFO) and cannot be cancelled. No second one starts behind it.</summary>
+    private Reading InTime(Func<Reading> read)
+    {
+        var reading = _stuck is { IsCompleted: false } stuck ? stuck
+            : Task.Factory.StartNew(() => Guarded(read), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _stuck = reading.Wait(condition.Timeout) ? null : reading;
+        return _stuck is null ? reading.Result
+            : new Reading(Passes: false, $"no result within {condition.Timeout.TotalMilliseconds:0} ms");
+    }
+
+    private static Reading Guarded(Func<Reading> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or KernelException)
+        {
+            return new Reading(Passes: false, (e as KernelException)?.Said ?? Sentence.Verbatim(e.Message));
+        }
+    }
+}

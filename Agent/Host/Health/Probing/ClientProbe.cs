@@ -1,0 +1,104 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Platform.Errors;
+using ClusterPortal.Agent.Host.Platform.Scheduling;
+using ClusterPortal.Agent.Host.State.Events;
+using ClusterPortal.Agent.Linux.Connect;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Health.Probing;
+
+/// <summary>
+/// A client that asks the target at every interval on a new connection, without waiting for answers, on a thread of its own, and tells
+/// each gap in which nobody answered.
+/// </summary>
+public sealed class ClientProbe : IDisposable
+{
+    private const int MostOutstanding = 50;
+
+    private static readonly TimeSpan ShortestPatience = TimeSpan.FromMilliseconds(100);
+
+    private readonly Uri _target;
+    private readonly TimeSpan _interval;
+    private readonly EventLog _events;
+    private readonly IPEndPoint _endpoint;
+    private readonly byte[] _request;
+    private readonly ConnectPoll<HttpProbe> _requests = new(MostOutstanding) { Resets = true };
+    private readonly Thread _thread;
+    private volatile bool _ending;
+
+    /// <param name="target">An http URL whose host is an address.</param>
+    /// <exception cref="AgentException">It is not.</exception>
+    public ClientProbe(Uri target, TimeSpan interval, EventLog events)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        if (target.Scheme != "http" || !IPAddress.TryParse(target.DnsSafeHost, out var address))
+            throw new AgentException($"The target {target} must be http:// with an address, e.g. http://192.168.2.254/lvs_testpage.html.");
+        _target = target;
+        _interval = interval;
+        _events = events;
+        _endpoint = new IPEndPoint(address, target.Port);
+        _request = Encoding.ASCII.GetBytes($"GET {target.PathAndQuery} HTTP/1.0\r\nHost: {target.Authority}\r\nUser-Agent: clusterportal-probe\r\n\r\n");
+        _thread = new Thread(Run) { Name = "probe", IsBackground = true };
+    }
+
+    public Uri Target => _target;
+
+    public GapWatch Watch { get; } = new();
+
+    private TimeSpan Patience => _interval * 3 > ShortestPatience ? _interval * 3 : ShortestPatience;
+
+    public void Start() => _thread.Start();
+
+    public void Dispose()
+    {
+        _ending = true;
+        _requests.Wake();
+        if (!_thread.IsAlive || _thread.Join(TimeSpan.FromSeconds(2)))
+            _requests.Dispose();
+    }
+
+    private void Run()
+    {
+        var next = LeaseClock.Now;
+        while (!_ending)
+        {
+            var now = LeaseClock.Now;
+            if (now >= next)
+            {
+                Send(now);
+                next = Instant.Max(next + _interval, now);
+            }
+
+            _requests.Wait((int)Math.Max(0, Math.Ceiling((next - LeaseClock.Now).TotalMilliseconds)), End);
+            _requests.Expire(LeaseClock.Now.Ticks, End);
+        }
+    }
+
+    private void Send(Instant now)
+    {
+        if (!_requests.IsFull && _requests.Begin(_endpoint, new(_request, now), (now + Patience).Ticks) is not null)
+            Lose(now);
+    }
+
+    private void End(HttpProbe probe, int errno)
+    {
+        if (errno != 0 || probe.Server is not { } by)
+        {
+            Lose(probe.SentAt);
+        }
+        else if (Watch.OnAnswered(probe.SentAt, LeaseClock.Now, by) is { } gap)
+        {
+            _events.Emit(EventKind.ClientGapEnded, EventSeverity.Info, ("target", _target.ToString()),
+                ("gapMs", gap.Length.TotalMilliseconds.ToString("0.0", CultureInfo.InvariantCulture)), ("by", gap.By));
+        }
+    }
+
+    private void Lose(Instant sentAt)
+    {
+        if (Watch.OnLost(sentAt))
+            _events.Emit(EventKind.ClientGapStarted, EventSeverity.Warning, ("target", _target.ToString()));
+    }
+}

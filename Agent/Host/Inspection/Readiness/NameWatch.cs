@@ -1,0 +1,37 @@
+using System.Net;
+using System.Net.Sockets;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Inspection.Readiness;
+
+/// <summary>
+/// Asks for the nodes' names. getaddrinfo(3) cannot be cancelled and takes as long as resolv.conf(5) allows, so it gets a thread that nobody waits for, one at a time.
+/// </summary>
+internal sealed class NameWatch(Func<string, bool> resolves)
+{
+    private Thread? _asking;
+    private volatile PreflightFinding? _finding;
+
+    /// <summary>Null: no answer yet. Readable from any thread.</summary>
+    public PreflightFinding? Finding => _finding;
+
+    public static bool SystemResolves(string name)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(name).Length > 0;
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    public void Ask(IReadOnlyList<string> names)
+    {
+        if (_asking is { IsAlive: true })
+            return;
+        _asking = new Thread(() => _finding = Preflight.OfNames(names.FirstOrDefault(name => !resolves(name)))) { Name = "names", IsBackground = true };
+        _asking.Start();
+    }
+}

@@ -1,0 +1,31 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using ClusterPortal.Agent.Host.Peers.Revisions;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Peers.Relay;
+
+/// <summary>What a member answers to a relayed command.</summary>
+/// <param name="Report">For the verb <c>report</c>.</param>
+internal sealed record RelayAnswer(CommandResult Result, NodeReport? Report = null)
+{
+    /// <summary>Commands and answers are encrypted, because a report quotes the output of resource programs.</summary>
+    public static ParcelSeal Seal { get; } = new("clusterportal relay", longest: 16 * 1024 * 1024);
+
+    /// <value>For the verb <c>held-revision</c>.</value>
+    public RevisionEnvelope? Revision { get; init; }
+
+    /// <value>For the verbs <c>events</c> and <c>event-history</c>.</value>
+    public IReadOnlyList<NodeEvent>? Events { get; init; }
+
+    /// <value>For the verb <c>observations</c>: the groups that this member has yielded so recently that no other may.</value>
+    public IReadOnlyList<string>? BacksOff { get; init; }
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(AgentCommand))]
+[JsonSerializable(typeof(MemberReports))]
+[JsonSerializable(typeof(RelayAnswer))]
+[JsonSerializable(typeof(Dictionary<string, RelayAnswer>))]
+internal sealed partial class RelayJson : JsonSerializerContext;

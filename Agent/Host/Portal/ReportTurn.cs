@@ -1,9 +1,0 @@
-namespace ClusterPortal.Agent.Host.Portal;
-
-/// <summary>What is sent of one report.</summary>
-public enum ReportTurn
-{
-    Nothing,
-    Alive,
-    Report,
-}

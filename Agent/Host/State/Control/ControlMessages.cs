@@ -1,0 +1,53 @@
+using System.Text.Json.Serialization;
+
+namespace ClusterPortal.Agent.Host.State.Control;
+
+/// <summary>One line of JSON to the agent's control socket.</summary>
+/// <param name="Verb">See <c>CommandTable</c>.</param>
+/// <param name="Group">For move and cleanup.</param>
+/// <param name="Target">The node, for move, cleanup and confirm-fenced.</param>
+public sealed record ControlRequest(string Verb, string? Group = null, string? Target = null)
+{
+    /// <value>For drill: the nodes that are no longer heard. For snapshot: those that are not asked.</value>
+    public IReadOnlyList<string> Peers { get; init; } = [];
+
+    /// <value>For drill: how long.</value>
+    public int Seconds { get; init; }
+
+    /// <value>For status and report: also show what the other members report. This takes seconds when one does not answer.</value>
+    public bool AskPeers { get; init; }
+
+    /// <value>For take-over: the asking process knows this VIP filter and replaces it. Versions with a netdev table do not.</value>
+    public bool ReplacesFilter { get; init; }
+
+    /// <value>For take-over: the next process can continue a group that differs from its declaration.</value>
+    public bool ResumesUnedited { get; init; }
+
+    /// <value>For sole-copy: when the handler started, in ticks of the boot clock. An earlier permission is not valid for it.</value>
+    public long? Since { get; init; }
+
+    /// <value>For ask-members: what <see cref="Peers"/> are asked, as JSON.</value>
+    public string? Command { get; init; }
+
+    /// <value>For cut-over.</value>
+    public string? Step { get; init; }
+
+    /// <value>For attribute: those of crm_attribute.</value>
+    public IReadOnlyList<string>? Arguments { get; init; }
+
+    /// <value>For online: also beside a predecessor.</value>
+    public bool Force { get; init; }
+}
+
+/// <summary>One line of JSON back.</summary>
+/// <param name="Text">What the command prints.</param>
+/// <param name="Note">What it says beside it, on stderr.</param>
+public sealed record ControlResponse(bool Ok, string? Text = null, string? Error = null, string? Note = null)
+{
+    /// <value>For status and report: the verdict is good. Null from an agent before 0.5.0.</value>
+    public bool? Healthy { get; init; }
+
+    /// <value>The last answer of this process: the socket is given up before it is sent, and this is called after it.</value>
+    [JsonIgnore]
+    public Action? Farewell { get; init; }
+}

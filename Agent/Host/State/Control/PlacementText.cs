@@ -1,0 +1,58 @@
+using System.Globalization;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.State.Control;
+
+/// <summary>The lines of <c>status</c> that say why groups are where they are, and what to do when one waits.</summary>
+internal static class PlacementText
+{
+    public static IEnumerable<(string Name, string Value)> Of(NodeReport report, PeerReports peers, ClusterView? view)
+    {
+        foreach (var condition in report.Conditions)
+        {
+            var effect = condition.RulesOut ? ", rules this node out" : Weight(condition.Weight);
+            var detail = condition.Detail.Length > 0 ? ": " + condition.Detail : "";
+            yield return ("condition",
+                $"{condition.Group} {condition.Name} {condition.State.ToString().ToLowerInvariant()}{effect}{detail}");
+        }
+
+        foreach (var line in peers.Reports.SelectMany(Elsewhere))
+            yield return ("elsewhere", line);
+        foreach (var node in peers.Silent)
+            yield return ("elsewhere", $"{node} does not answer (an older agent, or no UDP path): run status there");
+        foreach (var plan in view?.Groups.Select(group => group.Plan).OfType<PlacementReport>() ?? [])
+        {
+            if (plan.Candidates.Any(c => c.Condition is not null || c.Weight is not null) || plan.WaitingFor == WaitReasons.NoCandidate)
+                yield return ("placement", $"{plan.Group}: {string.Join("; ", plan.Candidates.Select(Candidate))}");
+            if (PlacementWords.Failback(plan, [report, .. peers.Reports]) is { } failback)
+                yield return ("failback", failback);
+            if (PlacementWords.Risk(plan) is { } risk)
+                yield return ("risk", risk);
+            if (plan.WaitingFor is not { } reason)
+                continue;
+            yield return ("waiting", $"{plan.Group} for {reason} {plan.WaitingOn}".TrimEnd() + $": {PlacementWords.Wait(plan)}");
+            // That problem has the remedy; the plan knows only of a failing condition.
+            var awaitsCopy = reason == WaitReasons.NoCandidate && view!.Problems.Any(problem => problem.Code == NodeWarning.NoCurrentCopy)
+                && view.Group(plan.Group)!.Declared.Resources.Any(resource => resource is PrimaryResource);
+            foreach (var remedy in awaitsCopy ? [] : plan.Remedies)
+                yield return ("remedy", $"{plan.Group}: {PlacementWords.Remedy(plan, remedy, throughPortal: false)}");
+        }
+    }
+
+    private static IEnumerable<string> Elsewhere(NodeReport peer) =>
+    [
+        .. peer.Groups.Where(g => g.State != GroupState.Stopped || g.Error is not null)
+            .Select(g => $"{g.Group} {g.State.ToString().ToLowerInvariant()} on {peer.Node}{(g.Error is null ? "" : ": " + g.Error)}"),
+        .. peer.Conditions.Where(c => c.State == ConditionState.Failing)
+            .Select(c => $"{c.Group} condition {c.Name} fails on {peer.Node}: {c.Detail}"),
+    ];
+
+    private static string Weight(int? weight) =>
+        weight is null or 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", weight {weight:+0;-0}");
+
+    private static string Candidate(CandidateReport candidate) => candidate.Score is { } score
+        ? string.Create(CultureInfo.InvariantCulture, $"{candidate.Node} {candidate.Verdict} (score {score}{Weight(candidate.Weight)})")
+        : $"{candidate.Node} {candidate.Verdict} ({$"{candidate.Reason} {candidate.Condition}".TrimEnd()})";
+}

@@ -1,0 +1,40 @@
+using ClusterPortal.Client.Shell.Views;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Host.State.Control;
+
+/// <summary>The lines of <c>status</c> that list the cluster's problems, as far as this node and its peers know them.</summary>
+internal static class ProblemText
+{
+    private const int MostProblems = 50;
+
+    /// <summary>The dashboard's title and sentence. Where that one speaks of the portal, the problem's own stands in for it.</summary>
+    public static string Verdict(ClusterView? view)
+    {
+        if (view is null || view.Reports.Count == 0)
+            return view is null ? "Unknown. This node has no topology yet." : "Unknown. This node is not a member of the cluster.";
+        var reason = view.Verdict.Data.GetValueOrDefault("reason", view.Verdict.Word);
+        var problem = view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
+            : p.Code == reason && reason is ProblemCode.AgentAway or ProblemCode.RevisionUnknown or ProblemCode.Observing);
+        return $"{Wording.Title(view.Verdict)}. {problem?.Message ?? Wording.Sentence(view.Verdict)}";
+    }
+
+    /// <summary>The remedies that the coordinator names are printed with its plan, and minor warnings with their node.</summary>
+    public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
+    {
+        var problems = view.Problems.Where(_ => view.Reports.Count > 0)
+            .Where(p => p.Severity > ProblemSeverity.Info || !p.Data.ContainsKey("warning"))
+            .OrderByDescending(p => ClientOutcome.IsOutage(p.Code)).ToList();
+        foreach (var problem in problems.Take(MostProblems))
+        {
+            yield return ("problem", $"{ProblemWords.Severity(problem)}: {problem.Message} [{problem.Code}]");
+            if (ProblemWords.PlanOf(view, problem) is null)
+                yield return ("remedy", ProblemWords.Remedy(problem, throughPortal: false));
+        }
+
+        if (problems.Count > MostProblems)
+            yield return ("problem", $"and {problems.Count - MostProblems} more");
+    }
+}

@@ -1,0 +1,24 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Host.State.Control;
+
+/// <summary>The lines of <c>status</c> that say what clients get, worst first.</summary>
+internal static class ServedText
+{
+    private const int MostLines = 20;
+
+    public static IEnumerable<(string Name, string Value)> Of(ClusterView view)
+    {
+        var all = view.Served.All;
+        foreach (var one in all.OrderBy(ServedView.Rank).Take(MostLines))
+        {
+            // A test can pass although clients get nothing, as from a database that cannot commit.
+            var outcome = view.Clients.FirstOrDefault(known => one.State == ServedState.Served && known.Seen == one) ?? new(one, 1, null);
+            yield return ("clients", $"{one.Service ?? one.Address} {ServedView.Word(outcome.State)}: {outcome.Message}");
+        }
+
+        if (all.Count > MostLines)
+            yield return ("clients", $"and {all.Count - MostLines} more");
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+
+namespace ClusterPortal.Agent.Host.State.Control;
+
+/// <summary>The cluster's verdict and problems, which every local user may read.</summary>
+internal sealed record StatusSummary(bool Healthy, string Text, string Json)
+{
+    /// <param name="view">Null: the node has no topology yet.</param>
+    public static StatusSummary Of(string node, ClusterView? view) =>
+        new(IsHealthy(view), StatusText.Summary(view), WithVerdict(new JsonObject { ["node"] = node }, view));
+
+    public static bool IsHealthy(ClusterView? view) => view?.Verdict.Grade == "good";
+
+    /// <summary>As one line of JSON.</summary>
+    public static string WithVerdict(JsonNode document, ClusterView? view)
+    {
+        if (view is not null)
+        {
+            document["verdict"] = JsonSerializer.SerializeToNode(view.Verdict, ContractJson.Default.Verdict);
+            document["problems"] = JsonSerializer.SerializeToNode(
+                [.. view.Problems.Take(ClusterView.MostProblems)], ContractJson.Default.IReadOnlyListClusterProblem);
+        }
+
+        return document.ToJsonString() + "\n";
+    }
+}

@@ -1,0 +1,66 @@
+using System.Net;
+using ClusterPortal.Agent.Core.Execution;
+using ClusterPortal.Agent.Host.State;
+using ClusterPortal.Shared.Contracts;
+
+namespace ClusterPortal.Agent.Host.Vips;
+
+/// <summary>Composes what a node can learn of a peer without its heartbeats, and words it as warnings.</summary>
+internal sealed class PairEvidence : IDisposable
+{
+    private static readonly TimeSpan Recently = TimeSpan.FromSeconds(5);
+
+    private readonly AgentMemory _memory;
+    private readonly ReportBoard _board;
+
+    public PairEvidence(StatePart state, AddressKeeper keeper)
+    {
+        var (node, kernel, memory, board) = (state.Node, state.Host.Kernel, state.Memory, state.Board);
+        (_memory, _board) = (memory, board);
+        LoneStart = new(node, kernel, keeper, state.Conditions.RaiseSoon)
+        {
+            Ping = state.Host.Ping,
+            PathWarnings = () => state.Loop.Current?.PathWarnings ?? [],
+        };
+        SharedVips = new(keeper, new(node, kernel),
+            () => (board.Latest, memory.Topology) is ({ } report, { } topology) && PeerContact.IsLost(report, topology) ? topology : null);
+        board.Published += report =>
+        {
+            if (state.Host.ProbesVips && memory.Topology is { } topology)
+                LoneStart.Hear(report, topology);
+        };
+    }
+
+    public LoneStart LoneStart { get; }
+
+    public SharedVips SharedVips { get; }
+
+    public OtherClusters OtherClusters { get; } = new();
+
+    /// <param name="newInUse">New VIPs with the MACs that answer. Nobody is told to remove one from a peer that serves it.</param>
+    public IEnumerable<string> Warnings(IEnumerable<(IPAddress Vip, string Hardware)> newInUse)
+    {
+        List<(IPAddress Vip, Claimant By)> claims = [.. SharedVips.Claims, .. LoneStart.Claims];
+        var within = Recently + TimeSpan.FromMilliseconds(_memory.Topology?.Timing.DeadtimeMs ?? 0);
+        // The members ignore a dismissed node on purpose, so no firewall is to blame.
+        var isDismissed = _board.Latest?.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Dismissed) == true;
+        foreach (var peer in _board.Latest?.Peers.Where(peer => !peer.Up && !isDismissed) ?? [])
+        {
+            if (OtherClusters.Has(peer.Node, within))
+                yield return NodeWarning.Of(NodeWarning.OtherCluster, $"{peer.Node} sends the heartbeats of another cluster");
+            else if (claims.Find(claim => claim.By.Node == peer.Node).Vip is { } vip)
+                yield return NodeWarning.Of(NodeWarning.PeerUnheard, Unheard(peer, vip));
+        }
+
+        var strangers = claims.Select(claim => (claim.Vip, Hardware: AddressProbe.Describe([claim.By.Hardware])));
+        var ofNodes = claims.Where(claim => claim.By.Node is not null).Select(claim => claim.Vip);
+        foreach (var (vip, hardware) in newInUse.Concat(strangers).ExceptBy(ofNodes, one => one.Vip).Take(AddressEvents.MostListed))
+            yield return NodeWarning.Of(NodeWarning.DuplicateAddress, $"{vip}: {hardware}");
+    }
+
+    public void Dispose() => LoneStart.Dispose();
+
+    private static Sentence Unheard(PeerReport peer, IPAddress vip) => peer.Paths.Any(path => path.State == PathState.ReceiveOnly)
+        ? (Sentence)$"{peer.Node} is alive and answers for {vip}, but does not receive this node's heartbeats"
+        : $"{peer.Node} is alive and answers for {vip}, but its heartbeats do not arrive";
+}
