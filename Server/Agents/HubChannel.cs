@@ -9,6 +9,7 @@ internal sealed class HubChannel(LiveCluster cluster, AgentCommands commands) : 
 {
     public bool Reaches(string node) => cluster.Snapshots.Now.Nodes.Any(one => one.Name == node && one.Connected);
 
-    public async Task<CommandResult?> AskAsync(string node, AgentCommand command, TimeSpan patience, CancellationToken cancellationToken) =>
+    public async Task<CommandResult?> AskAsync(string node, AgentCommand command, TimeSpan patience,
+        CancellationToken cancellationToken) =>
         (await commands.AskAsync(cluster.Head.Id, node, command, patience, cancellationToken)).Value;
 }

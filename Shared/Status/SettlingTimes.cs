@@ -25,7 +25,8 @@ internal static class SettlingTimes
             [_, "groups", _, "resources", var name, _, ..] => after.Groups.SelectMany(group => group.Resources)
                 .Where(resource => resource.Name == name && !resource.EndsWithLease).Select(resource => (long)resource.MonitorIntervalMs),
             [_, "groups", var renamed] => after.Groups.Where(group => group.Name == renamed).SelectMany(group => group.Resources)
-                .Where(r => !r.EndsWithLease && plan.Impacts.Any(impact => impact.Subject == r.Name)).Select(r => (long)r.MonitorIntervalMs),
+                .Where(r => !r.EndsWithLease && plan.Impacts.Any(impact => impact.Subject == r.Name))
+                    .Select(r => (long)r.MonitorIntervalMs),
             [_, "virtualServices", var name, .. var rest] when rest is ["check", ..] or [_, _, "check", ..] => after.VirtualServices
                 .Where(service => service.Name == name).SelectMany(s => s.RealServers, (service, server) => server.Check ?? service.Check)
                 .Select(check => ((long)check.FailureCount * check.IntervalMs) + check.TimeoutMs),

@@ -164,7 +164,8 @@ public sealed class AgentHubTests(PortalFixture portal)
         using var client = portal.Anonymous();
         var nonce = (await (await client.PostAsync($"/api/v1/agents/{agent.Identity.AgentId}/challenge", null)).Content.ReadFromJsonAsync<ChallengeResponse>())!.Nonce;
         using var another = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        client.DefaultRequestHeaders.Authorization = new("Bearer", $"{agent.Identity.AgentId}.{nonce}.{Agent.Host.Peers.Portal.PortalSignIn.Sign(agent.Identity.AgentId, nonce, another)}");
+        client.DefaultRequestHeaders.Authorization = new("Bearer",
+            $"{agent.Identity.AgentId}.{nonce}.{Agent.Host.Peers.Portal.PortalSignIn.Sign(agent.Identity.AgentId, nonce, another)}");
         Assert.Equal(HttpStatusCode.Unauthorized, (await client.PostAsync("/hubs/agent/negotiate", null)).StatusCode);
     }
 }

@@ -49,7 +49,8 @@ public sealed class ServedTests
         var altered = Plain with { Groups = [Plain.Groups[0] with { Resources = [.. resources] }] };
         Assert.Equal((null, FindingKind.Suspect, null), (Harm(Healthy, Plain), Harm(Healthy, altered), Harm(status, altered)));
 
-        FindingKind? Harm(ClusterStatus before, ClusterTopology after) => TrialJudge.Of(TrialBaseline.Of(before, Plain, after, revision: 1),
+        FindingKind? Harm(ClusterStatus before, ClusterTopology after) =>
+            TrialJudge.Of(TrialBaseline.Of(before, Plain, after, revision: 1),
             ClusterView.Of(status), new HashSet<string> { "lb1" }, isLast: true, TimeSpan.Zero)?.Kind;
     }
 

@@ -15,7 +15,8 @@ internal static class ActionCommands
     };
 
     public static IEnumerable<Command> All(TimeProvider time) => ActionVerb.All
-        .Where(verb => OperationRequest.HasPlan(verb.Kind) || verb.Kind == OperationKind.RunCheck).Select(verb => Build(OnNode(verb), time));
+        .Where(verb => OperationRequest.HasPlan(verb.Kind) || verb.Kind == OperationKind.RunCheck)
+            .Select(verb => Build(OnNode(verb), time));
 
     public static bool MakesRevision(string kind) =>
         kind is OperationKind.Maintenance or OperationKind.EndMaintenance or OperationKind.Drain or OperationKind.Undrain;

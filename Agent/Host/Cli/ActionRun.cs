@@ -101,7 +101,8 @@ internal sealed class ActionRun(ParseResult parsed, TimeProvider time, Cancellat
         }
         catch (Exception e) when (!NeedsPlan)
         {
-            Terminal.Note($"warning: The effect could not be predicted{(e is OperationCanceledException ? " in time." : ": " + e.Message)}");
+            Terminal.Note(
+                $"warning: The effect could not be predicted{(e is OperationCanceledException ? " in time." : ": " + e.Message)}");
             return null;
         }
     }

@@ -141,7 +141,8 @@ internal sealed class AgentDaemon : IAsyncDisposable
         var cluster = new ClusterCommands(status, here, relay);
         return new(_state.Node, here, cluster, cutOver,
             new ControlRequests(host.Identity, host.IncarnationText, status, here, cluster, Director, cutOver),
-            new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts, _resources.Coordinated,
+            new ReplicaCommands(_state.Node, _resources.Replicas, status, cluster), Replacement, _inspection.Drafts,
+                _resources.Coordinated,
             _inspection.SupportFiles, () => Memory.Redactor, _health.Unserved, new(host.State, Memory, _revisions, status, relay));
     }
 

@@ -24,7 +24,8 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
     /// <summary>The reports of the members that this node hears. Their agents may be too old to hide secrets.</summary>
     public PeerReports Survey(RelayClient relay, IReadOnlyList<string>? skipped = null)
     {
-        var asked = (state.Board.Latest?.Peers ?? []).Where(p => p.Up).Select(p => p.Node).Except(skipped ?? [], StringComparer.Ordinal).ToList();
+        var asked = (state.Board.Latest?.Peers ?? []).Where(p => p.Up).Select(p => p.Node).Except(skipped ?? [], StringComparer.Ordinal)
+            .ToList();
         var answers = relay.Ask(asked, new(Guid.Empty, Members.ReportVerb));
         return new PeerReports(
             [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>().Select(_memory.Redactor.Clean)],
@@ -32,11 +33,13 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
     }
 
     public AgentHello Hello() =>
-        new(AgentVersion.Text, Incarnation, _memory.Revision?.Number ?? 0, _memory.Revision?.Hash ?? "", _memory.Revision?.OnTrial ?? false);
+        new(AgentVersion.Text, Incarnation, _memory.Revision?.Number ?? 0, _memory.Revision?.Hash ?? "", _memory.Revision?.OnTrial
+            ?? false);
 
     public NodeReport Report() => _memory.Redactor.Clean(Complete());
 
-    public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) => state.Board.WaitAsync(longest, cancellationToken);
+    public Task WaitForChangeAsync(TimeSpan longest, CancellationToken cancellationToken) =>
+        state.Board.WaitAsync(longest, cancellationToken);
 
     private NodeReport Complete()
     {

@@ -18,7 +18,8 @@ internal sealed class HealthPart : IReportSource, IDisposable
     private readonly VipVerifier? _verifier;
 
     /// <param name="report">This node's, to compare with what its peers observe.</param>
-    public HealthPart(StatePart state, VipsPart vips, ResourcesPart resources, PeersPart peers, IBalancer director, Func<NodeReport> report)
+    public HealthPart(StatePart state, VipsPart vips, ResourcesPart resources, PeersPart peers, IBalancer director,
+        Func<NodeReport> report)
     {
         var host = state.Host;
         _pings = new(host.Ping, state.Events, state.Loop.Post);
@@ -34,7 +35,8 @@ internal sealed class HealthPart : IReportSource, IDisposable
         {
             Rating = resources.Rate,
             Access = resources.Obstacles,
-            Delivery = groups => vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(Unserved.Conditions(groups)),
+            Delivery = groups =>
+                vips.Delivery.Conditions(groups).Concat(director.DeadServices(groups)).Concat(Unserved.Conditions(groups)),
         };
         state.Conditions.Listen(Conditions.LookNow, Conditions.LookSoon);
         Hooks = new(state.Node, state.Topology, () => Conditions.Reports, state.Events, StartedResources.FolderOf(host.Identity.AgentId));

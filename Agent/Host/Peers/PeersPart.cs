@@ -45,7 +45,8 @@ internal sealed class PeersPart : IDisposable
     }
 
     /// <summary>Answers the other members' commands from now on.</summary>
-    public void Serve(Func<AgentCommand, RelayAnswer> answer) => _server = new(_state.Node, () => _state.Memory.Keys, _commands.Post, answer);
+    public void Serve(Func<AgentCommand, RelayAnswer> answer) =>
+        _server = new(_state.Node, () => _state.Memory.Keys, _commands.Post, answer);
 
     /// <inheritdoc cref="RelayServer.Take"/>
     public RelayMessage? Take(RelayMessage message, Instant now)

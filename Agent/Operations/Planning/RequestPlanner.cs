@@ -69,7 +69,8 @@ internal sealed class RequestPlanner(IClusterAccess cluster)
     /// <param name="draft">The revision that it would ask to save; null: none.</param>
     /// <param name="isEdit">It may be staged, and has a readiness.</param>
     private async Task<TopologyPlan> CompleteAsync(
-        TopologyPlan plan, Situation situation, Forecast forecast, ClusterTopology? draft, bool isEdit, CancellationToken cancellationToken)
+        TopologyPlan plan, Situation situation, Forecast forecast, ClusterTopology? draft, bool isEdit,
+            CancellationToken cancellationToken)
     {
         var (status, before, after) = (forecast.Status, forecast.Delta.Before, forecast.Delta.After);
         var (outcome, outlook) = await cluster.PredictAsync(forecast.Play, cancellationToken);

@@ -74,7 +74,8 @@ internal static class GetCommand
         Session.Run(new Command(name, description), async session =>
         {
             var rows = select(
-                StatusCommand.ViewOf(session, await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"))));
+                StatusCommand.ViewOf(session,
+                    await session.Portal.SendAsync(new(HttpMethod.Get, await session.ClusterAsync() + "/status"))));
             session.Printer.Print(rows, () => listing.Lines(rows));
         });
 

@@ -34,7 +34,8 @@ internal static class ChangeView
             var heading = inWords ? $"{change.Change} {change.Pointer}" : $"{sign} {change.Pointer}:";
             var text = sign switch { '+' => change.After, '-' => change.Before, _ => $"{change.Before} -> {change.After}" };
             var block = sign == '~' ? null : Block(change.Pointer, text, ref budget);
-            lines.AddRange(block is null && !inWords ? [$"{heading} {text}"] : [heading, .. (block ?? [$"{text}"]).Select(l => "    " + l)]);
+            lines.AddRange(block is null && !inWords ? [$"{heading} {text}"]
+                : [heading, .. (block ?? [$"{text}"]).Select(l => "    " + l)]);
         }
 
         return lines;

@@ -58,7 +58,8 @@ internal static class PortalRules
             }
             else if (!view.IsReporting(node.Name) && members.Contains(node.Name) && !view.IsUnresponsive(node.Name))
             {
-                yield return status.SeenFrom is { } asker ? Unanswered(node.Name, asker) : new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
+                yield return status.SeenFrom is { } asker ? Unanswered(node.Name, asker)
+                    : new(ProblemCode.AgentAway, Warning, SubjectKind.Node, node.Name,
                     node.Enrolled ? (Sentence)$"{node.Name} is a member of the cluster, but its agent does not report to the portal."
                         : $"{node.Name} is still a member of the cluster, but its agent has been revoked.",
                     node.Enrolled ? ProblemRemedies.AskAgent(node.Name) : ProblemRemedies.EnrolAgain(node.Name))

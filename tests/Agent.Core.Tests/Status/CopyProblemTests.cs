@@ -47,7 +47,8 @@ public sealed class CopyProblemTests
     [InlineData(true)]
     public void A_rebuilt_copy_without_a_score_needs_only_time(bool runs)
     {
-        var view = WithThird(runs ? Replicating with { Score = -1000 } : null, r => r with { Conditions = [Unfit("store", "db-primary")] });
+        var view =
+            WithThird(runs ? Replicating with { Score = -1000 } : null, r => r with { Conditions = [Unfit("store", "db-primary")] });
 
         Assert.StartsWith("Wait", RemedyOf(view, ProblemCode.ConditionFailed), StringComparison.Ordinal);
     }

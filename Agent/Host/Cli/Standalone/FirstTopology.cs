@@ -134,7 +134,8 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             || Parse(url.Host == "localhost" ? "127.0.0.1" : url.DnsSafeHost) is not { } address)
             throw Usage("--check takes a URL with an IP address, such as http://127.0.0.1/health or tcp://127.0.0.1:3306.");
         PortCondition condition = url.Scheme == "tcp" ? new TcpCondition { Name = "check" }
-            : new HttpCondition { Name = "check", Request = url.PathAndQuery, Tls = url.Scheme == "https", Statuses = "200-399" }; // as curl -f
+            : new HttpCondition { Name = "check", Request = url.PathAndQuery, Tls = url.Scheme == "https", Statuses = "200-399" };
+                // as curl -f
         return condition with { Address = address.ToString(), Port = url.Port, Fall = 2 };
     }
 

@@ -34,7 +34,8 @@ internal sealed class MemberCommit
     public IReadOnlyList<NodeReport> Reports => _present.ConvertAll(member => member.Report);
 
     /// <value>False: even the same topology needs a new revision, which ends a fork.</value>
-    public bool IsSettled => _agree && !Reports.SelectMany(r => r.Warnings).Any(w => NodeWarning.CodeOf(w) == NodeWarning.RevisionReplaced);
+    public bool IsSettled =>
+        _agree && !Reports.SelectMany(r => r.Warnings).Any(w => NodeWarning.CodeOf(w) == NodeWarning.RevisionReplaced);
 
     /// <summary>Why the draft cannot reach the members now; null: it can.</summary>
     /// <param name="without">The members that need not answer; null: all.</param>
@@ -105,7 +106,8 @@ internal sealed class MemberCommit
         using var direct = byUnicast.Count > 0 && _held.Topology.Paths.Any(path => path.Kind == PathKind.Unicast)
             ? new DirectRelay(_held.Revision.ClusterId, _held.Keys, _held.Topology) : null;
         if (direct?.Members.Survey(byUnicast).Count < byUnicast.Count)
-            throw new AgentException($"Nothing was changed. No unicast reaches {string.Join(", ", byUnicast)}. Stop the agent there first.");
+            throw new AgentException($"Nothing was changed. No unicast reaches {string.Join(",
+                ", byUnicast)}. Stop the agent there first.");
         if (moving is [] || direct is null)
             return _members.Store(next, staying, decided: () => (direct?.Members ?? _members).Pass(next, removed));
 

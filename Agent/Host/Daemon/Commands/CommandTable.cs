@@ -41,7 +41,8 @@ internal sealed class CommandTable(
             Member: c => new(NodeCommands.DescribeAsync(c).GetAwaiter().GetResult())),
 
         // A portal's command is not signed as its revisions are, so it runs no program.
-        new(DraftCheck.Verb, Portal: c => drafts.CheckAsync(c.Draft is null ? null : c.Draft with { RunsPrograms = null }, cutOver.Observing),
+        new(DraftCheck.Verb, Portal: c =>
+            drafts.CheckAsync(c.Draft is null ? null : c.Draft with { RunsPrograms = null }, cutOver.Observing),
             Member: c => members.Check(c, drafts, cutOver.Observing)),
         new(Members.HeldVerb, Member: members.Held),
         new(Members.StoreVerb, Member: members.Store),

@@ -40,7 +40,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
     /// <summary>A VIP that is removed, disabled or unmanaged loses its history, so its return is a first start.</summary>
     public void Follow(ClusterTopology topology)
     {
-        var declaring = topology.Groups.Where(g => ClientCheck.Of(topology, g).Any()).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
+        var declaring = topology.Groups.Where(g => ClientCheck.Of(topology, g).Any()).Select(g => g.Name)
+            .ToHashSet(StringComparer.Ordinal);
         topology = DefaultClientChecks.Add(topology);
         var known = Vips.DistinctBy(vip => vip.Text, StringComparer.Ordinal).ToDictionary(vip => vip.Text, StringComparer.Ordinal);
         var vips = new List<(TestedVip Vip, int Place)>();

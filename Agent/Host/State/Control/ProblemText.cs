@@ -16,7 +16,8 @@ internal static class ProblemText
         if (view is null || view.Reports.Count == 0)
             return view is null ? "Unknown. This node has no topology yet." : "Unknown. This node is not a member of the cluster.";
         var reason = view.Verdict.Data.GetValueOrDefault("reason", view.Verdict.Word);
-        var problem = view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
+        var problem =
+            view.Problems.FirstOrDefault(p => reason == "group-nowhere" ? p.Code is ProblemCode.GroupDown or ProblemCode.GroupBlocked
             : p.Code == reason && reason is ProblemCode.AgentAway or ProblemCode.RevisionUnknown or ProblemCode.Observing);
         return $"{Wording.Title(view.Verdict)}. {problem?.Message ?? Wording.Sentence(view.Verdict)}";
     }
