@@ -63,8 +63,11 @@ start_demonstration() {
   wait_for 30 test -e "$runtime/ready" || fail "The demonstration's network did not come up: see the messages above."
 }
 
+# Without ip_vs, a published agent balances nothing, so its cluster never becomes healthy.
 demo_serves() {
-  [ "$(rest GET "/clusters/$demo_cluster/status" 2>/dev/null | json_string grade)" = good ] &&
+  local status
+  status=$(rest GET "/clusters/$demo_cluster/status" 2>/dev/null) || return
+  [[ $(json_string grade <<<"$status") = good || (-n ${CLUSTERPORTAL_AGENT:-} && $status = *'"word":"not-balanced"'*) ]] &&
     (run_on client curl -sf -m 1 --noproxy '*' -o /dev/null http://192.168.2.254/lvs_testpage.html)
 }
 

@@ -11,8 +11,10 @@ internal static class ControlCommands
 
     public static Command Drill()
     {
-        var seconds = new Argument<int>("seconds") { Description =
-            $"The duration, at most {Peers.Heartbeat.Drill.LongestSeconds} seconds; 0 ends a drill." };
+        var seconds = new Argument<int>("seconds")
+        {
+            Description = $"The duration, at most {Peers.Heartbeat.Drill.LongestSeconds} seconds; 0 ends a drill.",
+        };
         var nodes = new Argument<string[]>("nodes") { Description = "The nodes whose heartbeats are dropped.", Arity = ArgumentArity.ZeroOrMore };
         var directory = AgentCommandLine.StateDirOption();
         var command = new Command("drill", "Test a partition: drop heartbeats between this node and others for a limited time.") { seconds, nodes, directory };

@@ -32,9 +32,8 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
             [.. asked.Where(node => !answers.ContainsKey(node))]);
     }
 
-    public AgentHello Hello() =>
-        new(AgentVersion.Text, Incarnation, _memory.Revision?.Number ?? 0, _memory.Revision?.Hash ?? "", _memory.Revision?.OnTrial
-            ?? false);
+    public AgentHello Hello() => new(
+        AgentVersion.Text, Incarnation, _memory.Revision?.Number ?? 0, _memory.Revision?.Hash ?? "", _memory.Revision?.OnTrial ?? false);
 
     public NodeReport Report() => _memory.Redactor.Clean(Complete());
 

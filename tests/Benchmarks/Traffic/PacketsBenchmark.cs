@@ -27,11 +27,11 @@ internal static class PacketsBenchmark
         using var bare = new Site();
         ours.StartAgents(vips);
         bare.Ip(Host, vips.Select(address => $"address add {address} dev front{(ipv6 ? " nodad" : "")}"));
-        var (vip, client) = (vips[count / 2], front + Client);
+        var (vip, client) = (vips[count / 2], front + Site.Client);
         Flow[] flows =
         [
-            new(Client, client, Host, vip), new(Host, vip, Client, client),
-            new(Client, client, Host, front + Host), new(Client, client, Backend, back + Backend),
+            new(Site.Client, client, Host, vip), new(Host, vip, Site.Client, client),
+            new(Site.Client, client, Host, front + Host), new(Site.Client, client, Backend, back + Backend),
         ];
         var cells = flows.Select(flow => load.Compare(ours, bare, flow))
             .Select(time => FormattableString.Invariant($"{time.Ratio:0.00} ({time.Ours:0} / {time.Theirs:0})"));

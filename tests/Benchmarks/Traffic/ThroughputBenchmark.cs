@@ -47,8 +47,8 @@ internal static class ThroughputBenchmark
             () => $"the tables differ:\n{Table(ours)}\n{Table(theirs)}\n{ours.Logs()}", pauseMs: 1_000);
 
         var (connections, echoes) = (new Load(program, "connection", Rounds: 201, Count: 5), new Load(program, "echo", 301, 20));
-        var direct = new Flow(Client, DirectClient, Backend, DirectVip);
-        var nat = new Flow(Client, "10.78.0.4", Backend, NatVip, RealServer);
+        var direct = new Flow(Site.Client, DirectClient, Backend, DirectVip);
+        var nat = new Flow(Site.Client, "10.78.0.4", Backend, NatVip, RealServer);
         Console.WriteLine(Figures.Table("throughput", "Through IPVS, a second | ClusterPortal | keepalived | Ratio",
         [
             Row("DR, UDP requests with replies", echoes, direct), Row("NAT, UDP requests with replies", echoes, nat),
@@ -74,7 +74,7 @@ internal static class ThroughputBenchmark
     /// <returns>The port for health checks. Its queue holds all that a run makes.</returns>
     private static TcpListener PrepareServer(Site site)
     {
-        site.Ip(Client, $"link add direct up type veth peer name direct netns {site.Network.Host(Backend)}",
+        site.Ip(Site.Client, $"link add direct up type veth peer name direct netns {site.Network.Host(Backend)}",
             $"address add {DirectClient} dev front");
         site.Ip(Backend, "link set direct up", $"route add {DirectClient} dev direct", $"address add {DirectVip} dev lo");
         using var there = new NamespaceThread(site.Network.Host(Backend));

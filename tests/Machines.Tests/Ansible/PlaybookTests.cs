@@ -26,7 +26,8 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
         Controller.InstallCollection();
 
         Play(0, "deploy");
-        using var client = new Client(_lab.Name, () => $"{Client.Get(Vip, "/", patienceMs: 10_000) ?? Failed} {Director()}");
+        using var client = new Services.Client(_lab.Name,
+            () => $"{Services.Client.Get(Vip, "/", patienceMs: 10_000) ?? Failed} {Director()}");
         WaitForBalancing(client);
         Assert.DoesNotMatch("changed=[1-9]", Play(0, "deploy"));
         Patching_upgrades_and_reboots_every_node(client);
@@ -45,7 +46,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
     private static string? Director() => File.ReadLines("/proc/thread-self/net/arp")
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).FirstOrDefault(entry => entry[0] == Vip)?[3];
 
-    private void Patching_upgrades_and_reboots_every_node(Client client)
+    private void Patching_upgrades_and_reboots_every_node(Services.Client client)
     {
         const string Version = "dpkg-query -W clusterportal-agent";
         var (boots, newest) = (Boots(), _lab.Run(Lb1, Version));
@@ -67,7 +68,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
         Assert.All(failures, failure => Assert.InRange(failure, move - 1, move + 1));
     }
 
-    private void Patching_stops_if_the_service_does_not_start_elsewhere(Client client)
+    private void Patching_stops_if_the_service_does_not_start_elsewhere(Services.Client client)
     {
         var boots = Boots();
         _lab.Run(Portal, """clusterportal edit --add '/groups/web/resources={"kind":"systemd","name":"app","unit":"only-lb2"}'""");
@@ -80,7 +81,7 @@ public sealed class PlaybookTests(ITestOutputHelper output) : IDisposable
 
     private List<string> Boots() => [.. _lab.Guests.Select(guest => _lab.Run(guest, "cat /proc/sys/kernel/random/boot_id"))];
 
-    private void WaitForBalancing(Client client)
+    private void WaitForBalancing(Services.Client client)
     {
         var seen = client.Answers.Count;
         _lab.Until(() => client.Answers is var answers && answers.Count >= seen + 20

@@ -133,9 +133,9 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             || url is not { Scheme: "http" or "https" or "tcp", Port: > 0, UserInfo: "" }
             || Parse(url.Host == "localhost" ? "127.0.0.1" : url.DnsSafeHost) is not { } address)
             throw Usage("--check takes a URL with an IP address, such as http://127.0.0.1/health or tcp://127.0.0.1:3306.");
+        // A redirect passes, as it does for "curl -f" in a keepalived script.
         PortCondition condition = url.Scheme == "tcp" ? new TcpCondition { Name = "check" }
             : new HttpCondition { Name = "check", Request = url.PathAndQuery, Tls = url.Scheme == "https", Statuses = "200-399" };
-                // as curl -f
         return condition with { Address = address.ToString(), Port = url.Port, Fall = 2 };
     }
 

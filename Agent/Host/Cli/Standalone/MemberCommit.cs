@@ -106,8 +106,11 @@ internal sealed class MemberCommit
         using var direct = byUnicast.Count > 0 && _held.Topology.Paths.Any(path => path.Kind == PathKind.Unicast)
             ? new DirectRelay(_held.Revision.ClusterId, _held.Keys, _held.Topology) : null;
         if (direct?.Members.Survey(byUnicast).Count < byUnicast.Count)
-            throw new AgentException($"Nothing was changed. No unicast reaches {string.Join(",
-                ", byUnicast)}. Stop the agent there first.");
+        {
+            throw new AgentException($"Nothing was changed. No unicast reaches {string.Join(", ", byUnicast)}. "
+                + "Stop the agent there first.");
+        }
+
         if (moving is [] || direct is null)
             return _members.Store(next, staying, decided: () => (direct?.Members ?? _members).Pass(next, removed));
 
@@ -134,7 +137,7 @@ internal sealed class MemberCommit
         var before = _held.Topology;
         var unmoved = draft.Nodes.Select(n => n with { Addresses = before.Nodes.FirstOrDefault(old => old.Name == n.Name, n).Addresses });
         if (!KeepsPath(draft with { Nodes = [.. unmoved] }))
-            return "The revision travels on the heartbeat paths, so one must stay as it is. Add the new path first, then remove the old one.";
+            return "Revisions travel on the heartbeat paths, so one must stay as it is. Add the new path first, then remove the old one.";
         foreach (var node in Readdressed(draft).Except(away, StringComparer.Ordinal))
         {
             if (away.Count > 0)

@@ -30,7 +30,7 @@ internal sealed class MemberHistory(StateDirectory state, JoinSecret held, Membe
 
         // A recent number with an unknown hash is that of another cluster, which the file is to rebuild.
         return state.Standalone.Numbers() is not [var oldest, ..] || basis.Revision >= oldest ? []
-            : [$"The file is based on revision {basis.Revision}, which no member keeps any more. It may undo later changes; export again."];
+            : [$"The file is based on revision {basis.Revision}, which no member keeps. It may undo later changes; export again."];
     }
 
     private ClusterTopology? Find(string hash) =>
