@@ -33,8 +33,7 @@ internal sealed class MachineLab : IDisposable
 
     /// <summary>For a larger image, with the services that clusters run.</summary>
     public static (string Name, string Value) WithServices { get; } =
-        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server "
-        + "resource-agents fence-agents libvirt-daemon-system libvirt-clients qemu-system-x86 drbd-utils ocfs2-tools");
+        ("MACHINES_PACKAGES", "rpm psmisc e2fsprogs apache2 nfs-common nfs-kernel-server");
 
     public static string Repository => PortalScript.Repository;
 

@@ -5,14 +5,13 @@ using Xunit.Abstractions;
 
 namespace ClusterPortal.Machines.Tests.Services;
 
-/// <summary>A virtual machine on OCFS2, judged by what it sends itself.</summary>
+/// <summary>A virtual machine on the hosts of docs/guides/virtual-machine.md, judged by what it sends itself.</summary>
 public sealed class VirtualMachineTests(ITestOutputHelper output)
 {
-    private const string Booted = "booted";
+    private const string Booted = "booted", Guide = "virtual-machine";
 
     [RootFact]
-    public void The_example_migrates_live_or_restarts_after_fencing() =>
-        Suffer(ExampleCluster.Example("kvm-ocfs2"), Enum.GetValues<Fault>());
+    public void The_example_migrates_live_or_restarts_after_fencing() => Suffer(imported: null, Enum.GetValues<Fault>());
 
     [RootFact]
     public void The_imported_Pacemaker_cluster_does_so_too()
@@ -26,7 +25,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
     [RootFact]
     public void A_machine_that_is_migrated_by_hand_is_adopted_and_not_booted_again()
     {
-        using var cluster = new ExampleCluster(ExampleCluster.Example("kvm-ocfs2"), output);
+        using var cluster = new GuideCluster(Guide, output);
         using var machine = Start(cluster);
         WaitForMachine(cluster, machine);
         var from = machine.Answers[^1];
@@ -34,33 +33,45 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
         machine.Restart();
 
         cluster.Run(from, $"virsh migrate --live vm1 qemu+ssh://{to}/system");
-        cluster.Lab.Until(() => cluster.Runs(to, "vm1") && cluster.Warns(to, NodeWarning.CopyAdopted),
+        cluster.Until(() => cluster.Runs(to, "vm1") && cluster.Warns(to, NodeWarning.CopyAdopted),
             $"{to} has not adopted the machine");
-        cluster.Lab.Until(() => machine.Steady == to, $"the machine does not run on {to}");
+        cluster.Until(() => machine.Steady == to, $"the machine does not run on {to}");
         Assert.Equal([from, to], machine.Turns);
         Assert.Null(cluster.Try(from, "pgrep qemu-system"));
     }
 
-    private static Client Start(ExampleCluster cluster)
+    private static Client Start(GuideCluster cluster)
     {
-        foreach (var node in cluster.Topology.Nodes)
-            cluster.Lab.Copy(cluster.GuestOf(node.Name), "/root/.ssh", MachineLab.SshKey);
-        cluster.Prepare(_ => KvmHosts.Host);
-        cluster.Run("kvm1", KvmHosts.Storage);
-        var machine = Client.OfBeacons(cluster, (host, sent) => sent is [0] ? Booted : host);
         cluster.Start();
-        return machine;
+        var owner = cluster.Topology.Nodes.Single(node => cluster.Runs(node.Name, "vm1")).Name;
+        cluster.Run(owner, BeaconMachine.Install(cluster.BeaconAddress));
+        cluster.Insist(owner, "virsh domstate vm1 | grep running");
+        cluster.Run(owner, $"{GuestCluster.Unit} cleanup vm1");
+        return Client.OfBeacons(cluster, (host, sent) => sent is [0] ? Booted : host);
     }
 
-    private static void WaitForMachine(ExampleCluster cluster, Client machine) => cluster.Lab.Until(
+    /// <summary>The hosts, their cables and their power switches stay those of the guide.</summary>
+    private static void Replace(GuideCluster cluster, ClusterTopology imported)
+    {
+        var guide = cluster.Topology;
+        imported = imported with { Name = guide.Name, Nodes = guide.Nodes, Paths = guide.Paths, FenceDevices = guide.FenceDevices };
+        cluster.Apply("kvm1", guide with { Groups = [] });
+        foreach (var node in guide.Nodes)
+            cluster.Insist(node.Name, "! systemctl is-active o2cb");
+        cluster.Apply("kvm1", CanonicalJson.Read(CanonicalJson.Write(imported).Replace("/dev/disk/by-id/scsi-san-images", "/dev/sdc")));
+    }
+
+    private static void WaitForMachine(GuideCluster cluster, Client machine) => cluster.Until(
         () => cluster.Topology.Nodes.All(n => cluster.Runs(n.Name, "storage")) && machine.Steady is { } host && cluster.Runs(host, "vm1"),
         "the storage or the virtual machine does not run");
 
-    private void Suffer(ClusterTopology topology, params Fault[] faults)
+    private void Suffer(ClusterTopology? imported, params Fault[] faults)
     {
-        using var cluster = new ExampleCluster(topology, output);
+        using var cluster = new GuideCluster(Guide, output);
         using var machine = Start(cluster);
-        var nodes = topology.Nodes.Select(n => n.Name).ToList();
+        if (imported is not null)
+            Replace(cluster, imported);
+        var nodes = cluster.Topology.Nodes.Select(n => n.Name).ToList();
         foreach (var fault in faults)
         {
             WaitForMachine(cluster, machine);
@@ -70,7 +81,7 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
                 CutPowerWhileFencingFails(cluster, from, [.. nodes.Where(n => n != from)]);
             else
                 cluster.Cause(fault, from);
-            cluster.Lab.Until(() => machine.Steady is { } host && host != from, $"the virtual machine has not moved ({fault})");
+            cluster.Until(() => machine.Steady is { } host && host != from, $"the virtual machine has not moved ({fault})");
             var (to, planned) = (machine.Answers[^1], fault is Fault.Standby or Fault.CleanPowerOff);
             Assert.Equal(planned ? [from, to] : [from, Booted, to], machine.Turns);
             Assert.True(planned || cluster.WasOff(from), $"{from} was not fenced");
@@ -84,14 +95,14 @@ public sealed class VirtualMachineTests(ITestOutputHelper output)
     }
 
     /// <summary>A host without power looks the same whether or not it was fenced, so only a fencing that fails shows the order.</summary>
-    private static void CutPowerWhileFencingFails(ExampleCluster cluster, string host, List<string> others)
+    private static void CutPowerWhileFencingFails(GuideCluster cluster, string host, List<string> others)
     {
-        const string Agent = "/usr/sbin/fence_machines";
+        const string Agent = "/usr/sbin/fence_redfish";
         others.ForEach(n => cluster.Run(n, $"mv {Agent} /root; printf '#!/bin/sh\\ncat >>/root/asked; exit 1' >{Agent}; chmod +x {Agent}"));
         cluster.Cause(Fault.PowerCut, host);
-        cluster.Lab.Until(() => others.Exists(n => cluster.Try(n, "test $(grep -c action=off /root/asked) -ge 3") is not null),
+        cluster.Until(() => others.Exists(n => cluster.Try(n, "test $(grep -c action=off /root/asked) -ge 3") is not null),
             "fencing is not tried again");
         Assert.DoesNotContain(others.SelectMany(n => cluster.Report(n)!.Groups), g => g is { Group: "vm1", State: not GroupState.Stopped });
-        others.ForEach(n => cluster.Run(n, $"mv /root/fence_machines {Agent}; sync"));
+        others.ForEach(n => cluster.Run(n, $"mv /root/fence_redfish {Agent}; sync"));
     }
 }
