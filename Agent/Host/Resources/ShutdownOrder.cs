@@ -37,10 +37,12 @@ public sealed partial class ShutdownOrder(string agentUnit, ILogger<ShutdownOrde
             return;
         }
 
+        // libvirt orders its guests against this target, which has that effect only while it is active.
+        string[] wants = resource.Has(ResourceTraits.VirtualMachine) ? ["--property=Wants=virt-guest-shutdown.target"] : [];
         // Without --no-block the start would wait for a stop of the agent that is under way.
-        var end = Run("systemd-run", "--quiet", "--no-block", "--remain-after-exit", $"--unit={NameOf(resource)}",
+        var end = Run(["systemd-run", "--quiet", "--no-block", "--remain-after-exit", $"--unit={NameOf(resource)}",
             $"--description=ClusterPortal stops {resource.Name} at shutdown",
-            $"--property={order}", $"--property=Before={agentUnit}", "true");
+            $"--property={order}", $"--property=Before={agentUnit}", .. wants, "true"]);
         // The unit exists after a restart of the agent. Asking first would delay the group's next start in every failover.
         if (!end.Ok && !Run("systemctl", "is-active", "--quiet", NameOf(resource)).Ok)
             LogUnordered(resource.Name, end.Reason.ToString());
