@@ -102,7 +102,11 @@ public sealed class Redactor
             Error = Clean(result.Error),
             Findings = result.Findings is { } findings ? CleanEach(findings) : null,
             Draft = result.Draft is { } draft
-                ? draft with { Findings = draft.Findings.Changed((f, _) => f with { Detail = Clean(f.Detail) }) }
+                ? draft with
+                {
+                    Findings = draft.Findings.Changed((f, _) => f with { Detail = Clean(f.Detail) }),
+                    Conditions = draft.Conditions?.Changed((c, _) => c with { Detail = Clean(c.Detail) }),
+                }
                 : null,
             CutOver = result.CutOver is { } answer ? answer with { Report = CleanCutOver(answer.Report) } : null,
         };

@@ -48,7 +48,7 @@ internal sealed class DraftChecker(
             Draft = new DraftAnswer([.. found.Take(MostFindings)], complete.All(part => part) && probed && found.Count <= MostFindings)
             {
                 Pinged = await pinging,
-                Conditions = tried is [] ? null : tried.ConvertAll(one => one.Result with { Detail = "" }),
+                Conditions = tried is [] ? null : tried.ConvertAll(one => one.Result),
             },
         };
     }
