@@ -139,8 +139,13 @@ internal sealed class Forecast(ClusterStatus status, TopologyDelta delta, Operat
 
     private KnownHosts Hosts(TimeSpan untimed) =>
         new(status, delta.Before)
-        { Lacking = review.Lacking, Isolated = review.Isolated, SilentPings = review.SilentPings, Tried = review.Tried,
-            Untimed = untimed };
+        {
+            Lacking = review.Lacking,
+            Isolated = review.Isolated,
+            SilentPings = review.SilentPings,
+            Tried = review.Tried,
+            Untimed = untimed
+        };
 
     private ChangeOutcome Play(KnownHosts hosts, IReadOnlyList<string> joining) =>
         Start(joining).Change(delta.ChangesCluster || !IsForAgents(action) ? WithoutDelays(delta.After) : null, action, hosts);

@@ -63,7 +63,7 @@ internal static class PortalRules
                     node.Enrolled ? (Sentence)$"{node.Name} is a member of the cluster, but its agent does not report to the portal."
                         : $"{node.Name} is still a member of the cluster, but its agent has been revoked.",
                     node.Enrolled ? ProblemRemedies.AskAgent(node.Name) : ProblemRemedies.EnrolAgain(node.Name))
-                { Since = node.ReportedAt };
+                    { Since = node.ReportedAt };
             }
             else if (view.ReportOf(node.Name) is { } report && report.RevisionNumber < status.Cluster.Revision)
             {

@@ -22,7 +22,8 @@ internal sealed partial class ChangeRun
         var all = _portal.Status();
         var reports = all.Nodes.Where(node => _cluster[node.Name].Healthy).Select(node => node.Report!).ToList();
         return MemberStatus.Of(_portal.Topology, reports)
-            with { RecentEvents = [.. all.RecentEvents.Where(e => _cluster[e.Node].Healthy)] };
+            with
+        { RecentEvents = [.. all.RecentEvents.Where(e => _cluster[e.Node].Healthy)] };
     }
 
     /// <summary>Equal requests get equal plans and refusals.</summary>
