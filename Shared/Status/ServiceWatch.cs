@@ -19,6 +19,7 @@ public sealed class ServiceWatch
     private const int MostReasons = 5;
 
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongestTest = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LongestRepair = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(15);
 
@@ -75,8 +76,9 @@ public sealed class ServiceWatch
             return ServiceResult.Lost; // it starts, and dies again and again
         _wellSince = isWell ? _wellSince ?? age : null;
         _stuckSince = isWell || IsBusy(now, down) ? null : _stuckSince ?? age;
-        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) ? ServiceResult.Confirmed
-            : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, down)) ? ServiceResult.Lost
+        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) && IsAnswered(now, age - _wellSince.Value)
+            ? ServiceResult.Confirmed
+            : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, _plan, down)) ? ServiceResult.Lost
             : null;
     }
 
@@ -95,6 +97,11 @@ public sealed class ServiceWatch
     private static IEnumerable<(string, string)> PartsOf(IEnumerable<Resource> resources) => resources
         .Where(resource => resource is not DirectorResource && !GroupConditions.IsStoredScript(resource))
         .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
+
+    /// <summary>Each client test that has worked has passed again since everything runs, or the time for that is over.</summary>
+    private bool IsAnswered(ClusterView now, TimeSpan wellFor) => !SettlingTimes.NeedsAnswers(_plan) || wellFor > LongestTest
+        || !now.Observers.Any(report => (report.Observations ?? []).Any(seen =>
+            seen is { State: ObservationState.Pending, Worked: true } || report.At - seen.AnsweredAt > wellFor));
 
     private bool IsDown(GroupView group) => PartsOf(group.Enabled.Resources).Except(Running(group)).Any(_expected.Contains);
 

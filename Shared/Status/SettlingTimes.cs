@@ -22,28 +22,39 @@ internal static class SettlingTimes
             // A condition without a caveat has passed its trial on every node.
             [_, "groups", var group, "conditions", ..] when plan.Caveats.Count > 0 => after.Groups.Where(g => g.Name == group)
                 .SelectMany(GroupConditions.Of).Select(c => c.Fall * (long)Math.Max(c.IntervalMs, c.Timeout.TotalMilliseconds)),
-            [_, "groups", _, "resources", var name, _, ..] => after.Groups.SelectMany(group => group.Resources)
+            [_, "groups", _, "resources", var name, ..] => after.Groups.SelectMany(group => group.Resources)
                 .Where(resource => resource.Name == name && !resource.EndsWithLease).Select(resource => (long)resource.MonitorIntervalMs),
             [_, "groups", var renamed] => after.Groups.Where(group => group.Name == renamed).SelectMany(group => group.Resources)
                 .Where(r => !r.EndsWithLease && plan.Impacts.Any(impact => impact.Subject == r.Name))
                     .Select(r => (long)r.MonitorIntervalMs),
-            [_, "virtualServices", var name, .. var rest] when rest is ["check", ..] or [_, _, "check", ..] => after.VirtualServices
-                .Where(service => service.Name == name).SelectMany(s => s.RealServers, (service, server) => server.Check ?? service.Check)
+            [_, "virtualServices", var name, .. var rest] when rest is ["check", ..] or [_, _, "check", ..]
+                || plan.Problems.Any(problem => problem.Code == DraftFinding.CheckFails) => after.VirtualServices
+                .Where(service => service.Name == name).SelectMany(ChecksOf)
                 .Select(check => ((long)check.FailureCount * check.IntervalMs) + check.TimeoutMs),
             _ => Enumerable.Empty<long>(),
         }).DefaultIfEmpty().Max());
 
     /// <summary>How long an outage may last while no node starts or stops anything.</summary>
-    public static TimeSpan Grace(ClusterTopology after, List<GroupView> down)
+    public static TimeSpan Grace(ClusterTopology after, TopologyPlan plan, List<GroupView> down)
     {
-        if (down.Exists(IsHopeless))
+        // What restarts or moves may be what a condition or a health check asks for, and those then need their time to pass again.
+        var interrupts = plan.Impacts.Any(impact => impact.To is not null);
+        if (!interrupts && down.Exists(IsHopeless))
             return Bounded(0);
         // A database is promoted, and a cloud or a router follows a VIP, in its own time.
         var isSlow = down.Exists(group => group.Declared.Resources.Any(resource => resource is PrimaryResource))
             || (down is [] && after.Groups.Any(group => group.DeliveredVips().Any()));
-        var riseMs = down.SelectMany(group => GroupConditions.Of(group.Declared)).Select(c => (long)c.Rise * c.IntervalMs);
+        var riseMs = down.SelectMany(group => GroupConditions.Of(group.Declared)).Select(c => (long)c.Rise * c.IntervalMs)
+            .Concat(after.VirtualServices.Where(_ => interrupts && down is []).SelectMany(ChecksOf)
+                .Select(check => ((long)check.RecoveryCount * check.IntervalMs) + check.TimeoutMs));
         return Bounded(isSlow ? LongestMs : (2L * after.Timing.DeadtimeMs) + riseMs.DefaultIfEmpty().Max());
     }
+
+    /// <summary>The change alters the clients' way, which only the observers' tests can judge.</summary>
+    public static bool NeedsAnswers(TopologyPlan plan) => plan.Impacts.Any(impact => impact.To is not null)
+        || plan.Changes.Any(change => change.Pointer.Split('/') is [_, "virtualServices", .., "forwarding" or "tunnel"]);
+
+    private static IEnumerable<HealthCheck> ChecksOf(VirtualService service) => service.RealServers.Select(s => s.Check ?? service.Check);
 
     /// <summary>No node may run it, and it depends on nothing that is still to come.</summary>
     private static bool IsHopeless(GroupView group) => group is { Plan.WaitingFor: WaitReasons.NoCandidate, Declared.Constraints: [] }

@@ -133,7 +133,8 @@ public sealed class AgentDaemonTests : IDisposable
         string[] socket = ["status", "report", "ipvs-list", "standby", "online", "move", "cleanup", "confirm-fenced", "drill", "cut-over",
             SoleCopy.Verb, SoleCopy.UnverifiedVerb, SoleCopy.AcceptVerb, "restart", "incarnation", "take-over", "snapshot", "attribute",
             "accept-database", "rebuild"];
-        string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision", "cut-over"];
+        string[] member = ["report", "cleanup", "confirm-fenced", DraftCheck.Verb, "held-revision", "store-revision", "cut-over",
+            "standby", "online", "fence", "restart", AgentDescription.Verb, "events", "event-history"];
         await using var daemon = Daemon(StateDirectory.Open(_folder["a"]));
         daemon.Start();
         Assert.True(daemon.Replacement.TryKeepPlace()); // restart is refused from now on

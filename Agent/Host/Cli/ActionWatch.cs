@@ -31,6 +31,8 @@ internal sealed class ActionWatch(string state, string node, ClusterView before,
         var end = await UntilAsync(action.ThroughWithin, view =>
         {
             var now = Members.ThroughAgent(state).WithEvents(view.Status);
+            // A node's events may have been missing before, and an earlier fencing must not pass for this one.
+            now = now with { RecentEvents = [.. now.RecentEvents.Where(e => e.At > before.ReportOf(e.Node)?.At)] };
             return action.Failure(now) is { } failure ? throw new AgentException($"{failure}") : action.WaitsFor(now)?.ToString();
         }, cancellation);
         foreach (var finding in action.Findings(end.Status))

@@ -38,9 +38,11 @@ internal static class ChangeCommands
         var path = session.Args.GetRequiredValue(Flags.File);
         var file = new TopologyFile(path, TopologyInput.ReadText(path));
         // A file that was not exported is the source of the topology, as with Ansible, and is meant to replace whatever is there.
-        var basis = file.Stamp is null ? null : session.Bases.Of(file);
+        // Standard input may be anybody's file, so it is not remembered.
+        var isRemembered = file.Stamp is not null && path != "-" && !path.StartsWith("/dev/", StringComparison.Ordinal);
+        var basis = isRemembered ? session.Bases.Of(file) : file.Stamp;
         var (plan, revision) = await session.ApplyAsync(TopologyInput.Read(path, file.Text), basis);
-        if (!session.IsDryRun && basis is not null)
+        if (!session.IsDryRun && isRemembered)
             session.Bases.Applied(file, ExportStamp.Of(revision.Number, revision.Hash));
         return plan;
     }

@@ -52,7 +52,8 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
         [
             .. from reply in replies
                from asked in reply.Asked.Servers ?? []
-               where !AltersServices && reply.Findings.Any(f => f.Code == DraftFinding.CheckFails && f.Pointer == asked.Pointer)
+               where !AltersServices && reply.Findings.Any(f =>
+                   f is { Code: DraftFinding.CheckFails, Effect: not DraftEffect.MayFail } && f.Pointer == asked.Pointer)
                select (reply.Node, asked.Service.Name, IpvsCompiler.ServerName(asked.Service, asked.Server)),
         ],
     };
@@ -122,7 +123,8 @@ internal sealed class DraftFindings(ClusterTopology draft, IReadOnlyList<NodeRep
     {
         Sentence advice = finding switch
         {
-            { Effect: DraftEffect.MayFail } => (Sentence)$"The start fails unless an earlier resource or another group provides it.",
+            { Effect: DraftEffect.MayFail, Code: not DraftFinding.CheckFails } =>
+                (Sentence)$"The start fails unless an earlier resource or another group provides it.",
             { Code: DraftFinding.AddressOwn or DraftFinding.AddressInUse } =>
                 (Sentence)$"The agents do not take an address that is in use. Choose another one, or release it there first.",
             { Code: DraftFinding.RouteShadowed } => (Sentence)$"Clients behind that route would get no replies. Check the prefix length.",

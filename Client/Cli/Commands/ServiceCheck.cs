@@ -40,7 +40,7 @@ internal sealed class ServiceCheck(Session session, string cluster, ClusterStatu
             return await Confirmation.AwaitAsync(
                 watch, () => ReadAsync(session, cluster), session.Args.GetValue(Flags.Timeout), TimeProvider.System, session.Cancel);
         }
-        catch (CliException)
+        catch (CliException e) when (e is not { Code: ExitCode.TimedOut, Details.Count: > 0 } || !session.Approval.IsStrict)
         {
             return (ServiceResult.Unknown, []); // the revision is saved all the same
         }

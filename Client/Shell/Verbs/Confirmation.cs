@@ -1,3 +1,4 @@
+using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Output;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Status;
@@ -18,8 +19,16 @@ internal static class Confirmation
         for (var (began, hasSaid) = (time.GetTimestamp(), false); ; await Task.Delay(Interval, time, cancel))
         {
             var (now, age) = (ClusterView.Of(await read()), time.GetElapsedTime(began));
-            if ((watch.Next(now, age) ?? (age.TotalSeconds >= seconds ? ServiceResult.Unknown : null)) is { } result)
+            if (watch.Next(now, age) is { } result)
                 return (result, [.. watch.Reasons(now)]);
+            if (age.TotalSeconds >= seconds)
+            {
+                throw new CliException(ExitCode.TimedOut, $"After {seconds} s, service is not confirmed. The change stays in force.")
+                {
+                    Details = [.. watch.Reasons(now)],
+                };
+            }
+
             if (!hasSaid && (hasSaid = age > QuietFor))
                 Terminal.Progress("Waiting until the nodes confirm that service goes on. --no-wait skips this.");
         }

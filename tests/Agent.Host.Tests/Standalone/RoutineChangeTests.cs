@@ -72,6 +72,11 @@ public sealed class RoutineChangeTests : IDisposable
         Assert.Matches("(?s)would undo.*/nodes/b/maintenance", Apply(1, exported + "description: third", "--allow none", exitCode: 1));
         Assert.Contains("maintenance: true", Export(1));
         Assert.Contains("would undo", Apply(1, exported + "description: third"));
+
+        File.WriteAllText(Pair.PathOf("mine"), Export(1).Replace("third", "mine"));
+        File.WriteAllText(Pair.PathOf("theirs"), Export(1).Replace("third", "theirs"));
+        Pair.Command(1, $"apply -f - --allow none < {Pair.PathOf("mine")}");
+        Assert.Contains("would undo", Pair.Command(1, $"apply -f - --allow none < {Pair.PathOf("theirs")}", exitCode: 1));
     }
 
     [RootFact]
@@ -107,6 +112,11 @@ public sealed class RoutineChangeTests : IDisposable
             Assert.Contains("service goes on", Apply(1, moved, "--allow none"));
         }
 
+        Pair.Run(2, "nft 'add table ip wall; add chain ip wall in { type filter hook input priority 0; }; "
+            + "add rule ip wall in udp dport 695 drop'");
+        Pair.Command(1, """edit --add '/paths={"name": "new", "kind": "broadcast", "interface": "eth0", "port": 695}' --no-wait""");
+        Assert.Contains("only on lan",
+            Pair.Command(1, "edit --remove /paths/lan --remove /nodes/a/addresses --remove /nodes/b/addresses", exitCode: 1));
         Assert.Contains("a up", Pair.Command(2, "status"));
         Assert.Equal(1, Pair.Session(requests: 1));
         Assert.Empty(Pair.Events(2, EventKind.GroupStarted));

@@ -105,7 +105,8 @@ public sealed class DraftReviewTests(PortalFixture portal)
     [Theory]
     [InlineData(int.MaxValue, "stop")]
     [InlineData(1, "")]
-    public async Task A_check_that_every_server_fails_stops_the_service(int failing, string effects)
+    [InlineData(int.MaxValue, "", DraftEffect.MayFail)] // slower than the trial waits
+    public async Task A_check_that_every_server_fails_stops_the_service(int failing, string effects, DraftEffect found = default)
     {
         var topology = Samples.Topology(Samples.Name());
         await portal.CreateAsync(topology);
@@ -113,7 +114,7 @@ public sealed class DraftReviewTests(PortalFixture portal)
         await using var lb2 = await PlayedAgent.StartAsync(portal, topology, "lb2", "lb1");
         await portal.UntilAsync(topology.Name, s => s.Nodes.Count(n => n is { Report: not null, Connected: true }) == 2);
         lb1.Checks = lb2.Checks = check => new(
-            [.. check.Servers!.Take(failing).Select(s => new DraftFinding(s.Pointer, DraftFinding.CheckFails, "404", default))], true);
+            [.. check.Servers!.Take(failing).Select(s => new DraftFinding(s.Pointer, DraftFinding.CheckFails, "404", found))], true);
         var service = topology.VirtualServices[0];
 
         var plan = await portal.Services.GetRequiredService<PlanService>().PlanAsync(topology.Name,

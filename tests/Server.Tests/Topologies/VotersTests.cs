@@ -52,11 +52,11 @@ public sealed class VotersTests
     {
         var half = Topology with { Nodes = [.. Topology.Nodes.Take(2)] };
         Assert.StartsWith("Removing web1, web2 would stop the cluster: 2 votes would remain, and the change needs 3.",
-            Voters.Refusal(Head(), half, Known)?.Message, StringComparison.Ordinal);
+            ChangeGuards.Refusal(Topology, half, Known)?.Message, StringComparison.Ordinal);
 
         var lost = Topology.Nodes.Aggregate(Known,
             (status, node) => status.With(node.Name, r => r with { Membership = r.Membership with { Quorate = false } }));
-        Assert.Null(Voters.Refusal(Head(), half, lost));
+        Assert.Null(ChangeGuards.Refusal(Topology, half, lost));
     }
 
     private static string? Refusal(ClusterStatus status) => Voters.Refusal(Head(), WithoutWeb2, status)?.Message;

@@ -58,7 +58,8 @@ internal sealed class MemberCommit
         var away = _absent.FindAll(name => Has(draft, name));
         return VoterSet.Differs(_held.Topology, draft) && (!_agree || away.Count > 0)
             ? "A change of the voters needs every remaining node, with the current revision. Bring the others back, or remove them."
-            : KeepsPath(draft) || _present.Count + away.Count < 2 ? null : PathObstacle(draft, away);
+            : _present.Count + away.Count < 2 ? null
+            : KeepsPath(draft) ? SplitBy(draft) : PathObstacle(draft, away);
     }
 
     /// <summary>What the user should know before the commit.</summary>
@@ -130,6 +131,19 @@ internal sealed class MemberCommit
     private IEnumerable<string> Readdressed(ClusterTopology draft) => draft.Nodes
         .Where(node => _held.Topology.Nodes.Any(old => old.Name == node.Name && !old.Addresses.SequenceEqual(node.Addresses)))
         .Select(node => node.Name);
+
+    /// <summary>A path that is declared may still be blocked by a firewall.</summary>
+    private string? SplitBy(ClusterTopology draft)
+    {
+        var gone = _held.Topology.Paths.Where(old => draft.Paths.All(path => path.Name != old.Name)).Select(path => path.Name).ToList();
+        return (
+            from report in Reports
+            from peer in report.Peers
+            let up = peer.Paths.Where(path => path.State == PathState.Up).Select(path => path.Path).ToList()
+            where Has(draft, report.Node) && Has(draft, peer.Node) && up.Count > 0 && up.TrueForAll(gone.Contains)
+            select $"{report.Node} hears {peer.Node} only on {up[0]}. Remove that path when status shows another one up.")
+                .FirstOrDefault();
+    }
 
     /// <summary>The last path may change in the address of a node that is absent anyway, or that has both addresses.</summary>
     private string? PathObstacle(ClusterTopology draft, List<string> away)

@@ -2,6 +2,7 @@ using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
@@ -13,7 +14,8 @@ namespace ClusterPortal.Agent.Host.Cli.Standalone;
 
 /// <summary>Confirms service after a change without a portal, and rolls back one that has ended it unannounced.</summary>
 /// <param name="seconds">The user's limit for the wait, if any.</param>
-internal sealed class MemberUndo(Members members, int? seconds, TimeProvider time)
+/// <param name="isStrict">A loss that cannot be undone fails the command too.</param>
+internal sealed class MemberUndo(Members members, int? seconds, bool isStrict, TimeProvider time)
 {
     /// <param name="held">From before the change.</param>
     /// <returns>Lines for the user.</returns>
@@ -24,21 +26,27 @@ internal sealed class MemberUndo(Members members, int? seconds, TimeProvider tim
         var (changed, watch) = (held.With(next), new ServiceWatch(before, plan, next.Number));
         if (!watch.IsNeeded)
             return [];
-        var (result, reasons) = await AwaitAsync(watch, changed.Topology, before, cancel);
+        var (result, reasons) = await AwaitAsync(watch, changed.Topology, before, seconds, cancel);
+        var readdressed = new TopologyDelta(held.Topology, changed.Topology).Readdressed();
+        if (result == ServiceResult.Unknown && reasons.Count > 0 && readdressed.Any(before.IsReporting))
+            return Lasting("A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.");
         if (result != ServiceResult.Lost)
             return [Confirmation.Line(result)];
         // A removed node cannot be called back, and a second change of the voters must wait for the first.
         if (VoterSet.Differs(held.Topology, changed.Topology) || held.Topology.Nodes.Count != changed.Topology.Nodes.Count)
-            return [$"warning: {Confirmation.Line(result)} A change of the members is not rolled back.", .. reasons];
+            return Lasting($"{Confirmation.Line(result)} A change of the members is not rolled back.");
         var (restored, obstacle) = RollBack(changed, held.Topology);
         var outcome = restored is null ? $"Revision {next.Number} could not be rolled back. {obstacle}"
             : $"Revision {restored.Number} has rolled the change back"
-            + (await AwaitAsync(new(before, new([], []), restored.Number) { IsRepair = true }, held.Topology, before, cancel)
+            + (await AwaitAsync(new(before, new([], []), restored.Number) { IsRepair = true }, held.Topology, before, null, cancel)
                 is (ServiceResult.Confirmed, _) ? ", and service has returned." : ", but service has not returned yet. See status.");
         throw new CliException(ExitCode.Failed, $"{Confirmation.Line(result)} {outcome}")
         {
             Details = [.. reasons, "To keep such a change, apply it with --no-wait."],
         };
+
+        string[] Lasting(string harm) =>
+            isStrict ? throw new CliException(ExitCode.Failed, harm) { Details = reasons } : ["warning: " + harm, .. reasons];
     }
 
     private (RevisionEnvelope? Restored, string? Obstacle) RollBack(JoinSecret changed, ClusterTopology previous)
@@ -55,10 +63,10 @@ internal sealed class MemberUndo(Members members, int? seconds, TimeProvider tim
     }
 
     private async Task<(ServiceResult, List<string>)> AwaitAsync(
-        ServiceWatch watch, ClusterTopology topology, ClusterView before, CancellationToken cancel)
+        ServiceWatch watch, ClusterTopology topology, ClusterView before, int? limit, CancellationToken cancel)
     {
         var (hidden, asked) = (Secrets.Hide(topology), topology.Nodes.Select(node => node.Name).Where(before.IsReporting).ToList());
-        return await Confirmation.AwaitAsync(watch, () => Task.FromResult(Read() ?? before.Status), seconds, time, cancel);
+        return await Confirmation.AwaitAsync(watch, () => Task.FromResult(Read() ?? before.Status), limit, time, cancel);
 
         ClusterStatus? Read()
         {

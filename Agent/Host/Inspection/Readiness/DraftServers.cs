@@ -28,8 +28,12 @@ public static class DraftServers
         var mayRun = runsPrograms && !check.Command.Any(word => word.Contains(TopologyDiff.Blot, StringComparison.Ordinal));
         if (check.Type == CheckType.Off || (check.Type == CheckType.Command && !mayRun) || (isMasked && needsDatagrams))
             return null;
+        var began = time.GetTimestamp();
         var outcome = await CheckRunner.RunAsync(target, negotiate: !isMasked, time, CancellationToken.None);
+        // A slow server may still answer within the check's own timeout.
+        var wasCut = check is { TimeoutMs: > LongestTimeoutMs, Type: CheckType.Negotiate or CheckType.Command }
+            && time.GetElapsedTime(began).TotalMilliseconds > 0.9 * LongestTimeoutMs;
         return outcome.Ok ? null : new(draft.Pointer, DraftFinding.CheckFails,
-            Sentence.Text($"{target.Name} fails its health check ({outcome.Detail})"), DraftEffect.None);
+            Sentence.Text($"{target.Name} fails its health check ({outcome.Detail})"), wasCut ? DraftEffect.MayFail : DraftEffect.None);
     }
 }

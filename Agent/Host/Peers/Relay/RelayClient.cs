@@ -12,10 +12,14 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
     /// <summary>An older agent never replies, nor does one that only a serial line leads to.</summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(2);
 
+    /// <summary>For a node that was silent last time. Monitoring asks again and again, and must not hold up an operator.</summary>
+    private static readonly TimeSpan RepeatedSilence = TimeSpan.FromMilliseconds(400);
+
     /// <summary>Twice this is within the time that the control socket's client waits.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(4);
 
     private readonly BlockingCollection<RelayMessage> _replies = new(boundedCapacity: 256);
+    private readonly HashSet<string> _silent = new(StringComparer.Ordinal);
     private volatile bool _asking;
 
     /// <summary>From the loop's thread; it never waits.</summary>
@@ -44,11 +48,14 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
 
             if (!_replies.TryTake(out var reply, AgainAfter))
             {
-                calls.RemoveAll(silent => silent.HeardAt + LongestSilence < now);
+                var silent = calls.FindAll(c => c.HeardAt + Patience(c) < now);
+                _silent.UnionWith(silent.Select(c => c.Request.Node));
+                calls.RemoveAll(silent.Contains);
             }
             else if (calls.Find(c => c.Request.Id == reply.Id) is { } call && call.Take(reply, now) is { } whole)
             {
                 calls.Remove(call);
+                _silent.Remove(call.Request.Node);
                 if (RelayAnswer.Seal.Unpack(whole, RelayJson.Default.RelayAnswer, ring) is { } answer)
                     answers[call.Request.Node] = answer;
             }
@@ -56,6 +63,9 @@ internal sealed class RelayClient(Func<KeyRing?> keys, Action<RelayMessage> send
 
         _asking = false;
         return answers;
+
+        TimeSpan Patience(Call call) => command.Verb == Members.ReportVerb && call.HeardAt == began && _silent.Contains(call.Request.Node)
+            ? RepeatedSilence : LongestSilence;
     }
 
     public void Dispose() => _replies.Dispose();
