@@ -76,7 +76,7 @@ public sealed class ServiceWatch
             return ServiceResult.Lost; // it starts, and dies again and again
         _wellSince = isWell ? _wellSince ?? age : null;
         _stuckSince = isWell || IsBusy(now, down) ? null : _stuckSince ?? age;
-        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) && IsAnswered(now, age - _wellSince.Value)
+        return age - _wellSince >= SettlingTimes.Quiet(now.Status.Topology, _plan) && IsAnswered(now, age - _wellSince)
             ? ServiceResult.Confirmed
             : age - _stuckSince >= (IsRepair ? LongestRepair : SettlingTimes.Grace(now.Status.Topology, _plan, down)) ? ServiceResult.Lost
             : null;
@@ -99,7 +99,7 @@ public sealed class ServiceWatch
         .Select(resource => resource is IpResource vip ? (ImpactKind.Vip, vip.Address) : (ImpactKind.Resource, resource.Name));
 
     /// <summary>Each client test that has worked has passed again since everything runs, or the time for that is over.</summary>
-    private bool IsAnswered(ClusterView now, TimeSpan wellFor) => !SettlingTimes.NeedsAnswers(_plan) || wellFor > LongestTest
+    private bool IsAnswered(ClusterView now, TimeSpan? wellFor) => !SettlingTimes.NeedsAnswers(_plan) || wellFor > LongestTest
         || !now.Observers.Any(report => (report.Observations ?? []).Any(seen =>
             seen is { State: ObservationState.Pending, Worked: true } || report.At - seen.AnsweredAt > wellFor));
 

@@ -51,7 +51,7 @@ internal static class ChangeCommands
     {
         var document = JsonNode.Parse(CanonicalJson.Write(Secrets.Hide(session.Topology)))!;
         verb.Edits(session.Args).ApplyTo(document);
-        return session.ApplyAsync(TopologyInput.Read("The result", document.ToJsonString()));
+        return session.ApplyAsync(TopologyInput.ReadEdited(document.ToJsonString()));
     });
 
     private static Command Rollback(TimeProvider time)

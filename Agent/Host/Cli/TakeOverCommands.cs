@@ -44,6 +44,7 @@ internal sealed class TakeOverCommands(TimeProvider time)
         var command = new Command("hand-back", "Undo a take-over on all nodes of a cluster that has no portal.") { _directory };
         command.SetAction((parsed, _) => RunAsync(parsed, async (all, _) =>
         {
+            Console.WriteLine("warning: The VIPs can be down for a few seconds while the previous software elects its master.");
             await all.HandBackAsync();
             return "The previous software is in charge again.";
         }));

@@ -4,6 +4,7 @@ using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Daemon;
@@ -24,8 +25,11 @@ internal sealed class StatusReporter(StatePart state, AgentCounters agentCounter
     /// <summary>The reports of the members that this node hears. Their agents may be too old to hide secrets.</summary>
     public PeerReports Survey(RelayClient relay, IReadOnlyList<string>? skipped = null)
     {
-        var asked = (state.Board.Latest?.Peers ?? []).Where(p => p.Up).Select(p => p.Node).Except(skipped ?? [], StringComparer.Ordinal)
-            .ToList();
+        // A node that observes hears no heartbeats, but without a portal it can ask.
+        var peers = state.Loop.Current is null && _memory.IsStandalone && Complete().IsObserving()
+            ? (Topology?.Nodes ?? []).Select(node => node.Name).Where(name => name != state.Node)
+            : (state.Board.Latest?.Peers ?? []).Where(peer => peer.Up).Select(peer => peer.Node);
+        var asked = peers.Except(skipped ?? [], StringComparer.Ordinal).ToList();
         var answers = relay.Ask(asked, new(Guid.Empty, Members.ReportVerb));
         return new PeerReports(
             [.. asked.Select(node => answers.GetValueOrDefault(node)?.Report).OfType<NodeReport>().Select(_memory.Redactor.Clean)],

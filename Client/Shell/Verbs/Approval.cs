@@ -21,7 +21,7 @@ internal sealed class Approval(string? allow, bool yes, TimeProvider time, Cance
     public void RefuseStops(ShownPlan forecast)
     {
         if (allow is null && Allowance.NeededFor(forecast.Plan.Impacts) == Allowance.Stop)
-            throw new CliException(ExitCode.Conflict, "Nothing was changed. To accept this plan, give --allow stop.");
+            throw new CliException(ExitCode.Conflict, "Nothing was changed. Correct the change, or give --allow stop for this outage.");
     }
 
     /// <summary>For the agent's commands, which never ask. The plan has been printed.</summary>

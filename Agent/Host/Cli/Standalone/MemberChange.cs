@@ -52,7 +52,8 @@ internal sealed class MemberChange(JoinSecret held, Members members, TextWriter 
         var plan = await PlanAsync(status, draft, warnings, cancel);
         Refuse(plan.Refusal);
         var shown = ShownPlan.OnNode(plan) with { Objections = Objections(plan.Changes) };
-        Print([.. PlanView.Warnings(plan, ShowsAllWarnings), .. PlanView.Lines(shown, ShowsAllWarnings), .. commit.Warnings(draft)]);
+        var printed = Approval.IsStrict && !IsDryRun ? shown with { Objections = [] } : shown; // the refusal lists them
+        Print([.. PlanView.Warnings(plan, ShowsAllWarnings), .. PlanView.Lines(printed, ShowsAllWarnings), .. commit.Warnings(draft)]);
         if (IsDryRun)
             return (shown, held.Revision);
         if (!MayStop)

@@ -31,7 +31,7 @@ internal sealed class MemberUndo(Members members, int? seconds, bool isStrict, T
         if (result == ServiceResult.Unknown && reasons.Count > 0 && readdressed.Any(before.IsReporting))
             return Lasting("A member has not answered since the heartbeat paths changed, which risks split-brain. Check the firewalls.");
         if (result != ServiceResult.Lost)
-            return [Confirmation.Line(result)];
+            return [Confirmation.Line(result), .. reasons.Select(reason => "New problem: " + reason)];
         // A removed node cannot be called back, and a second change of the voters must wait for the first.
         if (VoterSet.Differs(held.Topology, changed.Topology) || held.Topology.Nodes.Count != changed.Topology.Nodes.Count)
             return Lasting($"{Confirmation.Line(result)} A change of the members is not rolled back.");

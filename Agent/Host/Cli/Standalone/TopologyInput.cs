@@ -1,7 +1,10 @@
 using System.Text;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
+using ClusterPortal.Client.Shell.Errors;
+using ClusterPortal.Client.Shell.Files;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
@@ -48,6 +51,14 @@ internal static class TopologyInput
             throw new AgentException($"{path}: {e.Message}", ExitCodes.ConfigErrors);
         }
     }
+
+    /// <summary>A document that the user has not seen as text, so its problems name no line.</summary>
+    public static ClusterTopology ReadEdited(string json) => CanonicalJson.Parse(json) is var parsed && parsed.Topology is { } topology
+        ? topology
+        : throw new CliException(ExitCode.Invalid, "The result is not valid, so nothing was changed.")
+        {
+            Details = [.. parsed.Problems.Select(TopologyFile.Edited(json).Describe)],
+        };
 
     /// <summary>The draft with the stored secrets in the place of ***. Prints its new warnings.</summary>
     /// <param name="stored">Null for a new cluster.</param>

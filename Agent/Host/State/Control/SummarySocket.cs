@@ -28,8 +28,8 @@ internal sealed class SummarySocket : IDisposable
     {
         StatusSummary? summary = null;
         return Polling.Until(() => (summary = TryRead(stateDirectory)) is not null, LongestRestart, AgainAfter) ? summary!
-            : throw new AgentException($"No agent answers, and you have no permission to read {stateDirectory}. "
-                + "Check that the agent runs, or run this as root.", ExitCodes.NotRunning);
+            : throw new AgentException("No agent answers. Check that it runs. Before 0.5.0, only root has the permission to ask.",
+                ExitCodes.NotRunning);
     }
 
     public void Dispose() => _listener.Dispose();
