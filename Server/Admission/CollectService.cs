@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Server.Access;
 using ClusterPortal.Server.Data;
 using ClusterPortal.Server.Live;

@@ -1,8 +1,6 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Cli;
 

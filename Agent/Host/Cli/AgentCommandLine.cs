@@ -1,5 +1,4 @@
 using System.CommandLine;
-using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Client.Shell.Errors;

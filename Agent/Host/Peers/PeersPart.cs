@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core;
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Peers.Relay;

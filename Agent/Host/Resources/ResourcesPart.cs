@@ -1,6 +1,4 @@
 using ClusterPortal.Agent.Core.Execution;
-using ClusterPortal.Agent.Core.Placement;
-using ClusterPortal.Agent.Core.Replication;
 using ClusterPortal.Agent.Host.Resources.Coordinated;
 using ClusterPortal.Agent.Host.Resources.Fencing;
 using ClusterPortal.Agent.Host.Resources.Kinds;

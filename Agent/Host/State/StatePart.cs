@@ -1,7 +1,6 @@
 using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Host.State.Events;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
 using Microsoft.Extensions.Logging;
 

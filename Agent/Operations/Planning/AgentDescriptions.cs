@@ -1,5 +1,4 @@
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Operations.Planning;
 

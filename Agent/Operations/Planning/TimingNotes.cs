@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterPortal.Agent.Core.Peers;
 using ClusterPortal.Agent.Core.Quorum;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

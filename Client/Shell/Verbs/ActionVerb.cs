@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 

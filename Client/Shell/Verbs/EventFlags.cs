@@ -1,5 +1,4 @@
 using System.CommandLine;
-using ClusterPortal.Shared.Formats.Keepalived;
 
 namespace ClusterPortal.Client.Shell.Verbs;
 

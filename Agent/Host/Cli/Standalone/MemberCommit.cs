@@ -1,13 +1,10 @@
-using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Core.Revisions;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
 using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Topology;
-using ClusterPortal.Shared.Topology.Rules;
 
 namespace ClusterPortal.Agent.Host.Cli.Standalone;
 

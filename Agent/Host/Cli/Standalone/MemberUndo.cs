@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Placement;
 using ClusterPortal.Agent.Host.Peers.Relay;
 using ClusterPortal.Agent.Host.Platform.Errors;
 using ClusterPortal.Agent.Operations.Editing;
@@ -6,7 +5,6 @@ using ClusterPortal.Agent.Operations.WhatIf;
 using ClusterPortal.Client.Shell.Errors;
 using ClusterPortal.Client.Shell.Verbs;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;
 

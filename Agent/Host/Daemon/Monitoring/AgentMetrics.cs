@@ -1,4 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Monitoring;
 using ClusterPortal.Shared.Status;
 using ClusterPortal.Shared.Topology;

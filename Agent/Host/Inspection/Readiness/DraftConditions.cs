@@ -4,7 +4,6 @@ using ClusterPortal.Agent.Host.Platform.Scheduling;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
-using ClusterPortal.Shared.Topology.Rules;
 
 namespace ClusterPortal.Agent.Host.Inspection.Readiness;
 

@@ -1,6 +1,5 @@
 using ClusterPortal.Client.Shell.Views;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Formats.Keepalived;
 using ClusterPortal.Shared.Status;
 
 namespace ClusterPortal.Agent.Host.State.Control;
