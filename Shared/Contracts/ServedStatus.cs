@@ -15,6 +15,9 @@ public sealed record ServedStatus
 
     public required ServedState State { get; init; }
 
+    /// <value>What shows that it is served; null: it is not, or nobody can tell.</value>
+    public ServedEvidence? Evidence { get; init; }
+
     /// <value>The nodes and probes that get an answer.</value>
     public IReadOnlyList<string> AnsweredFor { get; set; } = [];
 
@@ -42,4 +45,25 @@ public enum ServedState
     [JsonStringEnumMemberName("unverified")] Unverified,
     [JsonStringEnumMemberName("served")] Served,
     [JsonStringEnumMemberName("not-served")] NotServed,
+}
+
+/// <summary>From the weakest to the strongest.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<ServedEvidence>))]
+public enum ServedEvidence
+{
+    /// <summary>ARP or neighbour discovery. Many VIPs take turns, so this comes and goes.</summary>
+    [JsonStringEnumMemberName("neighbour")] Neighbour,
+    [JsonStringEnumMemberName("ping")] Ping,
+
+    /// <summary>The owner sees clients complete connections. This comes and goes with the clients.</summary>
+    [JsonStringEnumMemberName("traffic")] Traffic,
+
+    /// <summary>The port accepts connections, or answers with an error status that the check tolerates.</summary>
+    [JsonStringEnumMemberName("port")] Port,
+
+    /// <summary>The path of the group's HTTP condition answers at the VIP.</summary>
+    [JsonStringEnumMemberName("health-path")] HealthPath,
+
+    /// <summary>A declared client check gets its answer from the service.</summary>
+    [JsonStringEnumMemberName("check")] Check,
 }

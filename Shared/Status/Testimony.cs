@@ -67,6 +67,8 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
         {
             Group = group,
             State = isServed ? ServedState.Served : ServedState.NotServed,
+            Evidence = !isServed ? null : strongest == ClientTest.Check ? ServedEvidence.Check
+                : strongest == ClientTest.Echo ? ServedEvidence.Ping : ServedEvidence.Neighbour,
             AnsweredFor = passing,
             FailsFor = failing,
             LossyFor = lossy,
