@@ -1,9 +1,7 @@
 using System.Net.Http.Json;
-using ClusterPortal.Agent.Core.Coordination;
 using ClusterPortal.Agent.Host.Peers.Portal;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Shared.Contracts;
-using ClusterPortal.Shared.Topology;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Server.Tests.Real;
@@ -32,12 +30,7 @@ public sealed class RealProbeTests(ITestOutputHelper output)
 
         Tool.InNamespace(owner, "nft 'add table inet f; add chain inet f c { type filter hook input priority 0; }; "
             + "add rule inet f c ip saddr 10.88.0.4 tcp dport 80 drop'");
-        var status = await cluster.UntilAsync(s => s.Problems!.Any(p => p.Code == ProblemCode.PartlyServed), "the probe alone fails");
-
-        // Without the nodes' default check of the port, only the probe tests the service.
-        var pinged = status.Topology.Groups.Select(g => g.Name == "vip" ? g with { ClientCheck = new() { Type = CheckType.Ping } } : g);
-        (await cluster.PutAsync(status.Topology with { Groups = [.. pinged] })).Dispose();
-        status = await cluster.UntilAsync(s => Http(s) is { State: ServedState.NotServed, FailsFor: ["office"] }, "it is not served");
+        var status = await cluster.UntilAsync(s => Http(s) is { State: ServedState.NotServed, FailsFor: ["office"] }, "it is not served");
         Assert.Equal(("bad", "not-served"), (status.Verdict!.Grade, status.Verdict.Word));
 
         Tool.InNamespace(owner, "nft delete table inet f");
