@@ -23,7 +23,7 @@ virtualServices:
     scheduler: mh
     schedulerFlags: [mh-fallback, mh-port]
     check: { type: connect, intervalMs: 2000, timeoutMs: 1000, failureCount: 2 }
-    clientCheck: { type: connect }
+    clientCheck: { type: connect, intervalMs: 5000 }
     realServers:
       - { name: web1, address: 10.0.21.11, forwarding: ipip }
       - { name: web2, address: 10.0.22.11, forwarding: ipip }

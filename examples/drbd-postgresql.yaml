@@ -36,7 +36,7 @@ groups:
         monitorIntervalMs: 5000    # also how often a secondary updates its promotion score
   - name: database
     constraints: [{ kind: with, group: disks }]
-    clientCheck: { type: connect, port: 5432 }
+    clientCheck: { type: connect, port: 5432, intervalMs: 5000 }
     resources:
       - { kind: primary, name: disk-primary, of: disk, startTimeoutMs: 90000, stopTimeoutMs: 90000 }
       - { kind: filesystem, name: data, device: /dev/drbd0, directory: /srv/data, fsType: ext4, stopTimeoutMs: 60000 }

@@ -19,6 +19,7 @@ groups:
   - name: proxy
     resources:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
-    clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499 }
+    clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499, intervalMs: 5000 }
+    moveWhenNotServed: true
     conditions:
       - { kind: http, name: haproxy, request: /health, statuses: 200-499, fall: 2, nodes: [lb1, lb2] }

@@ -35,7 +35,7 @@ groups:
     constraints: [{ kind: with, group: servers }]
     migrationThreshold: 3
     failureTimeoutMs: 600000
-    clientCheck: { type: connect, port: 6379 }
+    clientCheck: { type: connect, port: 6379, intervalMs: 5000 }
     resources:
       - { kind: primary, name: db-primary, of: db, startTimeoutMs: 60000, stopTimeoutMs: 60000, monitorIntervalMs: 3000 }
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }

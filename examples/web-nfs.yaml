@@ -20,7 +20,7 @@ groups:
     takeover: timeout # a second Apache without the VIP does no harm, so no fence device is needed
     migrationThreshold: 3
     failureTimeoutMs: 600000
-    clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499 }
+    clientCheck: { type: negotiate, service: http, port: 80, request: /, statuses: 200-499, intervalMs: 5000 }
     resources:
       - { kind: ip, name: vip, address: 192.0.2.100, prefixLength: 24 }
       - kind: filesystem

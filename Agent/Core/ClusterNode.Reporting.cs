@@ -24,7 +24,7 @@ public sealed partial class ClusterNode
         RevisionNumber = Revision,
         Membership = Membership(now),
         Peers = [.. OtherNodes().Select(other => Peer(other, now))],
-        Groups = [.. _groups.Table.All.Select(group => GroupStatus.Of(group, _self.Started, now))],
+        Groups = [.. _groups.Table.All.Select(group => WithRunningPeer(GroupStatus.Of(group, _self.Started, now)))],
         Placement = _coordinator.Report(_connectivity.Agreed, now),
         Warnings =
         [
@@ -116,6 +116,17 @@ public sealed partial class ClusterNode
         foreach (var other in _cluster.Nodes.Without(_cluster.Self))
             others.Add(other);
         return others;
+    }
+
+    private GroupReport WithRunningPeer(GroupReport report)
+    {
+        foreach (var other in _peers.Up)
+        {
+            if (other != _cluster.Self && _peers[other].ReportOf(report.Group) is { State: GroupState.Started })
+                return report with { RunningPeer = _cluster.Name(other) };
+        }
+
+        return report;
     }
 
     private PeerReport Peer(int other, Instant now)

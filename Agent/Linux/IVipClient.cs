@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 
 namespace ClusterPortal.Agent.Linux;
 
@@ -36,10 +35,9 @@ public sealed record ClientPath(Link Link, ulong Received)
 /// <param name="IsEcho">An ICMP echo request; otherwise an ARP request or a neighbour solicitation.</param>
 public sealed record VipQuery(IPAddress Address, ClientPath Path, bool IsEcho)
 {
-    /// <value>The ARP request goes to this MAC address alone; null: to all.</value>
-    public PhysicalAddress? To { get; init; }
+    /// <value>The last echo request was answered, so this one keeps the neighbour entry valid without ARP.</value>
+    public bool Confirms { get; init; }
 }
 
-/// <param name="From">The MAC address in an ARP reply.</param>
 /// <param name="Refusal">Why this host did not send the question.</param>
-public readonly record struct VipAnswer(bool Answered, PhysicalAddress? From = null, KernelException? Refusal = null);
+public readonly record struct VipAnswer(bool Answered, KernelException? Refusal = null);

@@ -51,7 +51,7 @@ public static partial class RemedyTopics
         ProblemCode.GroupTwice or ProblemCode.QuorumTwice => "address-twice",
         ProblemCode.NodeStandby or ProblemCode.NodeMaintenance => "no-standby",
         ProblemCode.GroupIncomplete => ProblemCode.GroupFailed,
-        ProblemCode.PartlyServed or ProblemCode.LinkSilent => ProblemCode.NotServed,
+        ProblemCode.PartlyServed or ProblemCode.LinkSilent or ProblemCode.RoutesDiffer => ProblemCode.NotServed,
         ProblemCode.ConditionFailed or ProblemCode.DeliveryFailed => "condition",
         ProblemCode.GroupPinned => "on-standby",
         ProblemCode.SyncUnheard => NodeWarning.Sync,

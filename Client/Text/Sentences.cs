@@ -43,7 +43,7 @@ public static class Sentences
             ? localizer.Say(key, ("nodes", verdict.Data["nodes"]), ("warning", localizer.Warning(warning)))
             : localizer.Say(key, verdict.Data);
         if (verdict.Data.TryGetValue("clients", out var clients))
-            sentence += " " + localizer.Say("VerdictClients_" + clients, verdict.Data);
+            sentence += " " + localizer.Say("VerdictClients_" + verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data);
         return verdict.Data.TryGetValue("previousRule", out var rule)
             ? $"{sentence} {localizer.Say("PreviousRule_" + rule, verdict.Data)}"
             : sentence;

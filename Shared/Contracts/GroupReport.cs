@@ -8,6 +8,10 @@ public sealed record GroupReport
 
     public GroupState State { get; init; }
 
+    /// <value>A peer whose heartbeats say that it runs the group. Only for use inside the agent.</value>
+    [JsonIgnore]
+    public string? RunningPeer { get; init; }
+
     public int FailCount { get; init; }
 
     /// <value>The resource that failed last; null without failures, or if an earlier agent process counted them.</value>

@@ -47,6 +47,12 @@ public sealed record NodeReport
     /// <value>What this node sees when it tests the VIPs as a client; null: an agent before 0.4.0.</value>
     public IReadOnlyList<VipObservation>? Observations { get; init; }
 
+    /// <value>For the VIPs that it holds; null: it has seen no client lately.</value>
+    public IReadOnlyList<TrafficReport>? Traffic { get; init; }
+
+    /// <value>Null: it may hold no VIP, has too many routes to compare, or is an agent before 0.5.0.</value>
+    public IReadOnlyList<RouteReport>? Routes { get; init; }
+
     /// <value>Null: the node may hold no routed VIP.</value>
     public RoutingReport? Routing { get; init; }
 

@@ -12,6 +12,7 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
     public static ProbeTargets Of(long revision, ClusterTopology topology, Uri? url)
     {
         ArgumentNullException.ThrowIfNull(topology);
+        var written = topology.Groups.Where(group => group.ClientCheck is not null).Select(g => g.Name).ToHashSet(StringComparer.Ordinal);
         topology = DefaultClientChecks.Add(topology);
         var (groups, services, own) = (new List<Group>(), new List<VirtualService>(), CheckOf(url));
         foreach (var declared in topology.Groups)
@@ -19,14 +20,18 @@ public sealed record ProbeTargets(long Revision, ClusterTopology Topology)
             var group = EnabledResources.Of(declared);
             if (!ClientCheck.IsTested(group))
                 continue;
+
+            // A condition's path is meant for the nodes, and a probe would take it for a declared check.
+            if (!written.Contains(group.Name) && group.ClientCheck is { } derived)
+                group = group with { ClientCheck = DefaultClientChecks.Connect with { Port = derived.Port } };
             var checks = ClientCheck.Of(topology, group).Where(one => IsHarmless(one.Check)).ToList();
-            if (own is not null && ReferenceEquals(group, declared) && ClientCheck.VipOf(group, own.Address) is { } vip)
+            if (own is not null && group.Resources.Count == declared.Resources.Count && ClientCheck.VipOf(group, own.Address) is { } vip)
             {
                 var service = IpvsCompiler.ServicesOf(topology, group).FirstOrDefault(one =>
                     one is { Protocol: IpvsProtocol.Tcp, Address: { } address } && one.Port == own.Port
                     && ClientCheck.IsSame(address, vip));
                 checks.RemoveAll(one => one.Service?.Name == service?.Name);
-                checks.Add(new(group, service, own, vip));
+                checks.Add(new(group, service, own with { IntervalMs = 1_000 }, vip));
             }
 
             groups.Add(VipsOf(group) with { ClientCheck = checks.Find(one => one.Service is null)?.Check });

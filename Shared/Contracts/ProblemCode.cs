@@ -42,6 +42,7 @@ public static class ProblemCode
     public const string NotServed = "not-served";
     public const string PartlyServed = "partly-served";
     public const string LinkSilent = "link-silent";
+    public const string RoutesDiffer = "routes-differ";
 
     public const string ServiceDead = "service-dead";
     public const string ServerDown = "server-down";

@@ -10,6 +10,18 @@ public sealed record VipObservation(string Group, ClientTest Test, ObservationSt
     /// <value>The virtual service whose client check this is; null: the test is the group's.</value>
     public string? Service { get; init; }
 
+    /// <value>The TCP port of a check.</value>
+    public int? Port { get; init; }
+
+    /// <value>What the answer to a check shows. Agents before 0.5.0 do not tell.</value>
+    public ServedEvidence? Shows { get; init; }
+
+    /// <value>How far a failed test gets. Agents before 0.5.0 do not tell.</value>
+    public TestFailure? Failure { get; init; }
+
+    /// <value>The owner that fails the test; null: the node knows of none.</value>
+    public string? Owner { get; init; }
+
     /// <value>The test has succeeded on this node: over its present path, or before the node lost its path or got the VIP.</value>
     public bool Worked { get; init; }
 
@@ -58,4 +70,18 @@ public enum ObservationState
 
     /// <summary>The node has no route or no carrier, or cannot send the test.</summary>
     [JsonStringEnumMemberName("unable")] Unable,
+}
+
+[JsonConverter(typeof(JsonStringEnumConverter<TestFailure>))]
+public enum TestFailure
+{
+    /// <summary>Nothing comes back, as behind a firewall.</summary>
+    [JsonStringEnumMemberName("unreachable")] Unreachable,
+    [JsonStringEnumMemberName("refused")] Refused,
+
+    /// <summary>The server accepts the connection, and then hangs or closes it.</summary>
+    [JsonStringEnumMemberName("no-answer")] NoAnswer,
+
+    /// <summary>The service gives another answer than the expected one.</summary>
+    [JsonStringEnumMemberName("error")] Error,
 }

@@ -36,6 +36,15 @@ internal static class ProblemRemedies
 
     public static Sentence CheckObserver(string nodes) => $"Check the firewalls, routes and switch ports between {nodes} and the VIP.";
 
+    public static Sentence AdmitObservers(string nodes, string group) =>
+        $"Exempt {nodes} from firewall rules, rate limits and bans, or correct \"clientCheck\". If the tests are blocked on purpose, run "
+        + $"\"cleanup {group}\".";
+
+    public static Sentence CheckReturnPath(string node) =>
+        $"Check the routes, gateway, MTU and packet loss between {node} or its real servers and the clients. A SYN flood looks the same.";
+
+    public static Sentence EqualRoutes => $"Compare the output of \"ip route\" on the nodes, and correct the route that is wrong or missing.";
+
     public static Sentence CheckOwner(string node) =>
         $"Check the service, firewall, routes and switch port of {node}, or move the group. If ping is blocked on purpose, set "
         + $"\"clientCheck\".";

@@ -33,13 +33,16 @@ public static class ClusterJudge
     {
         var scores = group.Preferences.ToDictionary(p => p.Node, p => p.Score, StringComparer.Ordinal);
         return topology.Nodes
-            .Where(n => !group.PreferredOnly || scores.ContainsKey(n.Name))
-            .Where(n => scores.GetValueOrDefault(n.Name) >= 0 && topology.MayDirect(n.Name))
-            .Where(n => topology.Quorum.Policy != QuorumPolicy.Witness || topology.Quorum.Witness != n.Name)
+            .Where(n => MayRun(topology, group, n.Name))
             .OrderByDescending(n => scores.GetValueOrDefault(n.Name))
             .ThenByDescending(n => n.Priority)
             .FirstOrDefault()?.Name;
     }
+
+    /// <summary>As far as the topology says.</summary>
+    public static bool MayRun(ClusterTopology topology, Group group, string node) =>
+        (group.PreferenceOf(node) is { } preference ? preference.Score >= 0 : !group.PreferredOnly) && topology.MayDirect(node)
+        && (topology.Quorum.Policy != QuorumPolicy.Witness || topology.Quorum.Witness != node);
 
     private static ClusterSummary Summarize(ClusterStatus status, DateTimeOffset now)
     {

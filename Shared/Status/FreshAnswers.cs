@@ -40,6 +40,7 @@ public sealed class FreshAnswers(ClusterView before)
     private bool IsOpen(ClusterView now, ServedStatus one) => one.State switch
     {
         ServedState.NotServed => true,
+        ServedState.Served when one.Evidence == ServedEvidence.Neighbour => false, // its next turn may be minutes away
         ServedState.Served => one.At < _arrivals[one.Group].At,
         _ => now.Status.At - _arrivals[one.Group].At < FirstRound || now.Observers.SelectMany(report => report.Observations ?? [])
             .Any(seen => seen.Group == one.Group && seen.State == ObservationState.Pending),

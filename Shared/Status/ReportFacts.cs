@@ -62,6 +62,8 @@ public static class ReportFacts
         ArgumentNullException.ThrowIfNull(report);
         return report.Groups.Any(g => g.Group == group && g.NeedsCleanup())
             || report.Conditions.Any(c => c.Group == group && c.IsYield())
+            || (report.Observations ?? []).Any(seen => seen.Group == group && seen is { Owner: not null, Failure: not TestFailure.Error })
+            || (report.Traffic ?? []).Any(port => port.HasNoRoute && port.Group == group)
             || report.Warnings.Any(warning => NodeWarning.CodeOf(warning) == NodeWarning.Flapping && GroupOfFlap(warning) == group);
     }
 

@@ -15,11 +15,13 @@ public sealed class ServedView
         var seen = view.Observers.SelectMany(report => (report.Observations ?? []).Select(result => new Sighting(report, result)))
             .SelectMany(sighting => sighting.Result.Addresses, (sighting, address) => (address, sighting))
             .ToLookup(one => one.address, one => one.sighting, StringComparer.Ordinal);
+        var traffic = view.Deciding.SelectMany(report => report.Traffic ?? [], (report, port) => (report, port))
+            .ToLookup(one => one.port.Address, StringComparer.Ordinal);
         var dead = view.Services.Where(service => service.Outage(view.Status.Cluster.Revision) is ServiceView.OnFallback)
             .Select(service => service.Declared.Name).ToHashSet(StringComparer.Ordinal);
         All =
         [
-            .. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen))
+            .. view.Groups.Where(group => group.IsWanted).SelectMany(group => Of(view, group.Enabled, seen, traffic))
                 .Select(one => one is { State: ServedState.Served, Service: { } name } && dead.Contains(name) ? OnFallback(one) : one),
         ];
         _vips = All.Where(one => one.Service is null).ToLookup(one => one.Group, StringComparer.Ordinal);
@@ -64,12 +66,14 @@ public sealed class ServedView
     private static ServedStatus OnFallback(ServedStatus answered) => answered with
     {
         State = ServedState.NotServed,
+        Evidence = null,
         AnsweredFor = [],
         Since = null,
         Message = Sentence.Text($"Only its fallback answers."),
     };
 
-    private static IEnumerable<ServedStatus> Of(ClusterView view, Group group, ILookup<string, Sighting> seen)
+    private static IEnumerable<ServedStatus> Of(ClusterView view, Group group, ILookup<string, Sighting> seen,
+        ILookup<string, (NodeReport Owner, TrafficReport Port)> traffic)
     {
         var off = ClientCheck.IsTested(group) ? null : Testimony.Unverified(group.Name, $"Its client tests are turned off.");
         var vips = new Dictionary<string, (Testimony Testimony, ServedStatus Status)>(StringComparer.Ordinal);
@@ -80,14 +84,17 @@ public sealed class ServedView
             var results = seen[address].Where(s => IsCurrent(view, s, holders)).ToList();
 
             // The VIPs of a large group mostly share their results.
-            if (last is not { } same || !same.Seen.SequenceEqual(results) || !same.Holders.SequenceEqual(holders, StringComparer.Ordinal))
+            if (last is not { } same || traffic.Contains(address)
+                || !same.Seen.SequenceEqual(results) || !same.Holders.SequenceEqual(holders, StringComparer.Ordinal))
             {
-                var testimony = new Testimony(view, results, holders);
-                last = (results, holders, testimony, off ?? testimony.OfVip(group.Name));
+                var clients = new OwnerTraffic(view, [.. traffic[address].Where(one => holders.Contains(one.Owner.Node))]);
+                var testimony = new Testimony(view, results, holders, clients);
+                last = (results, holders, testimony, off ?? testimony.OfVip(group));
             }
 
             vips[address] = (last.Value.Testimony, last.Value.Status);
             yield return last.Value.Status with { Address = address };
+            last = traffic.Contains(address) ? null : last;
         }
 
         if (!group.Resources.Any(resource => resource is DirectorResource))

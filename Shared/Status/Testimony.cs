@@ -1,4 +1,5 @@
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -7,26 +8,31 @@ namespace ClusterPortal.Shared.Status;
 /// <summary>Weighs what the nodes have seen of one VIP or virtual service.</summary>
 /// <param name="seen">Each node's results for the VIP, also those of its services' checks.</param>
 /// <param name="holders">The nodes that answer for the VIP.</param>
-internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, IReadOnlyList<string> holders)
+internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, IReadOnlyList<string> holders, OwnerTraffic clients)
 {
-    /// <summary>A passing check shows that clients are served, even if the owner has stopped answering ping.</summary>
-    public ServedStatus OfVip(string group)
+    /// <summary>A passing check outweighs lost ping. A default check that has never passed may have guessed the wrong port.</summary>
+    public ServedStatus OfVip(Group group)
     {
         var checks = seen.Where(s => s.Result is { Test: ClientTest.Check, State: ObservationState.Answered }).ToList();
         var own = seen.Where(s => s.Result.Service is null && (s.Result.Test != ClientTest.Echo || checks.Count == 0)).ToList();
+        if (group.ClientCheck is null
+            && !own.Exists(s => s.Result is { Test: ClientTest.Check } and ({ Worked: true } or { State: ObservationState.Pending })))
+            own.RemoveAll(s => s.Result is { Test: ClientTest.Check, State: not ObservationState.Answered });
+        var port = own.Max(s => s.Result.Port);
         if (own.Select(s => (ClientTest?)s.Result.Test).Max() is not ClientTest.Check)
             own.AddRange(checks);
-        return Weigh(group, own);
+        return clients.Correct(Weigh(group.Name, own, group.ClientCheck), port);
     }
 
-    /// <summary>ARP and ping can show that a service is down, but only its own check that it is up.</summary>
+    /// <summary>ARP and ping can show that a service is down, but only its own check or its clients that it is up.</summary>
     public ServedStatus OfService(VirtualService service, ServedStatus vip)
     {
         var results = seen.Where(s => s.Result.Service == service.Name).ToList();
-        var own = Weigh(vip.Group, results);
+        var own = service.ClientCheck is null && results.Count == 0
+            ? Unverified(vip.Group, $"Only its VIP is tested. Set clientCheck to test the service.")
+            : Weigh(vip.Group, results, service.ClientCheck);
         return own.State == ServedState.Unverified && IsUnreachable() ? vip
-            : service.ClientCheck is null && results.Count == 0
-                ? Unverified(vip.Group, $"Only its VIP is tested. Set clientCheck to test the service.")
+            : service is { Protocol: IpvsProtocol.Tcp, Fwmark: null } ? clients.Correct(own, service.Port > 0 ? service.Port : null)
             : own;
 
         bool IsUnreachable() => vip.State == ServedState.NotServed
@@ -37,51 +43,91 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     public static ServedStatus Unverified(string group, Sentence why) =>
         new() { Group = group, State = ServedState.Unverified, Message = Sentence.Text(why) };
 
-    private ServedStatus Weigh(string group, List<Sighting> results)
+    /// <param name="declared">Null: any check among the results is a default one.</param>
+    private ServedStatus Weigh(string group, List<Sighting> results, HealthCheck? declared)
     {
         if (results.Count == 0)
             return Unverified(group, $"No node has reported a test. Agents before 0.4.0 run none.");
-        var failed = results.FindAll(s => s.Result.State == ObservationState.Failed && HasLink(s) && HasWorked(s, results));
+        var failures = results.FindAll(s => s.Result.State == ObservationState.Failed && HasLink(s));
+        var lost = failures.FindAll(s => HasWorked(s, results));
+        var errors = failures.FindAll(s => declared is not null && holders.Count > 0 && IsError(s.Result, results));
         var strongest = results.Max(s => s.Result.Test);
         var answered = results.FindAll(s => s.Result.Test == strongest && s.Result.State == ObservationState.Answered
-            && !failed.Exists(other => other.Node == s.Node));
-        if (answered.Count + failed.Count == 0)
-            return Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
-        var (passing, failing) = (Nodes(answered), Nodes(failed));
-        if (answered.Count == 0 && IsOnlyPingLost(failed))
-        {
-            return Unverified(group, $"It no longer answers ping from {Some(failing)}, but still ARP or neighbour discovery.") with
-            {
-                FailsFor = failing,
-                Since = failed.Min(s => view.OnPortalClock(s.Report, s.Result.Since)),
-            };
-        }
-
-        var lossy = Nodes(answered.FindAll(s => s.Result.Lossy));
+            && !lost.Exists(other => other.Node == s.Node));
 
         // A probe stands where the clients are, so the nodes' answers do not make up for those that it misses.
-        var isServed = failed.Exists(IsProbe) ? answered.Exists(IsProbe) : answered.Count > 0;
-        var deciding = isServed ? answered : failed;
-        var detail = Sentence.Reported(failed.MinBy(s => s.Result.Test)?.Result.Detail);
-        return new()
+        if (lost.Exists(IsProbe) ? answered.Exists(IsProbe) : answered.Count > 0)
+            return Served(group, answered, [.. lost.Union(errors)], declared);
+        if (lost.Count > 0 && (answered.Count > 0 || !IsOnlyPingLost(lost)))
+            return NotServed(group, answered, lost);
+        if (errors.Count > 0)
+            return Suspect(group, errors, $"Its client check fails on {Some(Nodes(errors))}: {DetailOf(errors)}.");
+        return lost.Count > 0
+            ? Suspect(group, lost, $"It no longer answers ping from {Some(Nodes(lost))}, but still ARP or neighbour discovery.")
+            : Unverified(group, Doubt(results.FindAll(s => s.Result.Test == strongest)));
+    }
+
+    private ServedStatus Served(string group, List<Sighting> answered, List<Sighting> failed, HealthCheck? declared)
+    {
+        var (passing, lossy) = (Some(Nodes(answered)), Nodes(answered.FindAll(s => s.Result.Lossy)));
+        var evidence = answered.Max(s => Shown(s.Result, declared));
+        var message = evidence switch
         {
-            Group = group,
-            State = isServed ? ServedState.Served : ServedState.NotServed,
-            Evidence = !isServed ? null : strongest == ClientTest.Check ? ServedEvidence.Check
-                : strongest == ClientTest.Echo ? ServedEvidence.Ping : ServedEvidence.Neighbour,
-            AnsweredFor = passing,
-            FailsFor = failing,
+            _ when failed.Count > 0 => (Sentence)$"It answers {passing}, but no longer {Some(Nodes(failed))}: {DetailOf(failed)}.",
+            _ when lossy.Count > 0 => (Sentence)$"It answers {Some(lossy)} only intermittently.",
+            ServedEvidence.Check => (Sentence)$"Its client check passes on {passing}.",
+            ServedEvidence.HealthPath => (Sentence)$"Its health path answers {passing}.",
+            ServedEvidence.Port when answered.Max(s => s.Result.Port) is { } port =>
+                (Sentence)$"Its port {Number(port)} accepts connections from {passing}.",
+            ServedEvidence.Port => (Sentence)$"Its client check passes on {passing}.",
+            ServedEvidence.Ping => (Sentence)$"It answers ping from {passing}.",
+            _ => (Sentence)$"It answers ARP or neighbour discovery from {passing}.",
+        };
+        return Decided(group, ServedState.Served, answered, message) with
+        {
+            Evidence = evidence,
+            AnsweredFor = Nodes(answered),
+            FailsFor = Nodes(failed),
             LossyFor = lossy,
-            At = deciding.Max(s => view.OnPortalClock(s.Report, s.Result.AnsweredAt ?? s.Report.At)),
-            Since = deciding.Min(s => view.OnPortalClock(s.Report, s.Result.Since)),
-            Message = Sentence.Text(answered.Count == 0 ? (Sentence)$"It no longer answers {Some(failing)}: {detail}."
-                : failed.Count > 0 ? (Sentence)$"It answers {Some(passing)}, but no longer {Some(failing)}: {detail}."
-                : lossy.Count > 0 ? (Sentence)$"It answers {Some(lossy)} only intermittently."
-                : strongest == ClientTest.Check ? (Sentence)$"Its client check passes on {Some(passing)}."
-                : strongest == ClientTest.Echo ? (Sentence)$"It answers ping from {Some(passing)}."
-                : $"It answers ARP or neighbour discovery from {Some(passing)}."),
         };
     }
+
+    private ServedStatus NotServed(string group, List<Sighting> answered, List<Sighting> lost)
+    {
+        var (failing, detail) = (Some(Nodes(lost)), DetailOf(lost));
+        var message = answered.Count == 0 ? (Sentence)$"It no longer answers {failing}: {detail}."
+            : $"It answers {Some(Nodes(answered))}, but no longer {failing}: {detail}.";
+        var status = Decided(group, ServedState.NotServed, lost, message) with { AnsweredFor = Nodes(answered), FailsFor = Nodes(lost) };
+        return lost.TrueForAll(s => !IsProbe(s) && clients.Contradicts(s.Result))
+            ? clients.Served(status, $"Clients complete connections, but it no longer answers {failing}: {detail}.")
+            : status;
+    }
+
+    private ServedStatus Suspect(string group, List<Sighting> failed, Sentence why) =>
+        Decided(group, ServedState.Unverified, failed, why) with { FailsFor = Nodes(failed), At = null };
+
+    private ServedStatus Decided(string group, ServedState state, List<Sighting> deciding, Sentence message) => new()
+    {
+        Group = group,
+        State = state,
+        At = deciding.Max(s => view.OnPortalClock(s.Report, s.Result.AnsweredAt ?? s.Report.At)),
+        Since = deciding.Min(s => view.OnPortalClock(s.Report, s.Result.Since)),
+        Message = Sentence.Text(message),
+    };
+
+    private static Sentence DetailOf(List<Sighting> failed) => Sentence.Reported(failed.MinBy(s => s.Result.Test)!.Result.Detail);
+
+    private static ServedEvidence Shown(VipObservation answer, HealthCheck? declared) => answer.Shows ?? answer.Test switch
+    {
+        ClientTest.Neighbour => ServedEvidence.Neighbour,
+        ClientTest.Echo => ServedEvidence.Ping,
+        _ => declared?.Type is CheckType.Negotiate or CheckType.Command ? ServedEvidence.Check : ServedEvidence.Port,
+    };
+
+    /// <summary>The owner itself says no, so it needs no history. A refusal is a firewall's if others get through.</summary>
+    private bool IsError(VipObservation failure, List<Sighting> results) => failure.Failure == TestFailure.Error
+        || (failure.Failure == TestFailure.Refused && !clients.Contradicts(failure)
+            && !results.Exists(s => s.Result is { Test: ClientTest.Check, State: ObservationState.Answered }));
 
     /// <summary>Many firewalls drop ping and admit the clients. Only a client check can tell that from an outage.</summary>
     private bool IsOnlyPingLost(List<Sighting> failed) => failed.TrueForAll(s => s.Result.Test == ClientTest.Echo)
@@ -95,7 +141,8 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     /// A node that receives nothing may have a dead switch port itself. But if the owner receives nothing either, no client reaches it.
     /// </summary>
     private bool HasLink(Sighting failure) => !failure.Result.LinkSilent
-        || seen.Any(s => s.Result is { State: ObservationState.Local, LinkSilent: true } && holders.Contains(s.Node, StringComparer.Ordinal));
+        || (!seen.Any(s => s.Result is { Test: ClientTest.Neighbour, State: ObservationState.Answered }) && seen.Any(s =>
+            s.Result is { State: ObservationState.Local, LinkSilent: true } && holders.Contains(s.Node, StringComparer.Ordinal)));
 
     /// <summary>
     /// After a pair's first failover the former owner tests for the first time, so it relies on what the new owner has seen. Other nodes
@@ -105,6 +152,8 @@ internal sealed class Testimony(ClusterView view, IReadOnlyList<Sighting> seen, 
     {
         if (failure.Result.Worked)
             return true;
+        if (IsOnlyPingLost([failure]))
+            return false;
         var proven = results.FindAll(s => s.Result.Test == failure.Result.Test && s.Result.Worked);
         return failure.Result.OnLink && proven.Count > 0 && proven.TrueForAll(s => holders.Contains(s.Node, StringComparer.Ordinal))
             && view.Status.Topology.Nodes.Any(node => node.Name == failure.Node && node.Roles.Contains(NodeRole.Director));

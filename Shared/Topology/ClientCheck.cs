@@ -9,12 +9,19 @@ namespace ClusterPortal.Shared.Topology;
 public sealed record ClientCheck(Group Group, VirtualService? Service, HealthCheck Check, string Address)
 {
     /// <summary>
-    /// In one topology. Each costs every observer a connection a second, and may cost it an entry in its neighbour table.
+    /// In one topology. Each may cost every observer a connection a second, and an entry in its neighbour table.
     /// </summary>
     public const int MostChecks = 128;
 
     /// <value>0: it has none.</value>
     public int Port => Check.Port ?? (Service is { Port: > 0 } ? Service.Port : CheckServices.Port(Check.Service));
+
+    /// <value>A health path is asked every second, unless its check sets an interval. The front page may be costly or rate-limited.</value>
+    public TimeSpan Interval => TimeSpan.FromMilliseconds(
+        AsksHealthPath(Check) && Check.IntervalMs == new HealthCheck().IntervalMs ? 1_000 : Math.Max(1_000, Check.IntervalMs));
+
+    internal static bool AsksHealthPath(HealthCheck check) =>
+        check is { Type: CheckType.Negotiate, Service: "http" or "https", Request: not (null or "" or "/") };
 
     /// <summary>The group's VIPs are tested, provided that the cluster has to keep it running.</summary>
     public static bool IsTested(Group group) =>

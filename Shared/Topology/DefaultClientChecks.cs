@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 using ClusterPortal.Shared.Ipvs;
 
@@ -10,6 +11,12 @@ namespace ClusterPortal.Shared.Topology;
 /// </summary>
 public static partial class DefaultClientChecks
 {
+    /// <summary>Far below common rate limits, and soon enough to withdraw a wrong "served" within ten seconds.</summary>
+    public const int IntervalMs = 5_000;
+
+    /// <value>Of a virtual service's own port.</value>
+    public static HealthCheck Connect => new() { IntervalMs = IntervalMs };
+
     /// <summary>A group that declares a check, for itself or for one of its services, gets no other.</summary>
     public static ClusterTopology Add(ClusterTopology topology)
     {
@@ -18,8 +25,9 @@ public static partial class DefaultClientChecks
         var decided = declared.Select(check => check.Group.Name).ToHashSet(StringComparer.Ordinal);
         var left = ClientCheck.MostChecks - declared.Count;
         List<Group> groups = [.. topology.Groups.Select(group =>
-            !decided.Contains(group.Name) && group.ClientCheck is null && PortOf(group) is { } port && IsTolerant(port) && left-- > 0
-            ? group with { ClientCheck = new() { Port = port } }
+            !decided.Contains(group.Name) && group.ClientCheck is null && CheckOf(group, topology) is { Port: { } port } check
+            && IsTolerant(port) && left-- > 0
+            ? group with { ClientCheck = check }
             : group)];
         var tested = groups.Where(group => !decided.Contains(group.Name)).SelectMany(group => IpvsCompiler.ServicesOf(topology, group)
                 .Where(service => IsTestable(service) && ClientCheck.VipOf(group, service) is not null))
@@ -27,9 +35,44 @@ public static partial class DefaultClientChecks
         return topology with
         {
             Groups = groups,
-            VirtualServices = [.. topology.VirtualServices.Select(s => tested.Contains(s.Name) ? s with { ClientCheck = new() } : s)],
+            VirtualServices = [.. topology.VirtualServices.Select(s => tested.Contains(s.Name) ? s with { ClientCheck = Connect } : s)],
         };
     }
+
+    /// <summary>The path of a condition on the port of a group's rare check, which can be asked more often than that.</summary>
+    public static ClientCheck? HealthPathBeside(ClientCheck rare)
+    {
+        ArgumentNullException.ThrowIfNull(rare);
+        return Conditions(rare.Group).Where(condition => rare.Service is null && condition.Port == rare.Port)
+            .Select(condition => rare with { Check = CheckOf(condition) })
+            .FirstOrDefault(one => ClientCheck.AsksHealthPath(one.Check) && one.Check.Request != rare.Check.Request
+                && one.Interval < rare.Interval);
+    }
+
+    private static IEnumerable<PortCondition> Conditions(Group group) =>
+        GroupConditions.Of(group).OfType<PortCondition>().Where(condition => !condition.Reverse);
+
+    private static HealthCheck? CheckOf(Group group, ClusterTopology topology) =>
+        Conditions(group).FirstOrDefault(one => IsOwn(one.Address, topology)) is { } condition && ClientCheck.VipOf(group, address: null) is { }
+            ? CheckOf(condition)
+            : PortOf(group) is { } port ? Connect with { Port = port } : null;
+
+    private static HealthCheck CheckOf(PortCondition condition)
+    {
+        var check = condition.AsCheck() with { Port = condition.Port };
+        return check with
+        {
+            TimeoutMs = Math.Max(check.TimeoutMs, Connect.TimeoutMs),
+
+            // One more, because a check's default interval stands for one that is not set.
+            IntervalMs = Math.Max(condition.IntervalMs + 1, ClientCheck.AsksHealthPath(check) ? 0 : IntervalMs),
+        };
+    }
+
+    /// <summary>A condition may also ask a database or a gateway, whose port the VIP does not have.</summary>
+    private static bool IsOwn(string address, ClusterTopology topology) =>
+        (IPAddress.TryParse(address, out var parsed) && IPAddress.IsLoopback(parsed))
+        || topology.Nodes.Any(node => node.Addresses.Any(own => own.Address == address));
 
     /// <summary>With persistence, an observer would stay on one real server for ever, also while that server is drained.</summary>
     private static bool IsTestable(VirtualService service) =>

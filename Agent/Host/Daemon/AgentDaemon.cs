@@ -57,7 +57,7 @@ internal sealed class AgentDaemon : IAsyncDisposable
         Shutdown = new(_loop, _revisions, _resources.LeftOvers, _resources.Programs, _state.Board, host.Time);
 
         // The ways in: the control socket, other members, monitoring and the portal.
-        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health.Unserved, _vips.Delivery, host.Time);
+        var commands = new NodeCommands(Memory, _loop, _state.Board, Director, Events.Flaps, _health, _vips.Delivery, host.Time);
         status.Sources = [_directing, _vips, _state, new LoopReport(_loop, commands, _disk), _resources, _health, _inspection];
         Control = Commands(commands, status);
         _peers.Serve(Control.AnswerMember);

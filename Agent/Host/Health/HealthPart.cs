@@ -6,6 +6,7 @@ using ClusterPortal.Agent.Host.Peers;
 using ClusterPortal.Agent.Host.Resources;
 using ClusterPortal.Agent.Host.State;
 using ClusterPortal.Agent.Host.Vips;
+using ClusterPortal.Agent.Linux.Reach;
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Topology;
 
@@ -24,7 +25,11 @@ internal sealed class HealthPart : IReportSource, IDisposable
         var host = state.Host;
         _pings = new(host.Ping, state.Events, state.Loop.Post);
         _verifier = host.VipClient is not { } open ? null
-            : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>());
+            : new(state.Node, open(), new(host.State, state.Disk), host.Time, state.Board.Changed, state.Log<VipVerifier>())
+            {
+                Clients = new(state.Node, new LinuxTrafficReader()),
+                Membership = () => state.Board.Latest,
+            };
         Unserved = new(peers.NewClient(), report, state.Conditions.RaiseSoon);
         var needs = new HostNeeds(addresses => ServiceAddresses.ResolveAll(addresses, host.Kernel), () => director.Unusable)
         {
@@ -58,7 +63,14 @@ internal sealed class HealthPart : IReportSource, IDisposable
     }
 
     public NodeReport AddTo(NodeReport report) =>
-        report with { Pings = _pings.Reports, Observations = _verifier?.Reports ?? [], Conditions = Conditions.Reports };
+        (_verifier?.AddTo(report) ?? report with { Observations = [] }) with { Pings = _pings.Reports, Conditions = Conditions.Reports };
+
+    /// <summary>An operator's cleanup.</summary>
+    public void Forget(string group)
+    {
+        Unserved.Forget(group);
+        _verifier?.Dismiss(group);
+    }
 
     public void Dispose()
     {

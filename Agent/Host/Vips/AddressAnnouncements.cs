@@ -20,7 +20,9 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(20);
+
+    /// <summary>With the wait for its slot, this makes 20 s.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(18);
 
     /// <summary>Between the packets of a burst (ms): neighbours that were busy hear one of them.</summary>
     private static readonly int[] BurstDelays = [5, 10, 20, 50, 100, 200, 500, 1_000];
@@ -30,6 +32,9 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
 
     /// <summary>An entry whose address has another time by now is dropped when it is due, within <see cref="Period"/>.</summary>
     private readonly PriorityQueue<HeldAddress, long> _due = new();
+
+    /// <summary>Those whose periodic announcement is due. One is sent in each of the <see cref="ArpSlots"/>.</summary>
+    private readonly Queue<(HeldAddress Address, Instant At)> _waiting = new();
     private Instant _wakeAt = Instant.Never;
     private Instant _pausedUntil = Instant.Past;
 
@@ -106,11 +111,36 @@ internal sealed partial class AddressAnnouncements(IKernel kernel, LeaseClock le
         while (due.Count < PacedAddresses && _due.TryPeek(out var address, out var at) && at <= now.Ticks)
         {
             _due.Dequeue();
-            if (address.AnnounceAt.Ticks == at && address.Service is not null)
+            if (address.AnnounceAt.Ticks != at || address.Service is not { } service)
+                continue;
+            if (Delay(address.Announced, service.Burst) < Period)
                 due.Add(address);
+            else
+                Enqueue(address);
         }
 
         Advance(due);
+    }
+
+    private void Enqueue(HeldAddress address)
+    {
+        _waiting.Enqueue((address, address.AnnounceAt));
+        if (_waiting.Count == 1)
+            worker.PostAt(ArpSlots.NextAnnouncement(LeaseClock.Now), Refresh);
+    }
+
+    private void Refresh()
+    {
+        while (_waiting.TryDequeue(out var next))
+        {
+            if (next.Address.AnnounceAt != next.At || next.Address.Service is null)
+                continue;
+            Advance([next.Address]);
+            break;
+        }
+
+        if (_waiting.Count > 0)
+            worker.PostAt(ArpSlots.NextAnnouncement(LeaseClock.Now), Refresh);
     }
 
     private List<HeldAddress> Send(IReadOnlyList<HeldAddress> addresses)

@@ -21,16 +21,14 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     /// <summary>Answers counted when they came within it: a neighbour's takes less than a millisecond.</summary>
     private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How often an address found alone is asked about.</summary>
+    /// <summary>How often an address found alone is asked about, at most.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>A stranger must answer twice, this far apart: in a handover two nodes may answer one question, each at its time.</summary>
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Addresses asked about in one round. More take turns, so that the questions stay a small part of the broadcast traffic.
-    /// </summary>
-    private const int MostPerRound = 256;
+    /// <summary>Addresses asked about in one of the <see cref="ArpSlots"/>. More take turns.</summary>
+    private const int MostPerRound = 2;
 
     /// <summary>A node that has lost its peer asks every second, to notice a split and its end soon.</summary>
     private const int MostPerLoneRound = 64;
@@ -82,7 +80,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     {
         List<InterfaceAddress> round = _suspects.Count > 0 ? [.. _suspects]
             : Split is { IsAlone: true } ? NextTurn(MostPerLoneRound)
-            : LeaseClock.Now >= _turnAt ? NextTurn(MostPerRound) : [];
+            : LeaseClock.Now >= _turnAt ? [.. NextTurn(MostPerRound).Union(_told.Keys.Take(MostPerLoneRound))] : [];
         foreach (var same in round.GroupBy(a => a.Interface, StringComparer.Ordinal))
         {
             var answers = Answers(same.Key, lease.Holds ? [.. same.Select(a => a.Address)] : []);
@@ -97,12 +95,12 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
         Volatile.Write(ref _warnings,
             [.. _told.Take(AddressEvents.MostListed)
                 .Select(told => NodeWarning.Of(NodeWarning.DuplicateAddress, $"{told.Key.Address}: {told.Value}"))]);
-        _worker.PostAt(LeaseClock.Now + Confirmation, Ask);
+        var next = LeaseClock.Now + Confirmation;
+        _worker.PostAt(_suspects.Count > 0 ? next : Instant.Min(next, _turnAt), Ask);
     }
 
     private List<InterfaceAddress> NextTurn(int most)
     {
-        _turnAt = LeaseClock.Now + Interval;
         if (_turns.Count == 0)
         {
             foreach (var address in keeper.Held.Where(CanBeProbed))
@@ -116,6 +114,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
                 round.Add(address);
         }
 
+        _turnAt = ArpSlots.NextSearch(_turns.Count > 0 ? LeaseClock.Now : LeaseClock.Now + (Interval / 2));
         return round;
     }
 

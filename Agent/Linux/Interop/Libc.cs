@@ -112,7 +112,7 @@ internal static unsafe partial class Libc
 
     /// <summary>sendto(2).</summary>
     [LibraryImport(Name, EntryPoint = "sendto", SetLastError = true)]
-    public static partial nint SendTo(FileDescriptor socket, void* buffer, nint length, int flags, void* address, uint addressLength);
+    public static partial nint SendTo(SafeHandle socket, void* buffer, nint length, int flags, void* address, uint addressLength);
 
     /// <summary>recvfrom(2).</summary>
     [LibraryImport(Name, EntryPoint = "recvfrom", SetLastError = true)]

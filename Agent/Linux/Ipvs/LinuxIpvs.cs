@@ -11,7 +11,7 @@ internal sealed class LinuxIpvs : IIpvs, IDisposable
     internal const int BatchLength = 256;
 
     /// <summary>Of the thread's namespace: /proc/net is that of the process.</summary>
-    private const string ConnectionsFile = "/proc/thread-self/net/ip_vs_conn";
+    internal const string ConnectionsFile = "/proc/thread-self/net/ip_vs_conn";
 
     private readonly NetlinkClient _generic = new(NetlinkConstants.Generic, capacity: 64 * 1024);
     private ushort? _family;

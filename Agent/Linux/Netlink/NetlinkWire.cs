@@ -34,13 +34,14 @@ internal sealed unsafe class NetlinkWire : INetlinkWire
     private static readonly TimeVal AnswerTimeout = new() { Seconds = 2 };
 
     private readonly FileDescriptor _socket;
-    private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(ReceiveBufferLength, pinned: true);
+    private readonly byte[] _buffer;
 
     /// <param name="protocol">NETLINK_ROUTE and so on.</param>
     /// <param name="groups">Multicast groups to hear, as bits (netlink(7) nl_groups).</param>
     /// <exception cref="KernelException">The kernel has no such protocol, or no descriptors are left.</exception>
-    public NetlinkWire(int protocol, uint groups)
+    public NetlinkWire(int protocol, uint groups, byte[]? buffer = null)
     {
+        _buffer = buffer ?? GC.AllocateUninitializedArray<byte>(ReceiveBufferLength, pinned: true);
         _socket = Libc.Socket(NetlinkConstants.FamilyNetlink, RawCloseOnExec, protocol).OrThrow($"open a netlink socket of protocol {protocol}");
         Option(NetlinkConstants.OptionLevel, NetlinkConstants.CapAcknowledgement, 1);
         Option(NetlinkConstants.OptionLevel, NetlinkConstants.ExtendedAcknowledgementOption, 1);
@@ -59,6 +60,16 @@ internal sealed unsafe class NetlinkWire : INetlinkWire
     public uint Port { get; }
 
     public SafeHandle Handle => _socket;
+
+    /// <value><see cref="Receive"/> would not wait.</value>
+    public bool HasData
+    {
+        get
+        {
+            var entry = new PollEntry { Descriptor = (int)_socket.DangerousGetHandle(), Asked = PollEntry.In };
+            return Libc.Poll(&entry, 1, 0) > 0;
+        }
+    }
 
     public int Send(ReadOnlySpan<byte> bytes)
     {

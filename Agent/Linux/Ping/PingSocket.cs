@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using ClusterPortal.Agent.Linux.Interop;
 
 namespace ClusterPortal.Agent.Linux.Ping;
 
@@ -34,18 +35,19 @@ public sealed class PingSocket : IDisposable
 
     public SafeHandle Handle => _socket.SafeHandle;
 
+    /// <param name="confirm">The last request was answered, so the kernel need not ask again for the neighbour's MAC address.</param>
     /// <exception cref="KernelException">For example ENETUNREACH.</exception>
-    public void Send(IPAddress address, ushort id, ushort sequence)
+    public unsafe void Send(IPAddress address, ushort id, ushort sequence, bool confirm = false)
     {
-        Span<byte> message = stackalloc byte[EchoMessage.Length];
-        EchoMessage.WriteRequest(message, _ipv6, id, sequence);
-        try
+        const int confirmNeighbour = 0x800; // MSG_CONFIRM, which Socket does not pass on
+        var message = stackalloc byte[EchoMessage.Length];
+        EchoMessage.WriteRequest(new(message, EchoMessage.Length), _ipv6, id, sequence);
+        var to = new IPEndPoint(address, 0).Serialize();
+        fixed (byte* raw = to.Buffer.Span)
         {
-            _socket.SendTo(message, SocketFlags.None, new IPEndPoint(address, 0));
-        }
-        catch (SocketException e)
-        {
-            throw new KernelException($"ping {address}", e.NativeErrorCode);
+            if (Libc.SendTo(Handle, message, EchoMessage.Length, confirm ? confirmNeighbour : 0, raw, (uint)to.Size) < 0
+                && Errno.Last is var errno)
+                throw new KernelException($"ping {address}", errno);
         }
     }
 

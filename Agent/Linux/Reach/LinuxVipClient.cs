@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Linux.Announce;
@@ -88,7 +87,7 @@ public sealed class LinuxVipClient : IVipClient
         {
             if (!_pings.TryGetValue(address.AddressFamily, out var ping))
                 _pings[address.AddressFamily] = ping = Watched(new PingSocket(address.AddressFamily), socket => socket.Handle);
-            ping.Send(address, _id, _sequence);
+            ping.Send(address, _id, _sequence, question.Confirms);
         }
         else if (address.AddressFamily == AddressFamily.InterNetworkV6)
         {
@@ -103,7 +102,7 @@ public sealed class LinuxVipClient : IVipClient
                 return socket.Handle;
             });
             var request = ArpPacket.Write(ArpPacket.Request, link.HardwareAddress, source, LinuxAnnouncer.Zero, address);
-            _arp.Send(link.Index, ArpPacket.EtherType, request, question.To ?? LinuxAnnouncer.Broadcast, Asked);
+            _arp.Send(link.Index, ArpPacket.EtherType, request, LinuxAnnouncer.Broadcast, Asked);
         }
     }
 
@@ -129,13 +128,13 @@ public sealed class LinuxVipClient : IVipClient
             // A gratuitous reply names the VIP twice, and shows only that its sender can send.
             var packet = _buffer.AsSpan(0, length);
             if (ArpPacket.ClaimOf(packet) is { } claim && packet[7] == ArpPacket.Reply && !packet[14..18].SequenceEqual(packet[24..28]))
-                Note(claim.Address, isEcho: false, claim.Hardware);
+                Note(claim.Address, isEcho: false);
         }
 
         for (var i = 0; i < MostPackets && _solicitations is not null && _solicitations.TryReceive(out var target); i++)
         {
             if (target is not null)
-                Note(target, isEcho: false, from: null);
+                Note(target, isEcho: false);
         }
 
         foreach (var socket in _pings.Values)
@@ -143,14 +142,14 @@ public sealed class LinuxVipClient : IVipClient
             for (var i = 0; i < MostPackets && socket.TryReceive(out var reply); i++)
             {
                 if (reply.Id == _id && reply.Sequence == _sequence)
-                    Note(reply.From, isEcho: true, from: null);
+                    Note(reply.From, isEcho: true);
             }
         }
     }
 
-    private void Note(IPAddress address, bool isEcho, PhysicalAddress? from)
+    private void Note(IPAddress address, bool isEcho)
     {
         if (_open.Remove((address, isEcho), out var index))
-            _answers[index] = new(Answered: true, from);
+            _answers[index] = new(Answered: true);
     }
 }

@@ -1,22 +1,14 @@
-using System.Buffers.Binary;
 using System.Net;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using ClusterPortal.Agent.Linux.Interop;
 using ClusterPortal.Agent.Linux.Netlink;
+using static ClusterPortal.Agent.Linux.Netlink.SocketMessage;
 
 namespace ClusterPortal.Agent.Linux.Resets;
 
 /// <summary>The TCP connections that programs of this host have open (sock_diag(7)).</summary>
 public sealed class TcpSockets : IDisposable
 {
-    private const int Protocol = 4; // NETLINK_SOCK_DIAG
-    private const ushort ByFamily = 20, Destroy = 21; // linux/sock_diag.h
-    private const byte IPv4 = 2, IPv6 = 10, Tcp = 6;
     private const int BatchLength = 64;
-
-    /// <summary>ESTABLISHED, SYN_RECV, FIN_WAIT1 and CLOSE_WAIT: the peer may still wait for data.</summary>
-    private const uint OpenStates = (1 << 1) | (1 << 3) | (1 << 4) | (1 << 8);
 
     private readonly NetlinkClient _client = new(Protocol);
 
@@ -58,10 +50,7 @@ public sealed class TcpSockets : IDisposable
     private static Found? Read(NetlinkMessage message, Func<IPEndPoint, bool> matches)
     {
         var answer = message.Header<Answer>();
-        ReadOnlySpan<byte> id = answer.Id;
-        var address = new IPAddress(id.Slice(4, answer.Family == IPv6 ? 16 : 4));
-        var local = new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, BinaryPrimitives.ReadUInt16BigEndian(id));
-        return matches(local) ? new(answer.Family, answer.Id) : null;
+        return matches(answer.Local) ? new(answer.Family, answer.Id) : null;
     }
 
     private List<Found> List(Func<IPEndPoint, bool> matches) =>
@@ -74,28 +63,4 @@ public sealed class TcpSockets : IDisposable
     ];
 
     private sealed record Found(byte Family, SocketId Id);
-
-    /// <summary>struct inet_diag_sockid: the local and the remote port, both addresses, the interface and a cookie.</summary>
-    [InlineArray(48)]
-    private struct SocketId
-    {
-        private byte _first;
-    }
-
-    /// <summary>struct inet_diag_req_v2.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private struct Request
-    {
-        public byte Family, Protocol, Extensions, Padding;
-        public uint States;
-        public SocketId Id;
-    }
-
-    /// <summary>The start of struct inet_diag_msg.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private struct Answer
-    {
-        public byte Family, State, Timer, Retransmissions;
-        public SocketId Id;
-    }
 }

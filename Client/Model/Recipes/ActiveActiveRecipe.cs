@@ -17,7 +17,8 @@ public sealed class ActiveActiveRecipe : LvsRecipe
         var resources = pair.Groups[0].Resources.Select(resource => resource is IpResource vip ? RoutedVipRecipe.Routed(vip) : resource);
         return pair with
         {
-            Groups = [pair.Groups[0] with { Resources = [.. resources.Select(resource => resource with { OnEveryMember = true })] }],
+            Groups =
+                [pair.Groups[0] with { Resources = [.. resources.Select(r => r with { OnEveryMember = true })], MoveWhenNotServed = null }],
             VirtualServices = [pair.VirtualServices[0] with { Scheduler = "mh", SchedulerFlags = ["mh-fallback", "mh-port"] }],
         };
     }

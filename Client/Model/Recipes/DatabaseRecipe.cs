@@ -42,7 +42,7 @@ public sealed class DatabaseRecipe : Recipe
     {
         Name = "database",
         Constraints = [new GroupConstraint(ConstraintKind.With, "disks")],
-        ClientCheck = new() { Port = 5432 },
+        ClientCheck = DefaultClientChecks.Connect with { Port = 5432 },
         Resources =
         [
             new PrimaryResource { Name = "disk-primary", Of = "disk", StartTimeoutMs = 90_000, StopTimeoutMs = 90_000 },

@@ -7,8 +7,8 @@ public sealed class FloatingIpRecipe : Recipe
 {
     public override string Key => "FloatingIp";
 
-    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip];
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, TestedPort];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster) =>
-        cluster with { Groups = [new Group { Name = "vip", Resources = [Vip(answers)] }] };
+        cluster with { Groups = [Floating(Vip(answers), answers)] };
 }

@@ -26,8 +26,8 @@ public sealed class HaproxyRecipe : Recipe
             Fall = 2,
             Nodes = [.. cluster.Nodes.Where(n => n.Roles.Contains(NodeRole.Director)).Select(n => n.Name)],
         };
-        var check = (answers.Get(Check) is { Length: > 0 } path ? PageCheck(path) : new()) with { Port = Number(answers.Get(Port)) };
-        var proxy = new Group { Name = "proxy", Resources = [Vip(answers)], Conditions = [running], ClientCheck = check };
-        return cluster with { Groups = [proxy] };
+        var check = answers.Get(Check) is { Length: > 0 } path ? PageCheck(path) : DefaultClientChecks.Connect;
+        var proxy = new Group { Name = "proxy", Resources = [Vip(answers)], Conditions = [running], MoveWhenNotServed = true };
+        return cluster with { Groups = [proxy with { ClientCheck = check with { Port = running.Port } }] };
     }
 }

@@ -33,7 +33,7 @@ public class LvsRecipe : Recipe
             Check = answers.Get(Check) is { Length: > 0 } path
                 ? new HealthCheck { Type = CheckType.Negotiate, Service = "http", Request = path }
                 : new HealthCheck(),
-            ClientCheck = Number(answers.Get(Port)) > 0 ? new() : null,
+            ClientCheck = Number(answers.Get(Port)) > 0 ? DefaultClientChecks.Connect : null,
             RealServers =
             [
                 .. Servers(answers).Select(s => new RealServer
@@ -46,7 +46,8 @@ public class LvsRecipe : Recipe
             ],
         };
         Resource[] resources = IsNat(answers) ? [vip, Ip("gateway", answers.Get(Gateway)), ipvs] : [vip, ipvs];
-        return cluster with { Groups = [new Group { Name = "web", Resources = resources }], VirtualServices = [service] };
+        var group = new Group { Name = "web", Resources = resources, MoveWhenNotServed = true };
+        return cluster with { Groups = [group], VirtualServices = [service] };
     }
 
     private static bool IsNat(RecipeAnswers answers) => answers.Forwarding is ForwardingMethod.Masq;

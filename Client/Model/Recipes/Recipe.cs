@@ -88,7 +88,18 @@ public abstract class Recipe
 
     /// <summary>A redirect or a request to sign in is an answer too.</summary>
     protected static HealthCheck PageCheck(string path) =>
-        new() { Type = CheckType.Negotiate, Service = "http", Request = path, Statuses = "200-499" };
+        DefaultClientChecks.Connect with { Type = CheckType.Negotiate, Service = "http", Request = path, Statuses = "200-499" };
+
+    /// <summary>A VIP for a service that runs on every node.</summary>
+    protected static Group Floating(IpResource vip, RecipeAnswers answers) => new()
+    {
+        Name = "vip",
+        Resources = [vip],
+        ClientCheck = answers.Get(TestedPort) is { Length: > 0 } port ? DefaultClientChecks.Connect with { Port = Number(port) } : null,
+        MoveWhenNotServed = true,
+    };
+
+    protected static RecipeField TestedPort { get; } = new("TestedPort", "*/clientCheck/port", "443") { Optional = true };
 
     /// <summary>Text that is not a number becomes an invalid port, which validation reports.</summary>
     protected static int Number(string text) =>

@@ -48,7 +48,7 @@ public sealed class StreamingRecipe : Recipe
     {
         Name = "database",
         Constraints = [new GroupConstraint(ConstraintKind.With, Copies.Name)],
-        ClientCheck = new() { Port = 5432 },
+        ClientCheck = DefaultClientChecks.Connect with { Port = 5432 },
         Resources =
         [
             new PrimaryResource

@@ -9,12 +9,12 @@ public sealed class VirtualMacRecipe : Recipe
 
     public override string Key => "VirtualMac";
 
-    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, RecipeField.Interface, Mac];
+    protected override IEnumerable<RecipeField> Questions(RecipeAnswers answers) => [RecipeField.Vip, RecipeField.Interface, Mac, TestedPort];
 
     protected override ClusterTopology AddService(RecipeAnswers answers, ClusterTopology cluster)
     {
         var mac = new VirtualMac { Address = answers.Get(Mac), Device = "vmac0" };
         var vip = Vip(answers) with { Interface = answers.Get(RecipeField.Interface), VirtualMac = mac };
-        return cluster with { Groups = [new Group { Name = "vip", Resources = [vip] }] };
+        return cluster with { Groups = [Floating(vip, answers)] };
     }
 }

@@ -20,7 +20,8 @@ internal static class Wording
 
     public static string Sentence(Verdict verdict) =>
         Say("Verdict_" + verdict.Word, verdict.Data.GetValueOrDefault("reason"), verdict.Data)
-        + (verdict.Data.TryGetValue("clients", out var clients) ? " " + Say("VerdictClients", clients, verdict.Data) : "")
+        + (verdict.Data.TryGetValue("clients", out var clients)
+            ? " " + Say("VerdictClients", verdict.Data.GetValueOrDefault("evidence", clients), verdict.Data) : "")
         + (verdict.Data.TryGetValue("previousRule", out var rule) ? " " + Say("PreviousRule", rule, verdict.Data) : "");
 
     public static string Length(long ms)

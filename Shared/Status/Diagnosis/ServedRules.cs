@@ -1,5 +1,6 @@
 using ClusterPortal.Shared.Contracts;
 using ClusterPortal.Shared.Remedies;
+using ClusterPortal.Shared.Topology;
 using static ClusterPortal.Shared.Contracts.ProblemSeverity;
 using static ClusterPortal.Shared.Status.Diagnosis.Finding;
 
@@ -17,7 +18,7 @@ internal static class ServedRules
 
         // A service whose VIP is down is no second problem.
         var own = failing.Where(one => one.Service is null || !vips.Contains((one.Address, one.State)));
-        List<Finding> causes = [.. known, .. SilentLinks(view)];
+        List<Finding> causes = [.. known, .. SilentLinks(view), .. UnequalRoutes(view)];
         return [.. causes, .. own.GroupBy(one => (one.Group, one.Service, one.State)).Select(alike => Of(view, [.. alike], causes))];
     }
 
@@ -38,6 +39,24 @@ internal static class ServedRules
             Since = view.OnPortalClock(report, seen.Since),
         };
 
+    private static IEnumerable<Finding> UnequalRoutes(ClusterView view) =>
+        from report in view.Deciding
+        where report.Routes is not null
+        let difference = view.Groups.Where(one => one.IsWanted && ClientCheck.IsTested(one.Enabled))
+            .Select(one => Difference(view, one, report.Node)).FirstOrDefault(one => one is not null)
+        where difference is not null
+        select new Finding(ProblemCode.RoutesDiffer, Warning, SubjectKind.Node, report.Node, difference, ProblemRemedies.EqualRoutes)
+        {
+            Nodes = [report.Node],
+        };
+
+    private static Sentence? Difference(ClusterView view, GroupView group, string node) =>
+        RouteComparison.Lacking(view, group, node) is var (peer, route)
+            ? (Sentence)$"{node} has no route to {route.Network}, unlike {peer}. It cannot answer clients there."
+        : RouteComparison.Deviating(view, group, node) is var (owner, its, gateway)
+            ? (Sentence)$"{node} routes {its.Network} via {gateway}, but {owner} via {its.Gateway}."
+        : null;
+
     private static Finding Of(ClusterView view, List<ServedStatus> alike, IReadOnlyList<Finding> known)
     {
         var first = alike[0];
@@ -46,16 +65,20 @@ internal static class ServedRules
         var observers = alike.SelectMany(one => one.FailsFor.Concat(one.LossyFor)).Distinct(StringComparer.Ordinal).ToList();
         var kind = first.Service is null ? SubjectKind.Group : SubjectKind.Service;
         var subject = first.Service ?? first.Group;
+        var isOwnersWord = observers.TrueForAll(node => owners.Contains(node) && view.ReportOf(node)?.Traffic is not null);
         return new(isDown ? ProblemCode.NotServed : ProblemCode.PartlyServed, isDown ? Critical : Warning, kind, subject,
             isDown ? (Sentence)$"{what} is not served. {Sentence.Reported(first.Message)}"
                 : first.State == ServedState.Unverified ? (Sentence)$"{what} may not be served. {Sentence.Reported(first.Message)}"
                 : $"{what} is only partly served. {Sentence.Reported(first.Message)}",
-            first.State == ServedState.Served ? ProblemRemedies.CheckObserver(Some(observers))
+            isOwnersWord ? ProblemRemedies.CheckReturnPath(Some(owners))
+                : first.Evidence == ServedEvidence.Traffic ? ProblemRemedies.AdmitObservers(Some(observers), first.Group)
+                : first.State == ServedState.Served ? ProblemRemedies.CheckObserver(Some(observers))
                 : owners.Count > 0 ? ProblemRemedies.CheckOwner(Some(owners)) : ProblemRemedies.FixCauses)
         {
             Nodes = isDown ? owners : observers,
             Since = isDown ? alike.Min(one => one.Since) : null,
-            Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers))],
+            Data = [("address", first.Address), ("group", first.Group), ("service", first.Service), ("observers", Names(observers)),
+                ("reason", !isOwnersWord ? null : isDown ? "no-route" : "stalls")],
             Suspects = [.. known.Where(cause => isDown ? Explains(cause, first, owners, view) : IsOn(cause, observers))
                 .Select(c => c.Key)],
         };

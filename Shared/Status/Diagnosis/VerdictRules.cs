@@ -20,7 +20,7 @@ internal static class VerdictRules
         ProblemCode.ConditionFailed, ProblemCode.GroupFailed,
         ProblemCode.GroupIncomplete, ProblemCode.PingLost, ProblemCode.AgentAway, ProblemCode.TableDrift, ProblemCode.ServerDown,
         ProblemCode.StrayRoute, ProblemCode.NotAnnounced, ProblemCode.PeeringUnknown, ProblemCode.RoutingDown, ProblemCode.PeeringDown,
-        ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent,
+        ProblemCode.CloneIncomplete, ProblemCode.PartlyServed, ProblemCode.LinkSilent, ProblemCode.RoutesDiffer,
         ProblemCode.NotAttached, ProblemCode.ProbePortClosed, ProblemCode.AttachUnknown, ProblemCode.DeliveryFailed,
         ProblemCode.TablesDiffer,
         ProblemCode.ResourceImpaired, ProblemCode.TableRefused, ProblemCode.CertificateExpired, ProblemCode.PingGroupDown,
@@ -63,11 +63,20 @@ internal static class VerdictRules
     /// <summary>The absence of a known fault does not show that clients are served. Only an observer's answer does.</summary>
     private static void AddEvidence(IReadOnlyList<ServedStatus> all, Dictionary<string, string> data)
     {
-        var open = all.Where(one => one.State != ServedState.Served).Select(one => one.Service ?? one.Address!).ToList();
+        var open = all.Where(one => one.State != ServedState.Served || one.LossyFor.Count > 0)
+            .Select(one => one.Service ?? one.Address!).ToList();
         if (open.Count > 0)
+        {
             (data["clients"], data["unverified"]) = ("unverified", Some(open));
+        }
         else if (all.Count > 0)
+        {
+            // A group's check goes to only one of its VIPs. The weakest group or service limits what can be said of the cluster.
+            var weakest = all.GroupBy(one => (one.Group, one.Service)).Min(alike => alike.Max(one => one.Evidence));
             (data["clients"], data["observers"]) = ("served", Some(all.SelectMany(s => s.AnsweredFor).Distinct(StringComparer.Ordinal)));
+            if (weakest is { } shown and not ServedEvidence.Check)
+                data["evidence"] = shown == ServedEvidence.HealthPath ? "health-path" : shown.ToString().ToLowerInvariant();
+        }
     }
 
     private static bool IsAnycast(AddressReport vip) => vip is { Anycast: true, Set: true };
@@ -112,6 +121,9 @@ internal static class VerdictRules
             ProblemCode.ServiceDead when data["reason"] == ServiceView.ChecksFail => (problem.Code, [("service", subject)]),
             ProblemCode.ServiceDead => (problem.Code, [("service", subject), ("reason", data["reason"])]),
             ProblemCode.NodePartitioned => ("split", [nodes]),
+            ProblemCode.NotServed when data.TryGetValue("reason", out var why) =>
+                (problem.Code, [("what", data["address"]), ("nodes", data["observers"]), ("reason", why)]),
+            ProblemCode.PartlyServed when data.TryGetValue("reason", out var why) => Degraded(why, ("what", subject), nodes),
             ProblemCode.NotServed =>
                 (problem.Code, [("what", data.GetValueOrDefault("service") ?? data["address"]), ("nodes", data["observers"])]),
             ProblemCode.NodeLost => (problem.Code, [nodes, .. Votes(view)]),

@@ -66,7 +66,7 @@ internal static class ClientCheckRules
 
         (string Name, bool IsSet)[] ignored =
         [
-            ("intervalMs", check.IntervalMs != Usual.IntervalMs), ("failureCount", check.FailureCount != Usual.FailureCount),
+            ("intervalMs", check.IntervalMs < 1_000), ("failureCount", check.FailureCount != Usual.FailureCount),
             ("recoveryCount", check.RecoveryCount != Usual.RecoveryCount),
             ("retryIntervalMs", check.RetryIntervalMs > 0 && check.FailureCount > 1),
             ("connectsPerNegotiate", check.ConnectsPerNegotiate > 0), ("maintenanceFolder", check.MaintenanceFolder is not null),
@@ -74,7 +74,7 @@ internal static class ClientCheckRules
         foreach (var (name, _) in ignored.Where(option => option.IsSet))
         {
             findings.Warning($"{at}/{name}", "no-effect",
-                $"{name} has no effect on a client check, which runs once a second and takes no server out. Remove it.");
+                $"{name} has no effect on a client check, which runs at most once a second and takes no server out. Remove it.");
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Health.Checks.Protocols;
 using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
@@ -13,7 +13,11 @@ public sealed class VipTestsTests : IVipClient
 {
     private static readonly Link Eth0 = new(2, "eth0", TestNetwork.Hardware(2), Up: true, Carrier: true, Loopback: false);
     private static readonly ClientPath Direct = new(Eth0, Received: 0) { Source = IPAddress.Parse("10.78.200.2") };
+    private static readonly HealthCheck Page = new() { Type = CheckType.Negotiate, Service = "http", Port = 80, Request = "/" };
+    private static readonly HttpCondition Health = new() { Name = "proxy", Request = "/health" };
+    private static readonly CheckOutcome Passing = new(Ok: true, CheckOutcome.Connected, TimeSpan.Zero);
 
+    private readonly List<string> _requests = [];
     private readonly Observations _observations = new(TimeProvider.System);
     private readonly VipTests _tests;
     private IReadOnlyList<VipQuery> _asked = [];
@@ -22,6 +26,8 @@ public sealed class VipTestsTests : IVipClient
     private Instant _now = new(TimeSpan.TicksPerDay);
     private ulong _frames;
     private bool _isSilent;
+    private string _owner = "a";
+    private Func<string?, CheckOutcome?> _outcome = _ => Passing;
 
     public VipTestsTests()
     {
@@ -31,19 +37,21 @@ public sealed class VipTestsTests : IVipClient
 
     private VipObservation Echo => Assert.Single(_observations.Entries, entry => entry.Test == ClientTest.Echo);
 
+    private VipObservation Check => Assert.Single(_observations.Entries, entry => entry.Test == ClientTest.Check);
+
     [Fact]
     public void A_lost_packet_changes_nothing_and_a_failover_is_no_failure()
     {
-        Assert.Equal([ObservationState.Answered], Rounds(1, answered: true));
+        Assert.Equal([ObservationState.Answered], Rounds(5, answered: true).Distinct());
         Assert.Equal([ObservationState.Answered, ObservationState.Pending, ObservationState.Pending, ObservationState.Pending],
             Rounds(4, answered: false));
         Assert.Equal([ObservationState.Failed], Rounds(1, answered: false));
         Assert.Equal((true, false, "no echo reply"), (Echo.Worked, Echo.LinkSilent, Echo.Detail));
-        Assert.Equal([ObservationState.Answered], Rounds(1, answered: true));
+        Assert.Equal(ObservationState.Answered, Rounds(3, answered: true)[^1]);
     }
 
     [Fact]
-    public void The_history_survives_owning_the_VIP_but_not_another_path_or_a_stop_on_purpose()
+    public void Only_an_answer_or_a_cleanup_ends_a_failure_and_another_path_has_no_history()
     {
         Rounds(1, answered: true);
         _path = Direct with { IsLocal = true };
@@ -58,8 +66,22 @@ public sealed class VipTestsTests : IVipClient
 
         _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { Disabled = true }] });
         _tests.Follow(With(vips: 1));
-        Rounds(7, answered: false);
-        Assert.False(Echo.Worked);
+        Assert.Equal([ObservationState.Failed], Rounds(7, answered: false).Distinct());
+        Assert.Equal((true, "a"), (Echo.Worked, Echo.Owner));
+
+        _tests.Vips[0].Dismiss(_now);
+        Assert.Equal([ObservationState.Unable], Rounds(60, answered: false).Distinct());
+        Rounds(3, answered: true);
+        Assert.Equal(ObservationState.Failed, Rounds(10, answered: false)[^1]);
+    }
+
+    [Fact]
+    public void A_new_owner_is_asked_at_once_and_may_always_have_dropped_ping()
+    {
+        Rounds(1, answered: true);
+        (_owner, _answers) = ("c", query => !query.IsEcho);
+        Play(5);
+        Assert.Equal((ObservationState.Failed, false), (Echo.State, Echo.Worked));
     }
 
     [Fact]
@@ -76,7 +98,7 @@ public sealed class VipTestsTests : IVipClient
     {
         Rounds(1, answered: true);
         _isSilent = true;
-        Rounds(5, answered: false);
+        Rounds(9, answered: false);
         Assert.True(Echo.LinkSilent);
         foreach (var path in new[] { null, Direct with { Link = Eth0 with { Carrier = false } } })
         {
@@ -91,27 +113,26 @@ public sealed class VipTestsTests : IVipClient
     {
         _tests.Follow(With(vips: 2));
         _path = Direct with { Source = VipCluster.Numbered(1, ipv6: false) };
-        Rounds(1, answered: true);
-        Assert.Equal([true, true], _asked.Select(query => query.IsEcho));
+        Assert.Equal([true, true], Play(2).Select(query => query.IsEcho));
     }
 
-    [Fact]
-    public void A_thousand_VIPs_take_turns_within_the_limits_and_one_that_fails_is_found_in_time()
+    [Theory]
+    [InlineData(8)]
+    [InlineData(1_000)]
+    public void One_VIP_a_second_causes_ARP_and_a_dead_group_is_still_found_and_cleared_in_time(int vips)
     {
-        _tests.Follow(With(vips: 1_000));
-        Rounds(8, answered: true);
-        Assert.Equal(2, _observations.Entries.Count);
-        Assert.Equal(VipTests.MostEntries, Echo.Addresses.Count);
-        Assert.Equal(VipTests.MostPerRound, _asked.Count(query => !query.IsEcho));
-        Assert.Equal(VipTests.MostBroadcasts, _asked.Count(query => query is { IsEcho: false, To: null }));
+        _tests.Follow(With(vips));
+        for (var i = 0; i < vips + 5; i++)
+            Assert.Single(Play(1).Where(query => !query.Confirms).DistinctBy(query => query.Address));
+        Assert.All(_observations.Entries, entry => Assert.Equal(ObservationState.Answered, entry.State));
+        Assert.Equal(Math.Min(vips, TestPlan.MostEntries), Echo.Addresses.Count);
+        Assert.Equal(Echo.Addresses.Count, Play(5).Count(query => query.IsEcho));
 
-        var dead = _asked[^1].Address;
-        _answers = query => !query.Address.Equals(dead);
-        for (var i = 0; i < 7; i++)
-            Round();
-        Assert.All(_observations.Entries.Where(entry => entry.State != ObservationState.Answered),
-            entry => Assert.Equal((ObservationState.Failed, dead.ToString()), (entry.State, Assert.Single(entry.Addresses))));
-        Assert.Contains(_observations.Entries, entry => entry.State == ObservationState.Failed);
+        Rounds(7, answered: false);
+        Assert.Contains(_observations.Entries, entry => entry is { Test: ClientTest.Neighbour, State: ObservationState.Failed });
+        Assert.InRange(Play(60).Count(query => !query.IsEcho), 60, 180);
+        Rounds(6, answered: true);
+        Assert.DoesNotContain(_observations.Entries, entry => entry.State == ObservationState.Failed);
     }
 
     [Fact]
@@ -126,6 +147,7 @@ public sealed class VipTestsTests : IVipClient
         });
         Rounds(1, answered: true);
         Assert.Equal(ObservationState.Unable, Assert.Single(_observations.Entries, entry => entry.Service == "http").State);
+        Assert.Empty(_requests);
     }
 
     [Fact]
@@ -138,7 +160,7 @@ public sealed class VipTestsTests : IVipClient
         Assert.False(Echo.Lossy);
         Gaps(2, length: 1);
         Assert.True(Echo.Lossy);
-        Assert.Equal(ObservationState.Failed, Rounds(5, answered: false)[^1]);
+        Assert.Equal(ObservationState.Failed, Rounds(10, answered: false)[^1]);
         Rounds(12, answered: true);
         Assert.False(Echo.Lossy);
 
@@ -156,46 +178,80 @@ public sealed class VipTestsTests : IVipClient
     public void An_observer_asks_its_router_only_while_it_misses_answers()
     {
         _path = Direct with { IsRouted = true, Gateway = IPAddress.Parse("10.78.200.1") };
-        Rounds(2, answered: true);
-        Assert.True(Assert.Single(_asked).IsEcho);
+        Assert.True(Assert.Single(Play(5)).IsEcho);
         Rounds(2, answered: false);
         Assert.Equal(_path.Gateway, Assert.Single(_asked, query => !query.IsEcho).Address);
     }
 
-    [Fact]
-    public void A_default_check_is_rare_also_when_it_is_refused_and_a_short_gap_is_no_failure()
+    [Theory]
+    [InlineData("/", null, 6)]
+    [InlineData("/", 2_000, 30)]
+    [InlineData("/health", null, 60)]
+    [InlineData("/health", 30_000, 2)]
+    public void Only_a_health_path_is_asked_every_second_and_an_interval_is_kept(string path, int? intervalMs, int requests)
     {
-        var script = new ScriptCondition { Name = "web", Command = ["curl", "http://127.0.0.1/"] };
-        _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { Conditions = [script] }] });
-        var record = Assert.Single(_tests.Vips[0].Checks).Record;
+        Follow(Page with { Request = path, IntervalMs = intervalMs ?? Page.IntervalMs });
+        Assert.Equal(requests, Requests(60).Count);
+    }
 
-        Assert.InRange(Attempts(61, failure: null), 6, 7);
-        Assert.InRange(Attempts(3, $"refused"), 2, 3);
-        Assert.Equal(ObservationState.Pending, record.State);
-        Assert.InRange(Attempts(60, $"refused"), 6, 9);
-        Assert.Equal(ObservationState.Failed, record.State);
+    [Fact]
+    public void A_default_check_is_rare_and_backs_off_and_a_short_gap_is_no_failure()
+    {
+        Follow(check: null, new ScriptCondition { Name = "web", Command = ["curl", "http://127.0.0.1/"] });
+        Assert.Equal(12, Requests(60).Count);
+        Assert.Equal((ServedEvidence.Port, 80), (Check.Shows, Check.Port));
+        _outcome = _ => Failing(TestFailure.Refused);
+        Requests(3);
+        Assert.Equal(ObservationState.Pending, Check.State);
+        Requests(180);
+        Assert.Equal((ObservationState.Failed, TestFailure.Refused), (Check.State, Check.Failure));
+        Assert.Equal(2, Requests(60).Count);
+    }
 
-        int Attempts(int seconds, Sentence? failure)
-        {
-            var count = 0;
-            for (var end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += TimeSpan.FromSeconds(1))
-            {
-                _tests.Round((_, began) =>
-                {
-                    count++;
-                    record.Note(began, _now, failure, _tests.Grace);
-                });
-            }
+    [Fact]
+    public void The_health_path_finds_an_outage_for_the_rare_check()
+    {
+        Follow(Page, Health);
+        Assert.Equal([61, 7], Requests(61).CountBy(path => path).Select(one => one.Value));
+        _outcome = _ => Failing(TestFailure.Unreachable);
+        Requests(5);
+        Assert.Equal(ObservationState.Failed, Check.State);
+    }
 
-            return count;
-        }
+    [Fact]
+    public void A_rejected_health_path_rests_for_ever_longer_and_raises_nothing_beside_a_passing_check()
+    {
+        Follow(Page, Health);
+        _outcome = path => path == "/" ? Passing : Failing(TestFailure.Error);
+        Assert.Equal(3, Requests(3_600).Count(path => path == "/health"));
+        Assert.Equal((ObservationState.Answered, ServedEvidence.Check), (Check.State, Check.Shows));
+    }
+
+    [Fact]
+    public void An_attempt_that_hangs_withdraws_the_answer_and_gets_no_second_one()
+    {
+        Follow(check: null, Health);
+        Requests(2);
+        Assert.Equal(ServedEvidence.HealthPath, Check.Shows);
+        _outcome = _ => null;
+        Assert.Single(Requests(4));
+        Assert.Equal(ObservationState.Pending, Check.State);
+    }
+
+    [Fact]
+    public void A_tolerated_error_status_shows_only_that_the_port_answers()
+    {
+        Follow(Page);
+        _outcome = _ => Passing with { HttpStatus = 403 };
+        Requests(1);
+        Assert.Equal(ServedEvidence.Port, Check.Shows);
     }
 
     public IReadOnlyList<ClientPath?> PathsTo(IReadOnlyList<IPAddress> addresses) =>
         [.. addresses.Select(_ => _path is null ? null : _path with { Received = _frames })];
 
     public IReadOnlyList<VipAnswer> Ask(IReadOnlyList<VipQuery> questions, TimeSpan wait) =>
-        [.. (_asked = questions).Select(query => _answers(query) ? new VipAnswer(true, PhysicalAddress.None) : default)];
+        [.. (_asked = questions).Select(query => _answers(query) ? new VipAnswer(true) : default)];
 
     void IVipClient.Interrupt() => throw new NotSupportedException();
 
@@ -218,6 +274,20 @@ public sealed class VipTestsTests : IVipClient
         ],
     };
 
+    private static CheckOutcome Failing(TestFailure how) => Passing with { Ok = false, Failure = how };
+
+    private void Follow(HealthCheck? check, params NodeCondition[] conditions) =>
+        _tests.Follow(With(vips: 1) with { Groups = [With(vips: 1).Groups[0] with { ClientCheck = check, Conditions = conditions }] });
+
+    private List<VipQuery> Play(int seconds) => [.. Enumerable.Range(0, seconds).Select(_ => Round()).SelectMany(_ => _asked)];
+
+    private List<string> Requests(int seconds)
+    {
+        _requests.Clear();
+        Play(seconds);
+        return _requests;
+    }
+
     private List<ObservationState> Rounds(int count, bool answered)
     {
         _answers = _ => answered;
@@ -227,7 +297,12 @@ public sealed class VipTestsTests : IVipClient
     private ObservationState Round()
     {
         (_now, _frames) = (_now + TimeSpan.FromSeconds(1), _frames + (_isSilent ? 0u : 1));
-        _tests.Round((_, _) => Assert.Fail("No check may start."));
+        _tests.Round(_ => _owner, check =>
+        {
+            _requests.Add(check.Target.Check.Request ?? "");
+            if (_outcome(check.Target.Check.Request) is { } outcome)
+                check.Finish(outcome, _now, _tests.Grace);
+        });
         _observations.Update(_tests.Vips, _now);
         return _observations.Entries.First(entry => entry.Test == ClientTest.Echo).State;
     }

@@ -72,6 +72,8 @@ public sealed class ReportedFaultTests
         {
             Observations = [new("vip", ClientTest.Echo, ObservationState.Answered) { Addresses = [Vip], Lossy = true }],
         }),
+        ["TrafficReport.Stalls"] = ("partly-served", r => r with { Traffic = [new("vip", Vip, 80) { Stalls = true }] }),
+        ["TrafficReport.HasNoRoute"] = ("not-served", r => r with { Traffic = [new("vip", Vip, 80) { HasNoRoute = true }] }),
         ["VipObservation.LinkSilent"] = ("link-silent", r => r with
         {
             Observations = [new("vip", ClientTest.Echo, ObservationState.Failed) { Addresses = [Vip], Worked = true, LinkSilent = true }],
@@ -120,7 +122,8 @@ public sealed class ReportedFaultTests
             "DestinationReport: Remote Forward", "CheckReport: Service RealServer Since At", "PingReport: Group",
             "PeeringReport: Name Neighbour RouterId", "CloudReport: Group Address", "ResourceReport: Resource Group Since At",
             "ConditionReport: Group Name Kind Weight Since", "FenceReport: Device At", "PreflightFinding: Check",
-            "VipObservation: Group Test Addresses Service OnLink Since AnsweredAt", "ClientTest: Neighbour Echo Check",
+            "VipObservation: Group Test Addresses Service OnLink Since AnsweredAt Port Shows Owner", "ClientTest: Neighbour Echo Check",
+            "TrafficReport: Group Address Port",
         ]),
         ("It is a good state.",
         [
@@ -151,6 +154,8 @@ public sealed class ReportedFaultTests
         ("The rules for nodes and quorum read it in all reports together. ScenarioViewTests compares them with the hosts.",
             ["PeerReport: Up", "MembershipReport: Votes VotesNeeded VotesTotal Coordinator ViewInstalled"]),
         ("The rule for sync-unheard compares it between two reports. VipDeliveryTests shows that.", ["TableReport: SyncUnheard"]),
+        ("It is weighed against other nodes' reports. ServedEvidenceTests shows that.",
+            ["VipObservation: Failure", "TrafficReport: Completes Delivers", "NodeReport: Routes"]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),

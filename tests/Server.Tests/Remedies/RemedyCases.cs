@@ -165,7 +165,7 @@ internal static class RemedyCases
         ("the portal's database and connections", [RevisionUnknown, NodeWarning.Cloned, NodeWarning.ReportTrimmed]),
         ("a predecessor to observe", [Observing, NodeObserving]),
         ("preflight checks, ping results and tests of fence devices", [HostUnready, PingGroupDown, FenceDeviceDown]),
-        ("client tests", [NotServed, PartlyServed, LinkSilent]),
+        ("client tests", [NotServed, PartlyServed, LinkSilent, RoutesDiffer]),
         ("the monitors' details and history", [ResourceImpaired, NodeWarning.Flapping]),
         ("health checks with times and certificates", [ServerLost, TablesDiffer, CertificateExpired]),
         ("the kernel's IPVS",

@@ -32,7 +32,15 @@ internal sealed class FirstTopology(string name, string node, IReadOnlyList<stri
             Addresses = [new(PathName, host.Address.ToString())],
         })],
         Groups =
-            [new() { Name = "vip", Resources = [.. vips.Select(Vip)], Conditions = check is null ? null : OnEachNode(Condition(check)) }],
+        [
+            new()
+            {
+                Name = "vip",
+                Resources = [.. vips.Select(Vip)],
+                Conditions = check is null ? null : OnEachNode(Condition(check)),
+                MoveWhenNotServed = true,
+            },
+        ],
     };
 
     /// <summary>The files are this host's. What they do not say of it and its peers is answered from the flags.</summary>

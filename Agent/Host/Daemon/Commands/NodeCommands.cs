@@ -1,7 +1,7 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Agent.Host.Directing;
+using ClusterPortal.Agent.Host.Health;
 using ClusterPortal.Agent.Host.Health.Checks;
-using ClusterPortal.Agent.Host.Health.Verification;
 using ClusterPortal.Agent.Host.Inspection.Readiness;
 using ClusterPortal.Agent.Host.Peers.Heartbeat;
 using ClusterPortal.Agent.Host.Platform.Scheduling;
@@ -14,7 +14,7 @@ namespace ClusterPortal.Agent.Host.Daemon.Commands;
 
 /// <summary>Checks an operator's command, from the portal or the command line, and passes it to the part that carries it out.</summary>
 internal sealed class NodeCommands(
-    AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, UnservedGroups unserved,
+    AgentMemory memory, LoopLifecycle loop, ReportBoard board, Director director, FlapWatch flaps, HealthPart health,
     VipDelivery delivery, TimeProvider time)
 {
     private volatile Drill _drill = Drill.None;
@@ -34,7 +34,7 @@ internal sealed class NodeCommands(
     {
         flaps.Forget(command.Group ?? "");
         delivery.Forget(command.Group ?? "");
-        unserved.Forget(command.Group ?? "");
+        health.Forget(command.Group ?? "");
         return Act(command, new CleanupRequested(command.Group ?? ""));
     }
 

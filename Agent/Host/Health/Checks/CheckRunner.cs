@@ -25,6 +25,7 @@ public static class CheckRunner
         var began = time.GetTimestamp();
         bool ok, counts = true;
         Sentence detail;
+        Exception? cause = null;
         try
         {
             (ok, detail) = (true, await RunAsync(attempt, negotiate));
@@ -34,18 +35,31 @@ public static class CheckRunner
             cancellationToken.ThrowIfCancellationRequested();
             (ok, detail) = (false, CheckOutcome.TooLate(target.Check.TimeoutMs));
         }
+        catch (TimeoutException) when (target.ConnectTimeoutMs is { } limit)
+        {
+            (ok, detail) = (false, CheckOutcome.TooLate(limit));
+        }
 #pragma warning disable CA1031 // whatever a server makes a decoder throw, it speaks against that server and never ends the agent
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            var cause = e.GetBaseException();
+            cause = e.GetBaseException();
             (ok, detail) = (false, cause is SocketException socket ? SocketTrouble.Words(socket.NativeErrorCode) : Detail(cause));
             counts = cause is not SocketException refused || !SocketTrouble.IsOurs(refused.NativeErrorCode);
         }
         return new CheckOutcome(ok, detail, time.GetElapsedTime(began), attempt.Heard, attempt.CertificateEnds,
             counts)
-        { Weight = attempt.Weight };
+        { Weight = attempt.Weight, HttpStatus = attempt.HttpStatus, Failure = FailureOf(attempt, cause) };
     }
+
+    /// <summary>A server that hangs up without a word may only expect another protocol first, such as a PROXY header.</summary>
+    private static TestFailure FailureOf(Attempt attempt, Exception? cause) => cause switch
+    {
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => TestFailure.Refused,
+        CheckFailedException when attempt.Check.Type is CheckType.Negotiate or CheckType.Command
+            && cause.Message != Conversation.Closed().Message => TestFailure.Error,
+        _ => attempt.IsConnected ? TestFailure.NoAnswer : TestFailure.Unreachable,
+    };
 
     /// <summary>A message that needs no shortening is passed on itself, so that it keeps its key.</summary>
     internal static Sentence Detail(Exception cause) =>

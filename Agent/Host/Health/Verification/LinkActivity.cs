@@ -9,13 +9,13 @@ internal sealed class LinkActivity
     /// <summary>An owner's search for duplicates sends a broadcast every 5 s, even on an otherwise idle network.</summary>
     private static readonly TimeSpan LongestIdle = TimeSpan.FromSeconds(6.5);
 
-    /// <summary>Each observer asks the owner once a second.</summary>
+    /// <summary>The observers together ask for a VIP once a second.</summary>
     private static readonly TimeSpan LongestIdleOfOwner = TimeSpan.FromSeconds(2.5);
 
     /// <summary>
-    /// The counter is read once a second, so the frames before a fault are seen up to two readings after the last answer.
+    /// The counter is read once a second, so the frames before a fault are seen up to a reading after the first miss.
     /// </summary>
-    private static readonly TimeSpan ReadingLag = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan ReadingLag = TimeSpan.FromSeconds(1.5);
 
     private ulong? _received;
     private Instant _heardAt;
@@ -30,7 +30,7 @@ internal sealed class LinkActivity
 
     public bool IsSilentForOwner => _readAt - _heardAt >= LongestIdleOfOwner;
 
-    /// <summary>Nothing has arrived since a test had its last answer, or for a long time.</summary>
-    public bool IsSilentSince(Instant lastAnswer) =>
-        _readAt > _heardAt && (_heardAt <= lastAnswer + ReadingLag || _readAt - _heardAt >= LongestIdle);
+    /// <summary>Nothing has arrived since a test began to miss, or for a long time.</summary>
+    public bool IsSilentSince(Instant firstMiss) =>
+        _readAt > _heardAt && (_heardAt <= firstMiss + ReadingLag || _readAt - _heardAt >= LongestIdle);
 }

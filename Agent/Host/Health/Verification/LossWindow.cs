@@ -1,5 +1,3 @@
-using ClusterPortal.Agent.Core.Model;
-
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
 /// <summary>Finds a test that keeps missing answers, as under packet loss or when a server crashes every few seconds.</summary>
@@ -15,9 +13,8 @@ internal sealed class LossWindow
     /// <summary>So many answers in a row end the loss. It begins only after such a run, so a rate limit on ping is no alarm.</summary>
     private const int SteadyRun = 12;
 
-    /// <summary>Since the last steady run, in the order in which they began: a timeout is known later than the answers after it.</summary>
-    private readonly List<(Instant Began, bool Answered)> _attempts = [];
-
+    /// <summary>Whether each attempt since the last steady run was answered.</summary>
+    private readonly List<bool> _attempts = [];
     private int _run;
     private bool _wasSteady;
 
@@ -29,7 +26,7 @@ internal sealed class LossWindow
         IsLossy = false;
     }
 
-    public void Note(Instant began, bool answered)
+    public void Note(bool answered)
     {
         _run = answered ? Math.Min(_run + 1, SteadyRun) : 0;
         _wasSteady |= _run == SteadyRun;
@@ -39,10 +36,10 @@ internal sealed class LossWindow
             return;
         }
 
-        _attempts.Insert(_attempts.FindLastIndex(one => one.Began <= began) + 1, (began, answered));
+        _attempts.Add(answered);
         if (_attempts.Count > Length)
             _attempts.RemoveAt(0);
-        IsLossy |= _attempts.Count(one => !one.Answered) >= LeastMisses
-            && _attempts.Where((one, i) => !one.Answered && (i == 0 || _attempts[i - 1].Answered)).Skip(LeastGaps - 1).Any();
+        IsLossy |= _attempts.Count(one => !one) >= LeastMisses
+            && _attempts.Where((one, i) => !one && (i == 0 || _attempts[i - 1])).Skip(LeastGaps - 1).Any();
     }
 }

@@ -1,11 +1,14 @@
 using ClusterPortal.Agent.Core.Model;
 using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Ipvs;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
 /// <summary>Turns the results into the report's entries. It groups the VIPs anew only when a result has changed.</summary>
 internal sealed class Observations(TimeProvider time)
 {
+    private static readonly Sentence Dismissed = $"an operator has dismissed the failure of its test";
+
     private List<Row> _shown = [];
     private List<Row> _next = [];
     private List<(VipObservation Entry, List<TestRecord> Records)> _groups = [];
@@ -18,10 +21,10 @@ internal sealed class Observations(TimeProvider time)
         _next.Clear();
         foreach (var vip in vips)
         {
-            Add(vip, vip.Neighbour, service: null);
-            Add(vip, vip.Echo, service: null);
-            foreach (var check in vip.Checks)
-                Add(vip, check.Record, check.Service);
+            Add(vip, vip.Neighbour, check: null);
+            Add(vip, vip.Echo, check: null);
+            foreach (var check in vip.Checks.Where(check => check.Wakes is null))
+                Add(vip, check.Record, check);
         }
 
         var (wall, hasChanged) = (time.GetUtcNow(), !_next.SequenceEqual(_shown));
@@ -34,36 +37,43 @@ internal sealed class Observations(TimeProvider time)
         Entries = _groups.ConvertAll(one => one.Entry with { AnsweredAt = wall - (now - one.Records.Min(record => record.AnsweredAt)) });
         return hasChanged;
 
-        VipObservation Entry(IGrouping<Result, Row> alike) => new(alike.Key.Group, alike.Key.Test, alike.Key.State)
+        VipObservation Entry(IGrouping<VipObservation, Row> alike) => alike.Key with
         {
             Addresses = [.. alike.Select(row => row.Address)],
-            Service = alike.Key.Service,
-            Worked = alike.Key.Worked,
-            LinkSilent = alike.Key.LinkSilent,
-            Lossy = alike.Key.Lossy,
-            OnLink = alike.Key.OnLink,
             Since = wall - (now - alike.Max(row => row.Record.Since)),
-            Detail = Sentence.TextOrNull(alike.Key.Detail),
         };
     }
 
-    private void Add(TestedVip vip, TestRecord record, string? service)
+    private void Add(TestedVip vip, TestRecord record, RunningCheck? check)
     {
         if (record.State is not { } state)
             return;
+        var detail = record.Detail;
+        if (record is { IsDismissed: true, State: ObservationState.Failed, Last.Failure: not TestFailure.Error })
+            (state, detail) = (ObservationState.Unable, Dismissed);
         var isSilent = vip.Link is { } link && state switch
         {
             ObservationState.Local => link.IsSilentForOwner,
             ObservationState.Failed => link.IsSilentSince(record.Since!.Value),
             _ => false,
         };
-        _next.Add(new(vip.Text, record,
-            new(vip.Group, service, record.Test, state, record.Worked, isSilent, record.OnLink, record.IsLossy, record.Detail)));
+        _next.Add(new(vip.Text, record, new(vip.Group, record.Test, state)
+        {
+            Service = check?.Service,
+            Port = check?.Target is { Protocol: IpvsProtocol.Tcp, Server.Port: > 0 and var port } ? port : null,
+            Shows = state == ObservationState.Answered ? record.Last?.Shows : null,
+            Failure = state == ObservationState.Failed ? record.Last?.Failure : null,
+            Owner = state == ObservationState.Failed ? vip.Owner : null,
+            Worked = record.Worked && !(record == vip.Echo && vip.IsPingUnproven),
+            LinkSilent = isSilent,
+
+            // Many firewalls limit the rate of ping. A bad cable loses ARP too.
+            Lossy = record == vip.Echo && vip.Neighbour.State is not null ? vip.Neighbour.IsLossy : record.IsLossy || vip.Neighbour.IsLossy,
+            OnLink = record.OnLink,
+            Detail = Sentence.TextOrNull(detail),
+        }));
     }
 
-    private readonly record struct Row(string Address, TestRecord Record, Result Result);
-
-    private readonly record struct Result(
-        string Group, string? Service, ClientTest Test, ObservationState State, bool Worked, bool LinkSilent, bool OnLink,
-        bool Lossy, Sentence? Detail);
+    /// <param name="Result">Without addresses and times.</param>
+    private readonly record struct Row(string Address, TestRecord Record, VipObservation Result);
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -11,36 +10,38 @@ using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>A client check on this node. It is a health check whose server is the VIP.</summary>
+/// <summary>A client check on this node. It is a health check whose server is the VIP, and has one attempt under way at most.</summary>
 internal sealed class RunningCheck
 {
-    private (Instant Due, PhysicalAddress? Owner, bool Rests) _pace = (Instant.Past, null, false);
+    private const int MostDoublings = 7;
 
-    /// <param name="earlier">The VIP's checks in the previous revision. An unchanged one keeps its history.</param>
-    public RunningCheck(ClientCheck declared, ClusterTopology topology, string node, IEnumerable<RunningCheck> earlier)
+    /// <summary>Longer than the window in which fail2ban counts rejections by default.</summary>
+    private static readonly TimeSpan FirstRest = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan Rare = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(3);
+
+    /// <summary>Less than a round, so that the next round notices.</summary>
+    private static readonly TimeSpan LeastPatience = TimeSpan.FromMilliseconds(900);
+
+    private readonly TimeSpan _interval;
+    private readonly bool _isDeclared;
+    private Instant? _began;
+    private TimeSpan _took;
+    private (Instant Until, int Doublings) _rest = (Instant.Past, 0);
+    private bool _hasWarned;
+
+    public RunningCheck(ClientCheck check, bool isDeclared, ClusterTopology topology, string node)
     {
-        var service = declared.Service ?? new VirtualService
-        {
-            Name = declared.Group.Name,
-            Address = declared.Address,
-            Port = declared.Port
-        };
-
-        // A longer wait would delay the alarm.
-        var check = declared.Check with { TimeoutMs = Math.Min(declared.Check.TimeoutMs, topology.Timing.DeadtimeMs + 1_000) };
+        var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(check.Check, ContractJson.Default.HealthCheck));
+        (Service, _interval, _isDeclared) = (check.Service?.Name, check.Interval, isDeclared);
         var roles = topology.Nodes.FirstOrDefault(one => one.Name == node)?.Roles ?? [];
-        var balanced = Balanced(declared, topology);
+        var balanced = Balanced(check, topology);
 
         // IPVS also balances the connections that its own host opens, and a standby director keeps its table.
         var hasTable = balanced.Count > 0 && roles.Contains(NodeRole.Director);
-        Target = new CheckTarget(service, new RealServer { Address = declared.Address, Port = declared.Port, Check = check })
-        {
-            IsHalfOpen = hasTable,
-        };
-        Service = declared.Service?.Name;
-        var hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(declared.Check, ContractJson.Default.HealthCheck));
-        var key = $"{declared.Address} check {Service} {Target.Protocol} {declared.Port} {Convert.ToHexString(hash, 0, 4)}";
-        Record = earlier.FirstOrDefault(old => old.Record.Key == key)?.Record ?? new(key, ClientTest.Check);
+        Target = TargetOf(check, topology, hasTable);
+        Record = new($"{check.Address} check {Service} {Target.Protocol} {check.Port} {Convert.ToHexString(hash, 0, 4)}", ClientTest.Check);
         if (hasTable && Target is not
             { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Tcp, Server.AddressFamily: AddressFamily.InterNetwork })
             Obstacle = $"its own IPVS table would take the connection";
@@ -49,7 +50,7 @@ internal sealed class RunningCheck
             Obstacle = $"behind NAT, the replies to a real server bypass the director";
     }
 
-    public CheckTarget Target { get; }
+    public CheckTarget Target { get; private set; }
 
     /// <value>Null: it is the group's.</value>
     public string? Service { get; }
@@ -57,29 +58,99 @@ internal sealed class RunningCheck
     public TestRecord Record { get; }
 
     /// <value>Why this node's connection would not take a client's way; null: it would.</value>
-    public Sentence? Obstacle { get; }
+    public Sentence? Obstacle { get; private set; }
 
-    public int UnderWay { get; set; }
+    /// <value>The rare check that runs at once when this frequent one misses or recovers. Only that one is reported.</value>
+    public RunningCheck? Wakes { get; set; }
 
-    /// <value>Nobody has asked for it, so it must stay far below a site's rate limits.</value>
-    public bool IsDefault { get; init; }
-
-    /// <summary>A default check keeps its interval, except to confirm a miss or to ask a new owner.</summary>
-    /// <param name="owner">Who answered the last ARP request.</param>
-    public bool TakeTurn(Instant now, PhysicalAddress? owner)
+    /// <summary>A slow page may take the whole timeout. A connection may not, because that would delay the alarm for a firewall.</summary>
+    public static CheckTarget TargetOf(ClientCheck client, ClusterTopology topology, bool isHalfOpen)
     {
-        var isSettled = Record is { State: ObservationState.Failed } or { State: ObservationState.Answered, IsMissing: false };
-        if (IsDefault && isSettled && now < _pace.Due && (owner is null || owner.Equals(_pace.Owner)))
+        var connectMs = Math.Min(client.Check.TimeoutMs, Math.Max(1_800, topology.Timing.DeadtimeMs));
+        var check = client.Check.Type is CheckType.Connect or CheckType.Ping ? client.Check with { TimeoutMs = connectMs } : client.Check;
+        var service = client.Service ?? new() { Name = client.Group.Name, Address = client.Address, Port = client.Port };
+        return new(service, new() { Address = client.Address, Port = client.Port, Check = check })
         {
-            _pace.Rests = true;
+            IsHalfOpen = isHalfOpen,
+            ConnectTimeoutMs = connectMs,
+        };
+    }
+
+    /// <summary>An unchanged check of the previous revision goes on in this one's place, with its history and its attempt.</summary>
+    public RunningCheck Or(List<RunningCheck> earlier)
+    {
+        if (earlier.Find(old => old.Record.Key == Record.Key && old._isDeclared == _isDeclared) is not { } same)
+            return this;
+        (same.Target, same.Obstacle, same.Wakes) = (Target, Obstacle, null);
+        return same;
+    }
+
+    /// <summary>True: the caller starts an attempt, and passes its outcome to <see cref="Finish"/>.</summary>
+    public bool TakeTurn(Instant now, TimeSpan grace)
+    {
+        if (_began is { } began)
+        {
+            if (now - began >= LeastPatience + (2 * _took))
+                Warn(began, now);
+            if (now - began >= (2 * LeastPatience) + (2 * _took))
+                Record.Overdue(now, grace);
             return false;
         }
 
-        if (_pace.Rests && !Record.IsMissing)
-            Record.Resume(now);
-        _pace = (now + TimeSpan.FromMilliseconds(Target.Check.IntervalMs), owner ?? _pace.Owner, false);
+        var isResting = now < _rest.Until;
+        var interval = isResting && _interval < Rare ? Rare : _interval;
+        if ((isResting && Wakes is not null) || !Record.IsDue(now, interval, interval < LongestRetry ? interval : LongestRetry, grace))
+            return false;
+        _began = now;
         return true;
     }
+
+    public void Finish(CheckOutcome outcome, Instant now, TimeSpan grace)
+    {
+        var began = _began!.Value;
+        _began = null;
+        if (!outcome.Counts)
+        {
+            Record.Suspend(ObservationState.Unable, outcome.Detail);
+            return;
+        }
+
+        Record.Note(began, now, outcome.Ok ? new(null, Shows: Shown(outcome)) : new(outcome.Failure, outcome.Detail), grace);
+        if (outcome.Ok && _hasWarned && Wakes is { Record.IsMissing: true })
+            Wakes.Record.Wake(now);
+        if (outcome.Ok)
+            (_took, _hasWarned) = (outcome.Took, false);
+        else
+            Warn(began, now);
+
+        // A rate limit shows as an error or as an outage, and would return as soon as the test did.
+        if (now >= _rest.Until && (outcome is { Ok: false, Failure: TestFailure.Error } or { HttpStatus: 429 }
+            || Record.State == ObservationState.Failed))
+        {
+            var doublings = now < _rest.Until + FirstRest ? Math.Min(_rest.Doublings + 1, MostDoublings) : 0;
+            _rest = (now + (FirstRest * (1 << doublings)), doublings);
+        }
+    }
+
+    public void EndRest() => _rest = (Instant.Past, 0);
+
+    private void Warn(Instant began, Instant now)
+    {
+        if (!_hasWarned && Wakes is { Record: { IsMissing: false } rare })
+        {
+            rare.Suspect(began);
+            rare.Wake(now);
+        }
+
+        _hasWarned = true;
+    }
+
+    private ServedEvidence Shown(CheckOutcome outcome) => Target switch
+    {
+        { Check.Type: CheckType.Ping } or { Check.Type: CheckType.Connect, Protocol: IpvsProtocol.Udp } => ServedEvidence.Ping,
+        _ when Target.Check.Type == CheckType.Connect || outcome.HttpStatus >= 400 => ServedEvidence.Port,
+        _ => _isDeclared ? ServedEvidence.Check : ServedEvidence.HealthPath,
+    };
 
     private static List<VirtualService> Balanced(ClientCheck check, ClusterTopology topology) =>
     [

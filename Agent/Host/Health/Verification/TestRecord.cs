@@ -4,18 +4,25 @@ using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>The history of one test of one VIP on this node. It has no I/O and no clock.</summary>
+/// <summary>The history of one test of one VIP on this node, and when it is due. It has no I/O and no clock.</summary>
 /// <param name="key">Differs if anything differs that the result depends on, so that a changed test has never succeeded.</param>
 internal sealed class TestRecord(string key, ClientTest test)
 {
-    /// <summary>One lost packet changes nothing.</summary>
+    /// <summary>One lost packet is no failure.</summary>
     private const int LeastMisses = 2;
 
+    /// <summary>Stored in place of a path. No interface has such a name.</summary>
+    private const string Dismissal = "dismissed by an operator";
+
+    /// <summary>Attempts start only with a round, once a second.</summary>
+    private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(600);
+
+    private static readonly TimeSpan LongestBackOff = TimeSpan.FromSeconds(30);
+
     private readonly LossWindow _loss = new();
-    private Sentence? _failure;
     private string? _path;
-    private Instant? _aliveAt;
-    private Instant _resumedAt = Instant.Past;
+    private Instant _answeredAt, _endedAt = Instant.Past, _wokenAt = Instant.Past;
+    private Instant? _missingSince;
     private int _misses;
 
     public string Key => key;
@@ -28,7 +35,10 @@ internal sealed class TestRecord(string key, ClientTest test)
     /// <value>The path over which it last succeeded; null: it never has.</value>
     public string? WorkedOver { get; set; }
 
-    public bool Worked => WorkedOver is not null && (_path is null || _path == WorkedOver);
+    public bool Worked => WorkedOver is not (null or Dismissal) && (_path is null || _path == WorkedOver);
+
+    /// <value>An operator has said that its failure means nothing. The next answer ends that.</value>
+    public bool IsDismissed => WorkedOver == Dismissal;
 
     public bool OnLink { get; private set; }
 
@@ -36,69 +46,92 @@ internal sealed class TestRecord(string key, ClientTest test)
 
     public bool IsMissing => _misses > 0;
 
+    /// <value>Of the last attempt; null: there was none over this path.</value>
+    public TestResult? Last { get; private set; }
+
+    /// <value>When that attempt began.</value>
+    public Instant AskedAt { get; private set; } = Instant.Past;
+
+    /// <value>Something has changed since then, so the result may be out of date.</value>
+    public bool IsWoken => _wokenAt > AskedAt;
+
     public Sentence? Detail { get; private set; }
 
     /// <value>When the present run of answers or of misses began.</value>
     public Instant? Since { get; private set; }
 
     /// <value>When the last successful attempt began; null: it does not answer now.</value>
-    public Instant? AnsweredAt => State == ObservationState.Answered ? _aliveAt : null;
+    public Instant? AnsweredAt => State == ObservationState.Answered ? _answeredAt : null;
 
-    /// <summary>The next result may change its state, so it should not wait for its turn.</summary>
-    public bool IsUrgent(Instant now, TimeSpan grace) =>
-        State != ObservationState.Failed && _misses > 0 && (_misses < LeastMisses || now - _aliveAt!.Value >= grace);
+    /// <summary>A miss is confirmed when the grace ends. After that, the pauses grow with the length of the failure.</summary>
+    /// <param name="retry">The longest pause while a miss is not confirmed.</param>
+    public bool IsDue(Instant now, TimeSpan interval, TimeSpan retry, TimeSpan grace) => IsWoken || now + Rounding >= this switch
+    {
+        { State: ObservationState.Failed, Since: { } since } =>
+            Instant.Max(_endedAt + interval, Instant.Min(_endedAt + ((_endedAt - since) / 4), _endedAt + LongestBackOff)),
+        { IsMissing: true, _missingSince: { } since } => Instant.Min(_endedAt + retry, since + grace + Rounding),
+        _ => _endedAt + interval,
+    };
+
+    public void Wake(Instant now) => _wokenAt = now;
+
+    /// <summary>Another test has had no answer since then, which counts towards the grace if this one misses too.</summary>
+    public void Suspect(Instant since) => _missingSince ??= since;
+
+    public void Dismiss() => WorkedOver = Dismissal;
 
     /// <summary>This node does not run the test now. It remembers that the test has worked.</summary>
     public void Suspend(ObservationState? state, Sentence? why = null)
     {
-        (State, Detail, Since, OnLink, _path, _aliveAt, _misses) = (state, why, null, false, null, null, 0);
+        (State, Detail, Since, OnLink, Last, _path, _missingSince, _misses) = (state, why, null, false, null, null, null, 0);
+        _endedAt = Instant.Past;
         _loss.Clear();
     }
 
     /// <summary>Before each attempt. What worked through one interface or router says nothing about another.</summary>
-    public void Use(ClientPath path, Instant now)
+    public void Use(ClientPath path)
     {
         var name = path.Link.Name + (path.IsRouted ? " routed" : "");
         if (name == _path)
             return;
         Suspend(ObservationState.Pending);
-        (_path, _aliveAt, OnLink) = (name, now, !path.IsRouted);
+        (_path, OnLink) = (name, !path.IsRouted);
     }
 
-    /// <summary>The time in which nothing was asked does not count as silence.</summary>
-    public void Resume(Instant now) => _resumedAt = now;
-
-    /// <summary>Attempts overlap, so one that began before the last success or on another path is ignored.</summary>
-    /// <param name="failure">Null: it was answered.</param>
     /// <param name="grace">How long answers may be missing.</param>
-    public void Note(Instant began, Instant now, Sentence? failure, TimeSpan grace)
+    public void Note(Instant began, Instant now, TestResult result, TimeSpan grace)
     {
-        if (_aliveAt is not { } aliveAt)
+        if (_path is null)
             return;
-        _loss.Note(began, answered: failure is null);
-        if (began < aliveAt)
-            return;
-        if (failure is null)
+        _loss.Note(answered: result.Failure is null);
+        (Last, AskedAt, _endedAt) = (result, began, now);
+        if (result.Failure is null)
         {
             Since = State == ObservationState.Answered ? Since : began;
-            (State, Detail, WorkedOver, _aliveAt, _misses) = (ObservationState.Answered, null, _path, began, 0);
+            (State, Detail, WorkedOver, _answeredAt, _missingSince, _misses) = (ObservationState.Answered, null, _path, began, null, 0);
+            return;
         }
-        else if (++_misses >= LeastMisses)
-        {
-            (Since, _failure) = (_misses == LeastMisses ? aliveAt : Since, failure);
-            Expire(now, grace);
-        }
+
+        _missingSince ??= began;
+
+        // TCP has repeated a check's packets already, and a check may not be repeated for seconds.
+        if (++_misses >= LeastMisses || test == ClientTest.Check)
+            Doubt(isConfirmed: _misses >= LeastMisses, now, grace);
     }
 
-    /// <summary>Also while attempts hang, so that their timeouts do not delay the alarm.</summary>
-    public void Expire(Instant now, TimeSpan grace)
+    /// <summary>An attempt takes much longer than usual. Its timeout delays neither the doubt nor, after a miss, the alarm.</summary>
+    public void Overdue(Instant now, TimeSpan grace)
     {
-        if (_misses < LeastMisses)
-            return;
-        if (now - _aliveAt!.Value >= grace && _resumedAt + grace <= now)
+        if (_path is not null)
+            Doubt(isConfirmed: IsMissing, now, grace);
+    }
+
+    private void Doubt(bool isConfirmed, Instant now, TimeSpan grace)
+    {
+        if (isConfirmed && now - _missingSince >= grace)
         {
             // An outage is reported as such, and is not counted as loss afterwards.
-            (State, Detail) = (ObservationState.Failed, _failure);
+            (State, Detail, Since) = (ObservationState.Failed, Last?.Detail, _missingSince);
             if (!IsLossy)
                 _loss.Clear();
         }
@@ -108,3 +141,7 @@ internal sealed class TestRecord(string key, ClientTest test)
         }
     }
 }
+
+/// <param name="Failure">Null: it was answered.</param>
+/// <param name="Shows">What a check's answer shows.</param>
+internal readonly record struct TestResult(TestFailure? Failure, Sentence? Detail = null, ServedEvidence? Shows = null);

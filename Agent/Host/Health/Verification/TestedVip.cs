@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Linux;
 using ClusterPortal.Shared.Contracts;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
@@ -15,26 +15,86 @@ internal sealed class TestedVip(string text)
 
     public string Group { get; set; } = "";
 
+    /// <value>The node that runs the group, according to the heartbeats. A probe never knows it.</value>
+    public string? Owner { get; private set; }
+
+    /// <value>The group was stopped on purpose, and has had no owner since.</value>
+    public bool AwaitsStart { get; private set; }
+
     /// <value>False: a router or a cloud delivers it, so an ARP reply says nothing about its owner.</value>
     public bool IsResolved { get; set; }
+
+    /// <value>It has a check or is its group's first VIP, so that operations wait for its first result.</value>
+    public bool Leads { get; set; }
 
     public TestRecord Neighbour { get; } = new(text + " neighbour", ClientTest.Neighbour);
 
     public TestRecord Echo { get; } = new(text + " echo", ClientTest.Echo);
+
+    /// <value>The owners that have answered ping.</value>
+    public HashSet<string> PingedOwners { get; } = new(StringComparer.Ordinal);
 
     /// <value>It may take an entry in the kernel's neighbour table.</value>
     public bool HasEntry { get; set; }
 
     public List<RunningCheck> Checks { get; set; } = [];
 
-    /// <value>Of the last ARP reply; null: the last request had none.</value>
-    public PhysicalAddress? Hardware { get; set; }
+    /// <value>Null: this node has no route to it.</value>
+    public ClientPath? Path { get; set; }
+
+    public Instant PathReadAt { get; set; } = Instant.Past;
 
     /// <value>Of the interface that leads to it or has it.</value>
     public LinkActivity? Link { get; set; }
 
-    public Instant TestedAt { get; set; } = Instant.Past;
+    /// <value>Its last turn to cause ARP requests; null: it waits for its first.</value>
+    public Instant? TurnAt { get; set; }
 
-    public IEnumerable<(TestRecord Record, string? Service)> Records =>
-        [(Neighbour, null), (Echo, null), .. Checks.Select(check => (check.Record, check.Service))];
+    public IEnumerable<TestRecord> Records => [Neighbour, Echo, .. Checks.Select(check => check.Record)];
+
+    /// <value>This owner's firewall may always have dropped ping.</value>
+    public bool IsPingUnproven => Owner is { } owner && PingedOwners.Count > 0 && !PingedOwners.Contains(owner)
+        && Neighbour.State == ObservationState.Answered;
+
+    public void Follow(string? owner, Instant now)
+    {
+        if (owner != Owner && owner is not null)
+        {
+            AwaitsStart = false;
+            Wake(now);
+        }
+
+        Owner = owner;
+    }
+
+    /// <summary>Something has changed, so each test runs as soon as it may. Results that could stay wrong for long are dropped.</summary>
+    public void Wake(Instant now)
+    {
+        PathReadAt = Instant.Past;
+        foreach (var record in Records)
+            record.Wake(now);
+        if (!Leads && (Neighbour.IsMissing || Echo is not { Last: not null, IsMissing: false }))
+            TurnAt = null;
+    }
+
+    /// <summary>A failure outlasts the stop, because starting the group again does not show that it is over.</summary>
+    public void Stop()
+    {
+        (Owner, AwaitsStart) = (null, true);
+        foreach (var record in Records.Where(record => record.State != ObservationState.Failed))
+            record.Suspend(ObservationState.Pending);
+    }
+
+    /// <summary>An operator has repaired the fault, or says that the firewall is meant to stop these tests.</summary>
+    public void Dismiss(Instant now)
+    {
+        foreach (var record in Records.Where(one => one is { State: ObservationState.Failed, Last.Failure: not TestFailure.Error }))
+        {
+            if (Owner is not null)
+                record.Dismiss();
+        }
+
+        Checks.ForEach(check => check.EndRest());
+        Wake(now);
+    }
 }

@@ -19,6 +19,8 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
+    private readonly StandbyTest _standbys = new();
+    private readonly CancellationTokenSource _end = new();
     private Dictionary<string, ServedYield> _groups = new(StringComparer.Ordinal);
     private volatile ClusterTopology? _topology;
     private Worker? _worker;
@@ -63,7 +65,12 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             return new(new(Ok: true), own) { BacksOff = [.. _groups.Keys.Where(name => _groups[name].IsBackingOff(LeaseClock.Now))] };
     }
 
-    public void Dispose() => _worker?.Dispose();
+    public void Dispose()
+    {
+        _end.Cancel();
+        _worker?.Dispose();
+        _end.Dispose();
+    }
 
     private void Poll()
     {
@@ -79,7 +86,7 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             var view = ClusterView.Of(MemberStatus.Of(topology, [own, .. answers.Values.Select(one => one.Report).OfType<NodeReport>()]));
             Judge(view, own, answers, isComplete: answers.Count == asked.Count);
         }
-        catch (ObjectDisposedException)
+        catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException)
         {
             return; // the agent ends
         }
@@ -91,11 +98,15 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
     {
         var grace = TimeSpan.FromMilliseconds(view.Status.Topology.Timing.DeadtimeMs + 5_000);
         var hasChanged = false;
+        List<KeyValuePair<string, ServedYield>> groups;
         lock (_lock)
+            groups = [.. _groups];
+        foreach (var (name, decision) in groups)
         {
-            foreach (var (name, decision) in _groups)
+            var facts = FactsOf(view, own, name, answers);
+            lock (_lock)
             {
-                var (before, facts) = (decision.Mark, FactsOf(view, own, name, answers));
+                var before = decision.Mark;
                 decision.Take(isComplete ? facts : facts with { Failure = null }, LeaseClock.Now, grace);
                 hasChanged |= before != decision.Mark;
             }
@@ -105,18 +116,21 @@ internal sealed class UnservedGroups(RelayClient relay, Func<NodeReport> report,
             changed();
     }
 
-    private static ServedFacts FactsOf(ClusterView view, NodeReport own, string group, Dictionary<string, RelayAnswer> answers)
+    private ServedFacts FactsOf(ClusterView view, NodeReport own, string group, Dictionary<string, RelayAnswer> answers)
     {
         var all = view.Served.All.Where(one => one.Group == group).ToList();
         var waits = view.Reports.SelectMany(r => r.Observations ?? [])
             .Any(seen => seen.Group == group && seen.State == ObservationState.Pending);
         var down = waits ? null : all.Find(one => one is { State: ServedState.NotServed, FailsFor.Count: > 0 });
+        if (down is not null && own.Runs(group) && !_standbys.MayHelp(view, down, LeaseClock.Now, _end.Token))
+            down = null;
         var backingOff = answers.Where(one => one.Value.BacksOff?.Contains(group, StringComparer.Ordinal) == true)
             .Select(one => one.Key).ToList();
         return new()
         {
             IsOwner = own.Runs(group),
             Failure = down is null ? null
+                : down.FailsFor.Contains(own.Node, StringComparer.Ordinal) ? (Sentence)$"it lost its route to the clients"
                 : (Sentence)$"{down.Service ?? down.Address} stopped answering {string.Join(", ", down.FailsFor)} while it ran there",
             IsServed = !waits && all.Exists(one => one.State == ServedState.Served) && all.TrueForAll(one => one.FailsFor.Count == 0),
             PeerBacksOff = backingOff.Count > 0,

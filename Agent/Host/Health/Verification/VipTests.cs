@@ -11,127 +11,126 @@ namespace ClusterPortal.Agent.Host.Health.Verification;
 /// <param name="worked">From the previous agent: for each test that has succeeded, its path.</param>
 internal sealed class VipTests(string node, IVipClient client, Func<Instant> clock, IReadOnlyDictionary<string, string> worked)
 {
-    /// <summary>VIPs in one round. More take turns.</summary>
-    public const int MostPerRound = 256;
+    /// <summary>Routes that are looked up in one round. More VIPs take turns.</summary>
+    private const int MostPaths = 256;
 
-    /// <summary>
-    /// An echo request takes an entry in the neighbour table, which holds 1,024 by default and which heartbeats need too.
-    /// </summary>
-    public const int MostEntries = 128;
+    /// <summary>In one round.</summary>
+    private const int MostPings = 64;
 
-    /// <summary>In one round. Further ARP requests go to the MAC address that answered last.</summary>
-    public const int MostBroadcasts = 8;
-
+    private static readonly TimeSpan PingInterval = TimeSpan.FromMilliseconds(DefaultClientChecks.IntervalMs);
+    private static readonly TimeSpan PingRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(500);
     private static readonly Sentence NoRoute = $"it has no route to the VIP";
+    private static readonly Sentence NoTurn = $"the VIPs take turns, and this one has not had its turn";
     private static readonly Sentence NoArpReply = $"no ARP reply";
     private static readonly Sentence NoAdvertisement = $"no neighbour advertisement";
     private static readonly Sentence NoEchoReply = $"no echo reply";
 
+    private readonly TestPlan _plan = new(node, worked);
+    private readonly NeighbourTurns _turns = new();
     private Dictionary<int, LinkActivity> _links = [];
-    private IReadOnlyDictionary<string, string>? _stored = worked;
     private HashSet<IPAddress> _declared = [];
 
     public IReadOnlyList<TestedVip> Vips { get; private set; } = [];
 
-    /// <value>How long answers may be missing. A failover ends sooner.</value>
+    /// <inheritdoc cref="TestPlan.All"/>
+    public IReadOnlyList<TestedVip> Known => _plan.All;
+
+    /// <value>How long after the first miss answers may still be missing. A failover ends sooner.</value>
     public TimeSpan Grace { get; private set; }
 
-    /// <summary>A VIP that is removed, disabled or unmanaged loses its history, so its return is a first start.</summary>
     public void Follow(ClusterTopology topology)
     {
-        var declaring = topology.Groups.Where(g => ClientCheck.Of(topology, g).Any()).Select(g => g.Name)
-            .ToHashSet(StringComparer.Ordinal);
-        topology = DefaultClientChecks.Add(topology);
-        var known = Vips.DistinctBy(vip => vip.Text, StringComparer.Ordinal).ToDictionary(vip => vip.Text, StringComparer.Ordinal);
-        var vips = new List<(TestedVip Vip, int Place)>();
-        foreach (var group in topology.Groups.Where(ClientCheck.IsTested))
-        {
-            var checks = ClientCheck.Of(topology, group).ToLookup(check => check.Address, StringComparer.Ordinal);
-            foreach (var (place, resource) in group.Resources.OfType<IpResource>().Index())
-            {
-                var vip = known.GetValueOrDefault(resource.Address) ?? new(resource.Address);
-                (vip.Group, vip.IsResolved) = (group.Name, resource.Routed != true && !group.IsInCloud(resource));
-                vip.Checks = [.. checks[resource.Address]
-                    .Select(check => new RunningCheck(check, topology, node, vip.Checks) { IsDefault = !declaring.Contains(group.Name) })];
-                vips.Add((vip, vip.Checks.Count > 0 ? -1 : place));
-            }
-        }
-
-        // Each group's first VIP gets an entry before any group's second one.
-        foreach (var (rank, (vip, _)) in vips.OrderBy(one => one.Place).Index())
-            vip.HasEntry = rank < MostEntries;
-        Vips = vips.ConvertAll(one => one.Vip);
-        foreach (var (record, _) in _stored is null ? [] : Vips.SelectMany(vip => vip.Records))
-            record.WorkedOver = _stored!.GetValueOrDefault(record.Key);
-        (_stored, Grace) = (null, TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs + 2_000));
-        _declared = [.. topology.Groups.SelectMany(group => group.Resources.OfType<IpResource>())
-            .Select(vip => IPAddress.Parse(vip.Address))];
+        (Vips, Grace) = (_plan.Follow(topology), TimeSpan.FromMilliseconds(topology.Timing.DeadtimeMs + 1_000));
+        _declared = [.. Known.Select(vip => vip.Address)];
+        _turns.Follow(topology, node);
+        foreach (var vip in Vips.Where(vip => vip.Leads))
+            vip.Wake(clock());
     }
 
-    /// <summary>Tests the VIPs whose turn it is. It takes up to half a second.</summary>
-    /// <param name="start">Starts an attempt of a check, which began at that time, without waiting for it.</param>
-    public void Round(Action<RunningCheck, Instant> start)
+    /// <summary>Runs the tests that are due. It takes up to half a second.</summary>
+    /// <param name="ownerOf">Gets a group's name.</param>
+    /// <param name="start">Starts an attempt of a check without waiting for it.</param>
+    public void Round(Func<string, string?> ownerOf, Action<RunningCheck> start)
     {
         var began = clock();
-        List<TestedVip> due = Vips.Count <= MostPerRound ? [.. Vips] : [.. Vips.OrderBy(vip => Turn(vip, began)).Take(MostPerRound)];
-        var questions = new List<(VipQuery Query, TestedVip Vip, TestRecord Record)>();
-        foreach (var (vip, path) in due.Zip(client.PathsTo(due.ConvertAll(vip => vip.Address))))
-        {
+        foreach (var vip in Vips)
+            vip.Follow(ownerOf(vip.Group), began);
+        List<TestedVip> read = [.. Vips.Where(vip => !vip.AwaitsStart).OrderBy(vip => (!vip.HasEntry, vip.PathReadAt.Ticks)).Take(MostPaths)];
+        foreach (var (vip, path) in read.Zip(client.PathsTo(read.ConvertAll(vip => vip.Address))))
             Visit(vip, path, began);
-            foreach (var record in Usable(vip, path))
+        var turns = _turns.Next([.. Vips.Where(vip => !vip.AwaitsStart && vip.PathReadAt != Instant.Past && NeedsTurns(vip))], began);
+        var questions = new List<(VipQuery Query, TestedVip Vip, TestRecord Record)>();
+        foreach (var vip in turns.Union(read))
+        {
+            foreach (var record in Usable(vip))
             {
-                record.Use(path!, began);
-                if (record.Test != ClientTest.Check)
-                    questions.Add((new(vip.Address, path!, record.Test == ClientTest.Echo), vip, record));
-                else if (vip.Checks.Find(one => one.Record == record) is { } check && check.TakeTurn(began, vip.Hardware))
-                    start(check, began);
+                record.Use(vip.Path!);
+                if (vip.Checks.Find(one => one.Record == record) is { } check && check.TakeTurn(began, Grace))
+                    start(check);
+                else if (record == vip.Neighbour && turns.Contains(vip))
+                    questions.Add((new(vip.Address, vip.Path!, IsEcho: false), vip, record));
+                else if (record == vip.Echo && questions.Count < MostPings && IsPingDue(vip, turns.Contains(vip), began))
+                    questions.Add((new(vip.Address, vip.Path!, IsEcho: true) { Confirms = record.Last is { Failure: null } }, vip, record));
             }
         }
 
-        var broadcasts = 0;
-        var queries = questions.ConvertAll(q =>
-            q.Query.IsEcho || ++broadcasts <= MostBroadcasts ? q.Query : q.Query with { To = q.Vip.Hardware });
-        queries.AddRange(ToRouters(questions.Where(q => q.Record.IsMissing).Select(q => q.Query.Path)));
-        var answers = client.Ask(queries, AnswerWait);
-        var now = clock();
-        foreach (var ((query, vip, record), answer) in questions.Zip(answers))
-        {
-            vip.Hardware = query.IsEcho ? vip.Hardware : answer.From;
-            if (answer.Refusal is { } refusal)
-                record.Suspend(ObservationState.Unable, refusal.Said);
-            else
-                record.Note(began, now, answer.Answered ? null : Silence(query), Grace);
-        }
-
+        Ask(questions, began);
         if (_links.Count > 2 * Vips.Count)
             _links = _links.Where(link => Vips.Any(vip => vip.Link == link.Value)).ToDictionary(); // interfaces come and go
     }
 
+    private static bool NeedsTurns(TestedVip vip) => vip.Path is { IsLocal: false, IsRouted: false, Link: { NoArp: false, Carrier: true } };
+
+    /// <summary>Without answers the kernel's neighbour entry expires, so a ping that keeps failing costs ARP requests.</summary>
+    private bool IsPingDue(TestedVip vip, bool hasTurn, Instant now) => vip.Echo.IsDue(now, PingInterval, PingRetry, Grace)
+        && (hasTurn || !NeedsTurns(vip) || vip.Echo is { State: not ObservationState.Failed } or { IsWoken: true });
+
+    private void Ask(List<(VipQuery Query, TestedVip Vip, TestRecord Record)> questions, Instant began)
+    {
+        var missing = Vips.Where(vip => vip.Echo.IsMissing || vip.Checks.Exists(check => check.Record.IsMissing));
+        var answers = client.Ask([.. questions.Select(q => q.Query), .. ToRouter(missing.Select(vip => vip.Path))], AnswerWait);
+        var (now, recovered) = (clock(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var ((query, vip, record), answer) in questions.Zip(answers))
+        {
+            if (answer.Answered && record.State == ObservationState.Failed)
+                recovered.Add(vip.Group);
+            if (answer.Answered && query.IsEcho && vip.Owner is { } owner)
+                vip.PingedOwners.Add(owner);
+            if (answer.Refusal is { } refusal)
+                record.Suspend(ObservationState.Unable, refusal.Said);
+            else
+                record.Note(began, now, answer.Answered ? default : new(TestFailure.Unreachable, Silence(query)), Grace);
+        }
+
+        // The other tests have backed off, and would report the outage for long after its end.
+        foreach (var vip in Vips.Where(vip => recovered.Contains(vip.Group) && vip.Records.Any(record => record.IsMissing)))
+            vip.Wake(now);
+    }
+
     /// <summary>Behind a router, a link may be silent only because the VIP is. The router's reply shows that it works.</summary>
-    private IEnumerable<VipQuery> ToRouters(IEnumerable<ClientPath> paths) => paths
+    private IEnumerable<VipQuery> ToRouter(IEnumerable<ClientPath?> paths) => paths.OfType<ClientPath>()
         .Where(path => path.Gateway is { } router && !_declared.Contains(router) && CanResolve(path with { IsRouted = false }))
-        .DistinctBy(path => path.Gateway).Take(MostBroadcasts).Select(path => new VipQuery(path.Gateway!, path, IsEcho: false));
+        .Take(1).Select(path => new VipQuery(path.Gateway!, path, IsEcho: false));
 
     private static Sentence Silence(VipQuery query) =>
         query.IsEcho ? NoEchoReply : query.Address.AddressFamily == AddressFamily.InterNetworkV6 ? NoAdvertisement : NoArpReply;
 
-    private (bool, long) Turn(TestedVip vip, Instant now) =>
-        (vip.Checks.Count == 0 && !vip.Neighbour.IsUrgent(now, Grace) && !vip.Echo.IsUrgent(now, Grace), vip.TestedAt.Ticks);
-
     private void Visit(TestedVip vip, ClientPath? path, Instant now)
     {
-        (vip.TestedAt, vip.Link) = (now, null);
+        (vip.Path, vip.PathReadAt, vip.Link) = (path, now, null);
+        if (!NeedsTurns(vip))
+            vip.TurnAt = null;
         if (path is not { Link: { Loopback: false, NoArp: false } link })
             return;
         vip.Link = _links.TryGetValue(link.Index, out var activity) ? activity : _links[link.Index] = new();
         vip.Link.Read(path, now);
     }
 
-    /// <summary>The tests that can run over this path. It suspends the others.</summary>
-    private List<TestRecord> Usable(TestedVip vip, ClientPath? path)
+    /// <summary>The tests that can run over the VIP's path. It suspends the others.</summary>
+    private List<TestRecord> Usable(TestedVip vip)
     {
-        var usable = new List<TestRecord>();
+        var (usable, path) = (new List<TestRecord>(), vip.Path);
         var obstacle = path switch
         {
             null => NoRoute,
@@ -151,6 +150,8 @@ internal sealed class VipTests(string node, IVipClient client, Func<Instant> clo
                 record.Suspend(ObservationState.Local);
             else if (why is not null)
                 record.Suspend(ObservationState.Unable, why);
+            else if (NeedsTurns(vip) && vip.TurnAt is null)
+                record.Suspend(vip.Leads ? ObservationState.Pending : ObservationState.Unable, NoTurn);
             else
                 usable.Add(record);
         }

@@ -9,12 +9,9 @@ using Microsoft.Extensions.Logging;
 
 namespace ClusterPortal.Agent.Host.Health.Verification;
 
-/// <summary>Makes this node an observer: once a second, on a thread of its own, it tests the VIPs as a client would.</summary>
+/// <summary>Makes this node an observer: on a thread of its own, it tests other nodes' VIPs and watches the clients of its own.</summary>
 internal sealed partial class VipVerifier : IDisposable
 {
-    /// <summary>Attempts of one check. They overlap, so that a server that hangs is found as soon as one that refuses.</summary>
-    private const int MostUnderWay = 3;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The results of a thread that hangs are not reported.</summary>
@@ -45,9 +42,32 @@ internal sealed partial class VipVerifier : IDisposable
         _tests = new(node, client, () => LeaseClock.Now, worked.Read());
     }
 
+    /// <value>Disposed with this. Null on a probe.</value>
+    public TrafficWatch? Clients { get; init; }
+
+    /// <value>The heartbeat loop's latest report, which names each group's owner.</value>
+    public Func<NodeReport?> Membership { get; init; } = () => null;
+
     /// <value>Readable from any thread.</value>
-    public IReadOnlyList<VipObservation> Reports =>
-        LeaseClock.Now.Ticks - Volatile.Read(ref _publishedAt) < LongestPause.Ticks ? _reports : [];
+    public IReadOnlyList<VipObservation> Reports => IsAlive ? _reports : [];
+
+    private bool IsAlive => LeaseClock.Now.Ticks - Volatile.Read(ref _publishedAt) < LongestPause.Ticks;
+
+    public NodeReport AddTo(NodeReport report) => IsAlive
+        ? report with { Observations = _reports, Traffic = Clients?.Traffic is [_, ..] seen ? seen : null, Routes = Clients?.Routes }
+        : report with { Observations = [] };
+
+    /// <summary>An operator's cleanup of a group.</summary>
+    public void Dismiss(string group) => _worker.Post(() =>
+    {
+        foreach (var vip in _tests.Vips.Where(vip => vip.Group == group))
+        {
+            vip.Dismiss(LeaseClock.Now);
+            Clients?.Forget(vip);
+        }
+
+        Publish();
+    });
 
     /// <summary>The first call starts the tests. One call at a time.</summary>
     public void Follow(ClusterTopology topology)
@@ -64,6 +84,7 @@ internal sealed partial class VipVerifier : IDisposable
         _client.Interrupt();
         _worker.Dispose();
         _client.Dispose();
+        Clients?.Dispose();
         _end.Dispose();
     }
 
@@ -74,9 +95,18 @@ internal sealed partial class VipVerifier : IDisposable
         {
             var topology = _topology!;
             if (!ReferenceEquals(topology, _followed))
+            {
                 _tests.Follow(_followed = topology);
-            _tests.Round(Start);
+                Clients?.Follow(topology, _tests.Vips);
+            }
+
+            var own = Membership();
+            var owners = (own?.Groups ?? []).ToLookup(group => group.Group,
+                group => group.State == GroupState.Started ? own!.Node : group.RunningPeer, StringComparer.Ordinal);
+            _tests.Round(group => owners[group].FirstOrDefault(), Start);
             Publish();
+            if (Clients?.Read(_tests.Vips, LeaseClock.Now) == true)
+                _changed();
         }
 #pragma warning disable CA1031 // a test of the service must never end the agent, and with it the service
         catch (Exception e)
@@ -89,28 +119,19 @@ internal sealed partial class VipVerifier : IDisposable
         _worker.PostAt(next, Round);
     }
 
-    private void Start(RunningCheck check, Instant began)
+    private void Start(RunningCheck check)
     {
-        if (check.UnderWay > 0)
-            check.Record.Expire(began, _tests.Grace);
-        if (check.UnderWay == MostUnderWay)
-            return;
-        check.UnderWay++;
-        var end = _end.Token;
+        var (target, end) = (check.Target, _end.Token);
         _ = Task.Run(async () =>
         {
-            var outcome = await CheckRunner.RunAsync(check.Target, negotiate: true, TimeProvider.System, end);
-            _worker.Post(() => Finish(check, began, outcome));
+            var outcome = await CheckRunner.RunAsync(target, negotiate: true, TimeProvider.System, end);
+            _worker.Post(() => Finish(check, outcome));
         }, end);
     }
 
-    private void Finish(RunningCheck check, Instant began, CheckOutcome outcome)
+    private void Finish(RunningCheck check, CheckOutcome outcome)
     {
-        check.UnderWay--;
-        if (outcome.Counts)
-            check.Record.Note(began, LeaseClock.Now, outcome.Ok ? null : outcome.Detail, _tests.Grace);
-        else
-            check.Record.Suspend(ObservationState.Unable, outcome.Detail);
+        check.Finish(outcome, LeaseClock.Now, _tests.Grace);
         if (!_publishing)
             _worker.PostAt(LeaseClock.Now + Gathering, Publish);
         _publishing = true;
@@ -125,7 +146,7 @@ internal sealed partial class VipVerifier : IDisposable
         _reports = _observations.Entries;
         if (!hasChanged)
             return;
-        _worked.Keep(_tests.Vips);
+        _worked.Keep(_tests.Known);
         _changed();
     }
 

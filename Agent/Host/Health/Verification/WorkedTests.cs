@@ -28,8 +28,8 @@ internal sealed class WorkedTests
     /// <summary>It never waits for the disk. A write that fails is tried again at the next call.</summary>
     public void Keep(IEnumerable<TestedVip> vips)
     {
-        _wanted = [.. vips.SelectMany(vip => vip.Records).Where(one => one.Record.WorkedOver is not null)
-            .Select(one => one.Record.Key + Separator + one.Record.WorkedOver)];
+        _wanted = [.. vips.SelectMany(vip => vip.Records).Where(one => one.WorkedOver is not null)
+            .Select(one => one.Key + Separator + one.WorkedOver)];
         if (!_wanted.SequenceEqual(_stored, StringComparer.Ordinal) && Interlocked.Exchange(ref _storing, 1) == 0)
             _disk.Post(Store);
     }

@@ -25,6 +25,10 @@ internal sealed class Attempt(CheckTarget target, TimeProvider time, Cancellatio
     /// <value>The weight that a command asked for; null: the declared one.</value>
     public int? Weight { get; set; }
 
+    public bool IsConnected { get; set; }
+
+    public int? HttpStatus { get; set; }
+
     /// <summary>Compares an answer with the declared expression, if there is one.</summary>
     /// <exception cref="CheckFailedException">It does not match.</exception>
     public void Match(ReadOnlySpan<char> answer)

@@ -18,6 +18,11 @@ public readonly record struct CheckOutcome(
     /// <value>The weight that a command asked for; null: the declared one.</value>
     public int? Weight { get; init; }
 
+    /// <value>How far a failed attempt got.</value>
+    public TestFailure Failure { get; init; }
+
+    public int? HttpStatus { get; init; }
+
     /// <value>Said of thousands of servers, and made once.</value>
     public static readonly Sentence Connected = $"connected";
 

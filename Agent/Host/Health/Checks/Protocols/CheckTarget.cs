@@ -61,6 +61,9 @@ public sealed class CheckTarget
     /// <value>A connect check has to bypass this host's IPVS table.</value>
     public bool IsHalfOpen { get; init; }
 
+    /// <value>The part of the timeout that a conversation may take to connect; null: all of it.</value>
+    public int? ConnectTimeoutMs { get; init; }
+
     /// <value>What the answer must match; null: anything will do.</value>
     public Regex? Receive => Check.Receive is { Length: > 0 } ? Expressions.GetValue(Check, static c => CheckPattern.Compile(c.Receive!)) : null;
 

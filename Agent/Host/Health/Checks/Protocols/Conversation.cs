@@ -54,7 +54,10 @@ internal sealed class Conversation : IAsyncDisposable
         var conversation = new Conversation(attempt, socket);
         try
         {
-            await socket.ConnectAsync(port is { } other ? new IPEndPoint(server.Address, other) : server, attempt.Deadline);
+            var connecting = socket.ConnectAsync(port is { } other ? new IPEndPoint(server.Address, other) : server, attempt.Deadline);
+            await (attempt.Target.ConnectTimeoutMs is { } limit
+                ? new(connecting.AsTask().WaitAsync(TimeSpan.FromMilliseconds(limit), attempt.Time, attempt.Deadline)) : connecting);
+            attempt.IsConnected = true;
             conversation._stream = new NetworkStream(socket, ownsSocket: true);
             if (tls)
                 await conversation.StartTlsAsync();

@@ -31,6 +31,7 @@ internal static class HttpCheck
     /// <exception cref="CheckFailedException">The status or the body is not the expected one.</exception>
     public static Sentence Judge(Attempt attempt, HttpResponse response)
     {
+        attempt.HttpStatus = response.Status;
         if (!attempt.Target.Statuses.Contains(response.Status))
             throw new CheckFailedException($"http {response.Status}");
         if (attempt.Target.Receive is not null)

@@ -1,0 +1,72 @@
+using System.Net;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Health.Verification;
+
+/// <summary>Takes the clients' own connections as evidence about the VIPs that this node holds. For one thread.</summary>
+internal sealed class TrafficWatch(string node, ITrafficReader kernel) : IDisposable
+{
+    /// <summary>In one report, those with a fault first.</summary>
+    private const int MostReported = 256;
+
+    private readonly Dictionary<(IPAddress Vip, int Port), PortTraffic> _ports = [];
+    private readonly ClientRoutes _routes = new();
+    private HashSet<IPAddress> _members = [];
+    private HashSet<int> _named = [];
+    private bool _mayHold, _balances;
+
+    /// <value>Readable from any thread.</value>
+    public IReadOnlyList<TrafficReport> Traffic { get; private set; } = [];
+
+    /// <inheritdoc cref="Traffic"/>
+    public IReadOnlyList<RouteReport>? Routes { get; private set; }
+
+    public void Follow(ClusterTopology topology, IReadOnlyList<TestedVip> vips)
+    {
+        _routes.Follow(topology);
+        _members = [.. topology.Nodes.SelectMany(one => one.Addresses)
+            .Select(one => IPAddress.TryParse(one.Address, out var address) ? address : null).OfType<IPAddress>(),
+            .. vips.Select(vip => vip.Address)];
+        _named = [.. topology.VirtualServices.Select(service => service.Port),
+            .. vips.SelectMany(vip => vip.Checks).Select(check => check.Target.Server.Port)];
+        (_mayHold, _balances) = (vips.Count > 0 && topology.MayDirect(node), topology.VirtualServices.Count > 0);
+    }
+
+    /// <summary>True: the report has changed.</summary>
+    public bool Read(IReadOnlyList<TestedVip> vips, Instant now)
+    {
+        var held = vips.Where(vip => vip.Owner == node).DistinctBy(vip => vip.Address).ToDictionary(vip => vip.Address);
+        var addresses = held.Keys.ToHashSet();
+        _routes.Update(_mayHold ? kernel.Routes() : null, addresses, now);
+        foreach (var gone in _ports.Keys.Where(key => !held.ContainsKey(key.Vip)))
+            _ports.Remove(gone);
+        foreach (var one in kernel.Connections(addresses, _balances).Where(one => !_members.Contains(one.Client.Address)))
+            Note(one, now);
+
+        List<TrafficReport> traffic = [.. _ports
+            .Select(port => port.Value.Report(held[port.Key.Vip], port.Key.Port, now) with { HasNoRoute = _routes.IsLost(port.Key.Vip) })
+            .Where(one => one.Completes || one.Stalls || one.HasNoRoute).OrderByDescending(one => one.Stalls || one.HasNoRoute)
+            .Take(MostReported)];
+        var routes = _routes.Reports;
+        var hasChanged = !traffic.SequenceEqual(Traffic) || !(routes ?? []).SequenceEqual(Routes ?? []);
+        (Traffic, Routes) = (traffic, routes);
+        return hasChanged;
+    }
+
+    public void Forget(TestedVip vip) => _routes.Forget(vip.Address);
+
+    public void Dispose() => kernel.Dispose();
+
+    private void Note(ClientConnection one, Instant now)
+    {
+        var (key, isRouted) = ((one.Vip.Address, _named.Contains(one.Vip.Port) ? one.Vip.Port : 0), _routes.IsRouted(one.Client.Address));
+        (_ports.TryGetValue(key, out var port) ? port : _ports[key] = new()).Note(one, isRouted, now);
+
+        // With direct routing the real servers answer, so only a client that this node has answered needs a route from here.
+        if (isRouted && one is { Progress: ConnectionProgress.Completed, Delivered: > 0 })
+            _routes.Note(one.Vip.Address, one.Client.Address, now);
+    }
+}

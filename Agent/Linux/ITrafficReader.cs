@@ -1,0 +1,42 @@
+using System.Net;
+
+namespace ClusterPortal.Agent.Linux;
+
+/// <summary>Reads what the kernel knows about a VIP's clients. It sends no packet and inspects none. For one thread.</summary>
+public interface ITrafficReader : IDisposable
+{
+    /// <summary>A sample of the TCP connections to these addresses that are open, or have ended since the last call.</summary>
+    /// <param name="balanced">Also those that IPVS forwards.</param>
+    IReadOnlyList<ClientConnection> Connections(IReadOnlySet<IPAddress> vips, bool balanced);
+
+    /// <summary>The routes of all tables; null: there are too many to read so often, as on a BGP router.</summary>
+    IReadOnlyList<HostRoute>? Routes();
+}
+
+public sealed record ClientConnection(IPEndPoint Vip, IPEndPoint Client, ConnectionProgress Progress)
+{
+    /// <value>It was opened after the previous sample.</value>
+    public bool IsNew { get; init; }
+
+    /// <value>The bytes that the client has acknowledged. IPVS does not count them.</value>
+    public ulong Delivered { get; init; }
+}
+
+public enum ConnectionProgress
+{
+    /// <summary>The server has sent nothing, or the connection was reset.</summary>
+    Idle,
+
+    /// <summary>The client has not completed the handshake.</summary>
+    HalfOpen,
+
+    /// <summary>The client acknowledges nothing, despite retransmissions.</summary>
+    Stalled,
+
+    /// <summary>The client has acknowledged data, or completed the handshake with a real server.</summary>
+    Completed,
+}
+
+/// <param name="Source">The preferred source address.</param>
+/// <param name="Blocks">A blackhole, unreachable or prohibit route of the main table.</param>
+public sealed record HostRoute(IPNetwork Network, IPAddress? Gateway, IPAddress? Source, bool Blocks);

@@ -1,0 +1,29 @@
+namespace ClusterPortal.Shared.Contracts;
+
+/// <summary>What the owner's kernel shows about the latest TCP connections of clients to one port of a VIP.</summary>
+/// <param name="Port">0: the ports that no check or virtual service names.</param>
+public sealed record TrafficReport(string Group, string Address, int Port)
+{
+    /// <value>New connections get an answer.</value>
+    public bool Completes { get; init; }
+
+    /// <value>Some get more than an error page would hold.</value>
+    public bool Delivers { get; init; }
+
+    /// <value>Many hang in the handshake or in retransmissions.</value>
+    public bool Stalls { get; init; }
+
+    /// <value>The owner has lost its routes to the clients behind routers.</value>
+    public bool HasNoRoute { get; init; }
+}
+
+/// <summary>One route of a node that may hold a VIP.</summary>
+/// <param name="Network">Such as <c>0.0.0.0/0</c>.</param>
+public sealed record RouteReport(string Network, string? Gateway)
+{
+    /// <value>A blackhole, unreachable or prohibit route.</value>
+    public bool Blocks { get; init; }
+
+    /// <value>A VIP's next owner needs it too: it is a default route or has led to clients, and it does not move with a group.</value>
+    public bool IsNeeded { get; init; }
+}

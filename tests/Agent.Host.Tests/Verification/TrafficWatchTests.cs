@@ -1,0 +1,122 @@
+using System.Net;
+using ClusterPortal.Agent.Core.Model;
+using ClusterPortal.Agent.Host.Health.Verification;
+using ClusterPortal.Agent.Linux;
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Topology;
+
+namespace ClusterPortal.Agent.Host.Tests.Verification;
+
+/// <summary>An owner's readings of a played kernel, a second apart.</summary>
+public sealed class TrafficWatchTests
+{
+    private const string Far = "198.51.100.7";
+    private static readonly HostRoute Link = new(IPNetwork.Parse("192.0.2.0/24"), null, IPAddress.Parse("192.0.2.11"), Blocks: false);
+    private static readonly HostRoute Default = new(IPNetwork.Parse("0.0.0.0/0"), IPAddress.Parse("192.0.2.1"), null, Blocks: false);
+
+    [Fact]
+    public void Only_new_connections_of_others_count_and_steady_traffic_is_missed_at_once()
+    {
+        using var owner = new Owner();
+        Assert.Null(owner.Read(Client(1) with { IsNew = false }, Client(2, "192.0.2.12")));
+        Assert.True(owner.Read(Client(3) with { Delivered = 200 }) is { Completes: true, Delivers: false });
+        Assert.True(owner.Read(Client(4)) is { Delivers: true });
+        Assert.Null(owner.Wait(3));
+    }
+
+    [Fact]
+    public void Sparse_traffic_counts_through_its_usual_pauses()
+    {
+        using var owner = new Owner();
+        owner.Read(Client(1));
+        owner.Wait(19);
+        owner.Read(Client(2));
+        Assert.NotNull(owner.Wait(25));
+        Assert.Null(owner.Wait(10));
+    }
+
+    [Theory]
+    [InlineData(2, 0, false)]
+    [InlineData(6, 100, false)]
+    [InlineData(6, 8, true)]
+    public void Handshakes_that_hang_count_if_they_are_many_and_a_large_share(int hanging, int answered, bool stalls)
+    {
+        using var owner = new Owner();
+        var open = Enumerable.Range(1, hanging).Select(port => Client(port) with { Progress = ConnectionProgress.HalfOpen }).ToList();
+        Assert.False(owner.Read([.. open, .. Enumerable.Range(1_000, answered).Select(port => Client(port))])?.Stalls ?? false);
+        owner.Wait(1);
+        Assert.Equal(stalls, owner.Read([.. open.Select(one => one with { IsNew = false })])?.Stalls ?? false);
+        Assert.Null(owner.Wait(5));
+    }
+
+    [Fact]
+    public void A_lost_route_to_recent_clients_counts_until_it_returns_and_a_ban_does_not()
+    {
+        using var owner = new Owner();
+        owner.Read(Client(1));
+        owner.Table = [Link, Default, new(IPNetwork.Parse(Far + "/32"), null, null, Blocks: true)];
+        Assert.Null(owner.Wait(3));
+        owner.Table = [Link];
+        Assert.True(owner.Wait(600)?.HasNoRoute);
+        owner.Table = [Link, Default];
+        Assert.Null(owner.Wait(1));
+        owner.Table = [Link];
+        Assert.Null(owner.Wait(1));
+    }
+
+    [Fact]
+    public void A_standby_needs_no_route_that_only_the_VIP_makes_possible()
+    {
+        using var owner = new Owner();
+        owner.Read();
+        Assert.Equal("0.0.0.0/0", Assert.Single(owner.Watch.Routes!, route => route.IsNeeded).Network);
+        owner.Table = [Link with { Source = IPAddress.Parse("192.0.2.100") }, Default];
+        owner.Read();
+        Assert.DoesNotContain(owner.Watch.Routes!, route => route.IsNeeded);
+    }
+
+    private static ClientConnection Client(int port, string address = Far) =>
+        new(IPEndPoint.Parse("192.0.2.100:80"), new(IPAddress.Parse(address), port), ConnectionProgress.Completed)
+        {
+            IsNew = true,
+            Delivered = 20_000,
+        };
+
+    private sealed class Owner : ITrafficReader
+    {
+        private readonly TestedVip _vip = new("192.0.2.100");
+        private ClientConnection[] _open = [];
+        private Instant _now = new(TimeSpan.TicksPerDay);
+
+        public Owner()
+        {
+            _vip.Follow("a", _now);
+            Watch = new("a", this);
+            Watch.Follow(new()
+            {
+                Name = "lab",
+                Nodes = [new() { Name = "a", Roles = [NodeRole.Director] }, new() { Name = "b", Addresses = [new("lan", "192.0.2.12")] }],
+                Groups = [new() { Name = "web", Resources = [new IpResource { Name = "vip", Address = _vip.Text }] }],
+            }, [_vip]);
+        }
+
+        public TrafficWatch Watch { get; }
+
+        public HostRoute[] Table { get; set; } = [Link, Default];
+
+        public TrafficReport? Read(params ClientConnection[] open)
+        {
+            _open = open;
+            Watch.Read([_vip], _now += TimeSpan.FromSeconds(1));
+            return Watch.Traffic.SingleOrDefault();
+        }
+
+        public TrafficReport? Wait(int seconds) => Enumerable.Range(0, seconds).Select(_ => Read()).ToList()[^1];
+
+        public IReadOnlyList<ClientConnection> Connections(IReadOnlySet<IPAddress> vips, bool balanced) => _open;
+
+        public IReadOnlyList<HostRoute> Routes() => Table;
+
+        public void Dispose() => _open = [];
+    }
+}

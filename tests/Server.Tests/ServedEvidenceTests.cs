@@ -1,0 +1,73 @@
+using ClusterPortal.Shared.Contracts;
+using ClusterPortal.Shared.Status;
+using ClusterPortal.Shared.Topology;
+using static ClusterPortal.Shared.Contracts.ObservationState;
+
+namespace ClusterPortal.Server.Tests;
+
+/// <summary>What the status claims, given the tests, the owner's traffic and the routes. lb1 owns the VIP.</summary>
+public sealed class ServedEvidenceTests
+{
+    private const string Vip = "192.0.2.100";
+    private static readonly ClusterTopology Plain = Samples.Topology("web") with { VirtualServices = [] };
+    private static readonly ClusterTopology Checked = Plain with { Groups = [Plain.Groups[0] with { ClientCheck = new() { Port = 80 } }] };
+    private static readonly VipObservation Check = new("vip", ClientTest.Check, Answered) { Addresses = [Vip], Port = 80, Worked = true };
+    private static readonly TrafficReport Small = new("vip", Vip, 80) { Completes = true };
+    private static readonly RouteReport Link = new("192.0.2.0/24", null), Default = new("0.0.0.0/0", "192.0.2.1") { IsNeeded = true };
+
+    [Theory]
+    [InlineData(ServedEvidence.Ping, "ping")]
+    [InlineData(ServedEvidence.Port, "port")]
+    [InlineData(ServedEvidence.HealthPath, "health-path")]
+    [InlineData(ServedEvidence.Check, null)]
+    public void The_verdict_keeps_its_value_and_names_weaker_evidence(ServedEvidence shown, string? evidence)
+    {
+        var data = View(Check with { Shows = shown }).Verdict.Data;
+        Assert.Equal(("served", evidence), (data["clients"], data.GetValueOrDefault("evidence")));
+    }
+
+    [Theory]
+    [InlineData(TestFailure.Unreachable, true, "not-served", "partly-served", "partly-served")]
+    [InlineData(TestFailure.Refused, true, "not-served", "partly-served", "partly-served")]
+    [InlineData(TestFailure.NoAnswer, true, "not-served", "not-served", "partly-served")]
+    [InlineData(TestFailure.Error, true, "not-served", "not-served", "partly-served")]
+    [InlineData(TestFailure.Unreachable, false, null, null, null)]
+    [InlineData(TestFailure.Refused, false, "partly-served", null, null)]
+    [InlineData(TestFailure.NoAnswer, false, null, null, null)]
+    [InlineData(TestFailure.Error, false, "partly-served", "partly-served", "partly-served")]
+    public void A_failed_check_is_weighed_against_what_clients_get(TestFailure how, bool worked, string? idle, string? small, string? pages)
+    {
+        var failed = Check with { State = Failed, Failure = how, Worked = worked, Detail = "it fails" };
+        Assert.Equal([idle, idle, small, pages], new[] { null, Small with { Port = 443 }, Small, Small with { Delivers = true } }
+            .Select(traffic => View(failed, traffic).Problems.SingleOrDefault()?.Code));
+    }
+
+    [Fact]
+    public void Traffic_verifies_a_VIP_that_every_node_has_and_outweighs_a_passing_check()
+    {
+        Assert.Equal("traffic", View(Check with { State = Local }, Small).Verdict.Data["evidence"]);
+        Assert.Equal("stalls", View(Check, Small with { Stalls = true }).Verdict.Data["reason"]);
+        var verdict = View(Check, Small with { HasNoRoute = true }).Verdict;
+        Assert.Equal(("not-served", "no-route"), (verdict.Word, verdict.Data["reason"]));
+    }
+
+    [Fact]
+    public void A_director_whose_way_to_the_clients_differs_is_a_problem_also_as_a_standby()
+    {
+        var office = Default with { Network = "10.0.0.0/8" };
+        Assert.Equal("lb2 has no route to 0.0.0.0/0, unlike lb1. It cannot answer clients there.", Problem([Default], []));
+        Assert.StartsWith("lb1 has no route", Problem([], [Default]), StringComparison.Ordinal);
+        Assert.Equal("lb2 routes 0.0.0.0/0 via 192.0.2.9, but lb1 via 192.0.2.1.", Problem([Default], [Default with { Gateway = "192.0.2.9" }]));
+        Assert.NotNull(Problem([Default, office], [Default, new(office.Network, null) { Blocks = true }]));
+        Assert.Null(Problem([Default, office], [Default]));
+        Assert.Null(Problem([office with { IsNeeded = false }, Default with { Network = "::/0" }], []));
+        Assert.Null(Problem([Default with { Gateway = "203.0.113.1" }], [Default]));
+
+        static string? Problem(RouteReport[] owner, RouteReport[] standby) => ClusterView.Of(View(Check).Status
+            .With("lb1", r => r with { Routes = [Link, .. owner] }).With("lb2", r => r with { Routes = [Link, .. standby] })
+            .With("web1", r => r with { Routes = [] })).Problems.SingleOrDefault()?.Message;
+    }
+
+    private static ClusterView View(VipObservation seen, TrafficReport? traffic = null) => ClusterView.Of(Pictures.Healthy(Checked, "lb1")
+        .With("lb1", r => r.Serving() with { Traffic = traffic is null ? null : [traffic] }).With("lb2", r => r with { Observations = [seen] }));
+}
