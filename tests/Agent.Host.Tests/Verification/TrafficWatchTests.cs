@@ -36,9 +36,9 @@ public sealed class TrafficWatchTests
     }
 
     [Theory]
-    [InlineData(2, 0, false)]
-    [InlineData(6, 100, false)]
-    [InlineData(6, 8, true)]
+    [InlineData(6, 0, false)]
+    [InlineData(8, 100, false)]
+    [InlineData(8, 12, true)]
     public void Handshakes_that_hang_count_if_they_are_many_and_a_large_share(int hanging, int answered, bool stalls)
     {
         using var owner = new Owner();

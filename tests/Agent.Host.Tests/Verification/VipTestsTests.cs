@@ -122,9 +122,9 @@ public sealed class VipTestsTests : IVipClient
     public void One_VIP_a_second_causes_ARP_and_a_dead_group_is_still_found_and_cleared_in_time(int vips)
     {
         _tests.Follow(With(vips));
-        for (var i = 0; i < vips + 5; i++)
+        for (var i = 0; i < TestPlan.MostEntries + 5; i++)
             Assert.Single(Play(1).Where(query => !query.Confirms).DistinctBy(query => query.Address));
-        Assert.All(_observations.Entries, entry => Assert.Equal(ObservationState.Answered, entry.State));
+        Assert.DoesNotContain(_observations.Entries, entry => entry.State is ObservationState.Pending or ObservationState.Failed);
         Assert.Equal(Math.Min(vips, TestPlan.MostEntries), Echo.Addresses.Count);
         Assert.Equal(Echo.Addresses.Count, Play(5).Count(query => query.IsEcho));
 

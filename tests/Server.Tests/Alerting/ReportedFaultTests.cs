@@ -155,7 +155,10 @@ public sealed class ReportedFaultTests
             ["PeerReport: Up", "MembershipReport: Votes VotesNeeded VotesTotal Coordinator ViewInstalled"]),
         ("The rule for sync-unheard compares it between two reports. VipDeliveryTests shows that.", ["TableReport: SyncUnheard"]),
         ("It is weighed against other nodes' reports. ServedEvidenceTests shows that.",
-            ["VipObservation: Failure", "TrafficReport: Completes Delivers", "NodeReport: Routes"]),
+        [
+            "VipObservation: Failure", "TrafficReport: Completes Delivers", "NodeReport: Routes",
+            "ServedEvidence: Neighbour Ping Traffic Port HealthPath Check", "TestFailure: Unreachable Refused NoAnswer Error",
+        ]),
         ("A warning of the node goes with it.", ["GroupReport: DeferredEdit CopyAdopted", "CopyReport: Replicating NeededStandbys"]),
         ("An operator has set it. The problem group-pinned says so.", ["PlacementReport: PinnedTo"]),
         ("It concerns a failure that has not happened. Failover readiness lists it.", ["PlacementReport: Risk"]),

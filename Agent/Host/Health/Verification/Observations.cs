@@ -37,10 +37,11 @@ internal sealed class Observations(TimeProvider time)
         Entries = _groups.ConvertAll(one => one.Entry with { AnsweredAt = wall - (now - one.Records.Min(record => record.AnsweredAt)) });
         return hasChanged;
 
-        VipObservation Entry(IGrouping<VipObservation, Row> alike) => alike.Key with
+        VipObservation Entry(IGrouping<Result, Row> alike) => alike.Key.Entry with
         {
             Addresses = [.. alike.Select(row => row.Address)],
             Since = wall - (now - alike.Max(row => row.Record.Since)),
+            Detail = Sentence.TextOrNull(alike.Key.Detail),
         };
     }
 
@@ -57,7 +58,7 @@ internal sealed class Observations(TimeProvider time)
             ObservationState.Failed => link.IsSilentSince(record.Since!.Value),
             _ => false,
         };
-        _next.Add(new(vip.Text, record, new(vip.Group, record.Test, state)
+        _next.Add(new(vip.Text, record, new(detail, new(vip.Group, record.Test, state)
         {
             Service = check?.Service,
             Port = check?.Target is { Protocol: IpvsProtocol.Tcp, Server.Port: > 0 and var port } ? port : null,
@@ -70,10 +71,11 @@ internal sealed class Observations(TimeProvider time)
             // Many firewalls limit the rate of ping. A bad cable loses ARP too.
             Lossy = record == vip.Echo && vip.Neighbour.State is not null ? vip.Neighbour.IsLossy : record.IsLossy || vip.Neighbour.IsLossy,
             OnLink = record.OnLink,
-            Detail = Sentence.TextOrNull(detail),
-        }));
+        })));
     }
 
-    /// <param name="Result">Without addresses and times.</param>
-    private readonly record struct Row(string Address, TestRecord Record, VipObservation Result);
+    private readonly record struct Row(string Address, TestRecord Record, Result Result);
+
+    /// <param name="Entry">Without addresses, times and text.</param>
+    private readonly record struct Result(Sentence? Detail, VipObservation Entry);
 }

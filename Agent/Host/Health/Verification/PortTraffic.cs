@@ -11,8 +11,8 @@ internal sealed class PortTraffic
     /// <summary>A proxy's error page fits into one packet.</summary>
     private const ulong LargestError = 1_500;
 
-    /// <summary>A port scan and a client that has gone leave a few.</summary>
-    private const int LeastStalls = 5;
+    /// <summary>A port scan and a client that has gone leave a few, and a standby director's half-open test up to one a second.</summary>
+    private const int LeastStalls = 7;
 
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(6.5);
     private static readonly TimeSpan LongestHandshake = TimeSpan.FromSeconds(1.5);
