@@ -26,8 +26,8 @@ The verbs with real agents, peers or guests need root.
   mutants           check that random runs, not only scenarios, catch the mutants of the core
   changes [STEPS [SEED]]
                     make random edits, typos and actions with real agents and the CLI, and fail on a gap that no plan announced
-  truth [FAULTS [SEED]]
-                    compare the status with a client under faults that no rule knows (default: 200 faults)
+  truth [N [SEED]]  compare the status with a client under N faults and N harmless changes (default: 100);
+                    TRUTH_ONLY=TEXT draws only where "site: draw" contains the text
   routed            run the tests of routed VIPs with Debian 13's BIRD 3 and FRR 10; "soak tests" ends with this
   databases [AGENT [FAULTS [SEED]]]
                     write to replicated databases during seeded faults (default: all agents)
@@ -136,17 +136,17 @@ soak_keepalived() { # pairs, first seed
     --filter KeepalivedBehaviourTests --logger 'console;verbosity=detailed' </dev/null
 }
 
-# Faults that no status rule knows, with real agents. A client decides whether the status was true.
-soak_truth() { # faults, seed
-  [[ ${1:-1} =~ ^[1-9][0-9]{0,4}$ ]] || fail "\"$1\" is not a number of faults."
+# Faults and harmless changes, with real agents. A client decides whether the status was true.
+soak_truth() { # draws of each kind, seed
+  [[ ${1:-1} =~ ^[1-9][0-9]{0,3}$ ]] || fail "\"$1\" is not a number of draws."
   [[ ${2:-1} =~ ^[0-9]{1,9}$ ]] || fail "\"$2\" is not a seed."
   is_root || fail "Network namespaces of several hosts need root."
   check_sdk
-  install_packages "nftables|drops packets|have nft" "busybox|the web server behind the VIP|have busybox"
+  install_packages "nftables|drops packets|have nft" "haproxy|the service behind the VIP|have haproxy" "curl|checks it|have curl"
   cd "$root"
   publish_agent
   build_tests Agent.Host.Tests
-  TRUTH_FAULTS=${1:-200} TRUTH_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
+  TRUTH_DRAWS=${1:-100} TRUTH_SEED=${2:-1} dotnet test tests/Agent.Host.Tests -c Release --no-build --nologo \
     --filter TruthTests --logger 'console;verbosity=detailed' </dev/null
 }
 

@@ -1,3 +1,5 @@
+using ClusterPortal.Shared.Topology;
+
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
 /// <summary>What a move and a restart do to a test that has worked, with real agents.</summary>
@@ -7,39 +9,65 @@ public sealed class ServedTests
     [RootFact]
     public void A_group_that_opts_in_leaves_a_node_that_does_not_answer_and_fails_back_only_after_cleanup()
     {
-        using var cluster = new TruthCluster(nodes: 3, ipv6: false, hasCheck: true, moves: true);
-        cluster.WaitForOwner(1);
-        cluster.WaitUntilServed();
-        var repair = cluster.HangServer(fillQueue: false);
-        cluster.WaitForOwner(2);
-        cluster.WaitUntilServed();
-        Assert.Contains("10.88.0.50 stopped answering b, c while it ran there", cluster.Status(), StringComparison.Ordinal);
-        Assert.Contains("cleanup web", cluster.Status(), StringComparison.Ordinal);
+        using var cluster = Start(nodes: 3, moves: true);
+        cluster.Until(() => cluster.IsCalm() && cluster.Owner == 1, "lb1 does not serve");
+        var repair = cluster.HangProxy(1);
+        cluster.Until(() => cluster.Holders() is [2], "the VIP does not move");
+        WaitFor(cluster, "192.0.2.100 served");
+        WaitFor(cluster, "192.0.2.100 stopped answering lb2, witness while it ran there");
+        Assert.Contains("cleanup proxy", cluster.Status(), StringComparison.Ordinal);
 
         repair();
-        cluster.Order(3, new Host.State.Control.ControlRequest("cleanup", Group: "web"));
-        cluster.WaitForOwner(1);
+        cluster.Order(3, new Host.State.Control.ControlRequest("cleanup", Group: "proxy"));
+        cluster.Until(() => cluster.Holders() is [1], "the VIP does not fail back");
     }
 
     [RootFact]
     public void A_move_to_a_node_whose_firewall_drops_the_port_is_critical_also_after_the_agents_restart()
     {
-        using var pair = new TruthCluster(nodes: 2, ipv6: false, hasCheck: true);
-        pair.WaitUntilServed();
-        var (first, second) = (pair.Owner, 3 - pair.Owner);
-        Until("10.88.0.50 served: Its client check passes on " + AgentCluster.NameOf(second));
+        using var pair = Start(nodes: 2, moves: null);
+        pair.Until(pair.IsCalm, "the pair does not serve");
+        var (first, second) = (pair.Owner, pair.Standby);
+        WaitFor(pair, $"192.0.2.100 served: Its client check passes on lb{second}");
 
-        var open = pair.Filter(second, "inet", "input", "tcp dport 80 drop");
+        var open = pair.Input(second, "tcp dport 80 drop");
         pair.Order(first, "standby");
-        Until("critical: 10.88.0.50 is not served. It no longer answers " + AgentCluster.NameOf(first));
+        WaitFor(pair, $"critical: 192.0.2.100 is not served. It no longer answers lb{first}");
 
         pair.Order(second, "restart");
         pair.WaitForStarts(second, 3);
-        Until("[not-served]");
+        WaitFor(pair, "[not-served]");
         open();
-        Until("10.88.0.50 served: Its client check passes on " + AgentCluster.NameOf(first));
+        WaitFor(pair, $"192.0.2.100 served: Its client check passes on lb{first}");
+    }
 
-        void Until(string part) =>
-            pair.Until(() => pair.Status().Contains(part, StringComparison.Ordinal), $"the status lacks \"{part}\"");
+    private static void WaitFor(TruthCluster cluster, string part) =>
+        cluster.Until(() => cluster.Status().Contains(part, StringComparison.Ordinal), $"the status lacks \"{part}\"");
+
+    /// <summary>Without a condition, so that only the client check notices a fault.</summary>
+    private static TruthCluster Start(int nodes, bool? moves)
+    {
+        var pair = Examples.Read("haproxy-pair");
+        var topology = pair with
+        {
+            Quorum = nodes == 2 ? new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : pair.Quorum,
+            Nodes = [.. pair.Nodes.Take(nodes)],
+            Groups =
+            [
+                new Group
+                {
+                    Name = "proxy",
+                    Resources = pair.Groups[0].Resources,
+                    MoveWhenNotServed = moves,
+                    Failback = moves == true ? new() { Mode = FailbackMode.On } : null,
+                    ClientCheck = new() { Type = CheckType.Negotiate, Service = "http", Request = "/health", IntervalMs = 1_000 },
+                },
+            ],
+        };
+        return new(new TruthSite("served", nodes, cluster =>
+        {
+            cluster.StartAll(topology);
+            return topology;
+        }));
     }
 }

@@ -1,86 +1,93 @@
 using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using System.Text;
 using ClusterPortal.Agent.Host.State.Control;
 using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
 /// <summary>
-/// Two directors, perhaps a third member, and a web server that the cluster does not know about. Heartbeats have their own network.
-/// Each method that causes a fault returns what ends it.
+/// A site's machines, on the examples' addresses: two directors with HAProxy, a third host, a web server, and a router with the client
+/// behind it. Each method that changes something returns what undoes it.
 /// </summary>
 internal sealed class TruthCluster : AgentCluster
 {
-    public const int DeadtimeMs = 3_000;
+    public const int WebHost = 4;
+    public const int Router = 5;
 
-    public TruthCluster(int nodes, bool ipv6, bool hasCheck, bool? moves = null)
-        : base(nodes)
+    private readonly NamespaceThread[] _directors;
+    private int _tables;
+
+    public TruthCluster(TruthSite site)
+        : base(new TestNetwork([.. Enumerable.Range(1, Router).Select(host => (
+            new[] { site.IsIPv6 ? $"2001:db8::{10 + host}/64" : $"192.0.2.{10 + host}/24" }, new[] { $"203.0.113.{10 + host}/24" })),
+            ([], [])]))
     {
-        (IsIPv6, HasCheck, Vip) = (ipv6, hasCheck, ipv6 ? IPAddress.Parse("fd88::50") : AgentCluster.Vip);
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(PathOf("www")).FullName, "index.html"), "served\n");
-        for (var host = 1; ipv6 && host <= Network.Client; host++)
-            Run(host, $"ip address add fd88::{host}/64 dev eth0 nodad");
-        StartServer(1);
-        StartServer(2);
-        StartAll(new ClusterTopology
+        (Site, Reader) = (site, site.Nodes);
+        _directors = [new(Network.Host(1)), new(Network.Host(2))];
+        Web = new(Network.Host(WebHost));
+        try
         {
-            Name = "truth",
-            Timing = new() { KeepaliveMs = 500, WarntimeMs = 2_000, DeadtimeMs = DeadtimeMs, InitdeadMs = 30_000 },
-            Quorum = nodes == 2 ? new() { Policy = QuorumPolicy.TwoNode, AcceptSplitRisk = true } : new(),
-            Nodes = [.. Network.Hosts.Select(NodeOf)],
-            Paths = [new HeartbeatPath { Name = "direct", Kind = PathKind.Unicast, Interface = "eth1" }],
-            Groups =
-            [
-                new Group
-                {
-                    Name = "web",
-                    Resources = [new IpResource { Name = "vip", Address = Vip.ToString(), Interface = "eth0" }],
-                    MoveWhenNotServed = moves,
-                    Failback = moves == true ? new() { Mode = FailbackMode.On } : null,
-                    ClientCheck = hasCheck
-                        ? new() { Type = CheckType.Negotiate, Service = "http", Request = "/", Receive = "served" } : null,
-                },
-            ],
-        });
+            ConnectClient();
+            StartProxy(1);
+            StartProxy(2);
+            Topology = site.Form(this);
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
-    public new IPAddress Vip { get; }
+    public TruthSite Site { get; }
 
-    public bool IsIPv6 { get; }
+    public ClusterTopology Topology { get; }
 
-    public bool HasCheck { get; }
+    public TruthWebServer Web { get; }
 
-    /// <value>As of the last <see cref="WaitUntilServed"/>.</value>
+    public new IPAddress Vip => IPAddress.Parse(AddressOf(90));
+
+    /// <value>As of the last time that <see cref="IsCalm"/> held.</value>
     public new int Owner { get; private set; }
 
-    /// <value>The observers, then the client.</value>
-    public IEnumerable<int> Others => Enumerable.Range(1, Network.Client).Where(host => host != Owner);
+    public int Standby => 3 - Owner;
 
-    public string Ip => IsIPv6 ? "ip6" : "ip";
+    /// <value>Where the operator reads the status: on the last observer, unless a change cuts that one off.</value>
+    public int Reader { get; set; }
 
-    public string Icmp => IsIPv6 ? "icmpv6" : "icmp";
+    public string Ip => Site.IsIPv6 ? "ip6" : "ip";
+
+    public string Ping => Site.IsIPv6 ? "icmpv6 type echo-request" : "icmp type echo-request";
+
+    public string Clients => Site.IsIPv6 ? "2001:db8:1::/64" : "198.51.100.0/24";
 
     /// <value>The hosts' own addresses, without the VIP.</value>
-    public string Clients => IsIPv6 ? "fd88::/124" : "10.88.0.0/28";
+    public string Neighbours => Site.IsIPv6 ? "2001:db8::/123" : "192.0.2.0/27";
 
-    public string Unused => AddressOf(99);
+    public IReadOnlyList<IPAddress> ClientAddresses => [.. Enumerable.Range(10, 100).Select(Outside).Select(IPAddress.Parse)];
 
-    public string AddressOf(int host) => IsIPv6 ? $"fd88::{host}" : $"10.88.0.{host}";
+    public static Action OnEach(IEnumerable<int> hosts, Func<int, Action> change) => hosts.Select(change).Aggregate((a, b) => a + b);
 
-    /// <summary>What an operator reads on the last node, without a portal; empty if the agent does not answer.</summary>
-    public string Status() => Ask(Network.Client - 1, new ControlRequest("status") { AskPeers = true });
+    public string AddressOf(int host) => Site.IsIPv6 ? $"2001:db8::{10 + host}" : $"192.0.2.{10 + host}";
 
-    /// <summary>Until every observer gets answers.</summary>
-    public void WaitUntilServed() => Until(() =>
+    /// <summary>What an operator reads without a portal; empty if the agent does not answer.</summary>
+    public string Status() => Ask(Reader, new ControlRequest("status") { AskPeers = true });
+
+    /// <summary>The directors whose kernel has the VIP.</summary>
+    public int[] Holders() => [.. Enumerable.Range(1, 2).Where(host => _directors[host - 1].Run(() =>
+        IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(one => one.Address.Equals(Vip))))];
+
+    /// <summary>Healthy and served, with no failback to come.</summary>
+    public bool IsCalm()
     {
-        Owner = Network.Hosts.FirstOrDefault(host => TryReport(host)?.Addresses.Any(vip => vip.Set) == true);
-        return Owner > 0 && Others.SkipLast(1).All(host => TryReport(host)?.Observations is [_, ..] seen
-            && seen.All(one => one.State == Shared.Contracts.ObservationState.Answered));
-    }, "not every observer gets answers");
-
-    public void ForgetNeighbours()
-    {
-        for (var host = 1; host <= Network.Client; host++)
-            Run(host, "ip neighbour flush dev eth0");
+        if (Holders() is not [var holder] || (Site.Preempts && holder != 1))
+            return false;
+        (Owner, Reader) = (holder, Site.Nodes > 2 ? 3 : 3 - holder);
+        var status = Status();
+        return status.Contains(" Healthy.", StringComparison.Ordinal) && status.Split('\n').Any(line =>
+            line.StartsWith("clients ", StringComparison.Ordinal) && line.Contains($"{Vip} served", StringComparison.Ordinal));
     }
 
     public Action Shell(int host, string begin, string end)
@@ -89,12 +96,24 @@ internal sealed class TruthCluster : AgentCluster
         return () => Run(host, end);
     }
 
-    public Action Filter(int host, string family, string hook, string rule) => Shell(host,
-        $"nft 'add table {family} fault; add chain {family} fault c {{ type filter hook {hook} priority 0; }}; "
-            + $"add rule {family} fault c {rule}'",
-        $"nft delete table {family} fault");
+    /// <param name="host">0: the switch.</param>
+    public Action Filter(int host, string family, string hook, string rules, string type = "filter")
+    {
+        var (space, table) = (host == 0 ? Network.Switch : Network.Host(host), $"{family} change{++_tables}");
+        Tool.InNamespace(space, $"nft 'table {table} {{ chain c {{ type {type} hook {hook} priority 0; {rules}; }}; }}'");
+        return () => Tool.InNamespace(space, $"nft delete table {table}");
+    }
+
+    public Action Input(int host, string rules) => Filter(host, "inet", "input", rules);
+
+    /// <summary>Admits only loopback, replies, SSH, ICMP and heartbeats.</summary>
+    public Action Firewall(int host) => Input(host,
+        "iif lo accept; ct direction reply accept; tcp dport 22 accept; meta l4proto { 1, 58 } accept; udp dport 694 accept; drop");
 
     public Action Route(int host, string route) => Shell(host, $"ip route add {route}", $"ip route del {route}");
+
+    public Action Sysctl(int host, string name, int value) =>
+        Shell(host, $"echo {value} >/proc/sys/net/{name}", $"echo {Run(host, $"cat /proc/sys/net/{name}").Trim()} >/proc/sys/net/{name}");
 
     public Action Detach(int host)
     {
@@ -104,36 +123,102 @@ internal sealed class TruthCluster : AgentCluster
         return () => Tool.Ip(Network.Switch, $"link set n{host}e0 master br0");
     }
 
-    /// <summary>The hosts get entries for these addresses with a MAC address that nobody has.</summary>
-    public Action Mislead(List<int> hosts, List<string> addresses) => hosts.ConvertAll(host => Shell(host,
-            string.Join("; ",
-                addresses.Select(address => $"ip neighbour replace {address} lladdr 02:88:00:00:00:99 dev eth0 nud permanent")),
-            string.Join("; ", addresses.Select(address => $"ip neighbour del {address} dev eth0"))))
-        .Aggregate((all, one) => all + one);
+    /// <summary>The host gets an entry for this address with a MAC address that nobody has.</summary>
+    public Action Mislead(int host, string address) => Shell(host,
+        $"ip neighbour replace {address} lladdr 02:88:00:00:00:99 dev eth0 nud permanent", $"ip neighbour flush to {address} nud all");
 
-    public Action HidePage() =>
-        Shell(Owner, $"mv {PathOf("www/index.html")} {PathOf("hidden")}", $"mv {PathOf("hidden")} {PathOf("www/index.html")}");
-
-    public Action StopServer()
+    public Action PowerOff(int host)
     {
-        var host = Owner;
-        Run(host, $"kill {ServerOn(host)}");
-        return () => StartServer(host);
+        Network.Isolate(host);
+        Kill(host);
+        Run(host, $"ip address flush to {Vip}; nft flush ruleset");
+        return () =>
+        {
+            Network.Rejoin(host);
+            Start(host);
+        };
     }
 
-    public Action HangServer(bool fillQueue)
+    public Action StopProxy(int host)
     {
-        var end = Shell(Owner, $"kill -STOP {ServerOn(Owner)}", $"kill -CONT {ServerOn(Owner)}");
-        if (fillQueue)
-            Run(Network.Client, $"timeout 0.5 bash -c 'for i in $(seq 32); do exec {{fd}}<>/dev/tcp/{Vip}/80; done' || true");
-        return end;
+        Run(host, $"kill -KILL {ProxyOn(host)}");
+        return () => StartProxy(host);
     }
 
-    private string ServerOn(int host) => $"$(cat {PathOf($"server{host}")})";
+    public Action HangProxy(int host) => Shell(host, $"kill -STOP {ProxyOn(host)}", $"kill -CONT {ProxyOn(host)}");
 
-    private void StartServer(int host)
+    /// <summary>Turns on one of the rules in HAProxy's file. A reload could cost a request by itself.</summary>
+    public Action ProxyRule(int host, string name) => TellProxy(host, $"set var proc.rule str({name})", "set var proc.rule str(none)");
+
+    public Action TellProxy(int host, string begin, string end)
     {
-        Run(host, $"busybox httpd -f -p 80 -h {PathOf("www")} >/dev/null 2>&1 </dev/null & echo $! >{PathOf($"server{host}")}");
-        Wait.Until(() => Run(host, "ss -Hltn").Contains(":80 ", StringComparison.Ordinal), "the web server listens");
+        Tell(begin);
+        return () => Tell(end);
+
+        void Tell(string command)
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { ReceiveTimeout = 30_000 };
+            socket.Connect(new UnixDomainSocketEndPoint(PathOf($"proxy{host}.sock")));
+            socket.Send(Encoding.ASCII.GetBytes($"experimental-mode on; {command}\n"));
+            using var answer = new StreamReader(new NetworkStream(socket));
+            Assert.Equal("", answer.ReadToEnd().Trim());
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        Web.Dispose();
+        Array.ForEach(_directors, director => director.Dispose());
+        base.Dispose(disposing);
+    }
+
+    private string Outside(int number) => Site.IsIPv6 ? $"2001:db8:1::{number}" : $"198.51.100.{number}";
+
+    private string ProxyOn(int host) => $"$(cat {PathOf($"proxy{host}.pid")})";
+
+    private void ConnectClient()
+    {
+        var (client, onWan) = (Network.Host(Network.Client), Site.IsIPv6 ? "/64 dev wan nodad" : "/24 dev wan");
+        Tool.Ip(Network.Host(Router), $"link add wan up type veth peer name wan netns {client}", $"address add {Outside(1)}{onWan}",
+            "link set eth1 down");
+
+        // All namespaces share one limit of neighbour entries, so the clients' addresses are reached through one.
+        Tool.Ip(Network.Host(Router), ClientAddresses.Skip(1).Select(address => $"route add {address} via {Outside(10)}"));
+        Tool.Ip(client, ["link set eth0 down", "link set eth1 down", "link set wan up",
+            .. ClientAddresses.Select(address => $"address add {address}{onWan}"), $"route add default via {Outside(1)}"]);
+        Run(Router, $"echo 1 >/proc/sys/net/{(Site.IsIPv6 ? "ipv6" : "ipv4")}/conf/all/forwarding");
+        for (var host = 1; host < Router; host++)
+            Tool.Ip(Network.Host(host), $"route add default via {AddressOf(Router)}");
+    }
+
+    private void StartProxy(int host)
+    {
+        var files = PathOf($"proxy{host}");
+        File.WriteAllText(files + ".cfg", $$"""
+            global
+                nbthread 1
+                maxconn 400
+                stats socket {{files}}.sock level admin
+            defaults
+                mode http
+                option forwardfor
+                timeout connect 5s
+                timeout client 50s
+                timeout server 50s
+            frontend web
+                bind {{(Site.IsIPv6 ? "::" : "")}}:80
+                monitor-uri /health
+                tcp-request connection expect-proxy layer4 if { var(proc.rule) -m str proxy } { src {{Neighbours}} }
+                http-request deny if { var(proc.rule) -m str deny }
+                http-request set-header X-Director {{host}}
+                use_backend servers if { hdr(host) www.example.com } || !{ var(proc.rule) -m str host }
+            frontend statistics
+                bind :8404
+                monitor-uri /health
+            backend servers
+                server web {{AddressOf(WebHost)}}:80
+
+            """);
+        Run(host, $"haproxy -D -f {files}.cfg -p {files}.pid >{files}.log 2>&1 </dev/null || {{ cat {files}.log; false; }}");
     }
 }

@@ -1,110 +1,129 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
+using ClusterPortal.Shared.Topology;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
-/// <summary>
-/// Compares a cluster's status with what a client gets. The client has its own host and shares no code with the agent.
-/// </summary>
-internal sealed class TruthJudge(TruthCluster cluster, bool hasCheck) : IDisposable
+/// <summary>Compares a cluster's status with what its client gets. Times are seconds on the client's clock.</summary>
+/// <param name="slack">Added to every limit, for a machine that runs other tests too.</param>
+internal sealed class TruthJudge(TruthCluster cluster, double slack) : IDisposable
 {
-    /// <summary>The time within which the status must follow the client, in either direction.</summary>
-    public static readonly TimeSpan Detection = TimeSpan.FromMilliseconds(TruthCluster.DeadtimeMs + 5_000);
+    /// <summary>An outage is over when every request has been answered for this long.</summary>
+    private const double Quiet = 2;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);
+    private readonly TruthClient _client =
+        new(cluster.Network.Host(cluster.Network.Client), cluster.Vip, cluster.ClientAddresses, patience: 1.5 + slack);
 
-    private readonly NamespaceThread _client = new(cluster.Network.Host(cluster.Network.Client));
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private bool _answered = true;
-    private TimeSpan _changedAt = -Detection;
-    private TimeSpan _lookedAt;
+    private HealthCheck? Check => cluster.Topology.Groups[0].ClientCheck;
 
-    /// <summary>Causes the fault, keeps it beyond the detection time, ends it, and waits until client and status have recovered.</summary>
-    public TruthScore Try(TruthFault fault)
+    private Sight BestTest => Check switch
     {
-        var score = new TruthScore();
-        var end = fault.Begin(cluster);
-        var began = _lookedAt = _clock.Elapsed;
-        Wait.Until(() => Look(score) is var _ && _lookedAt - began > Detection + TimeSpan.FromSeconds(1.5), () => "", pauseMs: 200);
-        end();
-        cluster.ForgetNeighbours();
-        Wait.Until(() => Look(score), () => $"no recovery from \"{fault.Name}\"\n{cluster.Status()}\n{cluster.Logs()}", pauseMs: 200);
+        { Type: CheckType.Negotiate, Request: "/" } => Sight.Page,
+        { Type: CheckType.Negotiate } => Sight.Request,
+        _ => cluster.Site.KnowsPort ? Sight.Port : Sight.Arp,
+    };
 
-        // Client and status agree again, so the next fault cannot use this one's detection time.
-        _changedAt = _clock.Elapsed - Detection;
-        return score;
+    /// <value>A check that the agents derive runs every 5 s.</value>
+    private double Interval => (Check?.IntervalMs ?? 5_000) / 1_000.0;
+
+    private double ClaimLimit => 10 + slack;
+
+    private double AlarmLimit => (cluster.Topology.Timing.DeadtimeMs / 1_000.0) + 5 + Interval + slack;
+
+    private double AllClearLimit => 10 + (Interval > 5 ? Interval : 0) + slack;
+
+    /// <summary>False: the site has not become healthy and served in this time.</summary>
+    public bool Settles(double patience)
+    {
+        var (began, since) = (_client.Now, _client.Now);
+        Wait.Until(() =>
+        {
+            since = cluster.IsCalm() ? since : _client.Now;
+            return _client.AnsweredFor(since) > Quiet || _client.Now - began > patience;
+        }, cluster.Status, pauseMs: 400);
+        return _client.AnsweredFor(since) > Quiet;
+    }
+
+    /// <summary>Makes the change, holds it beyond all limits, undoes it, and watches client and status recover.</summary>
+    public TruthScore Try(TruthDraw draw)
+    {
+        var before = _client.Now;
+        var undo = draw.Begin(cluster);
+        var began = _client.Now;
+        var held = Watch(_ => _client.KnownUntil - began > draw.LeadSeconds + Math.Max(ClaimLimit, AlarmLimit) + 3);
+        var endedByMove = _client.AnsweredFor(began) > Quiet && held[^1].Holders.Contains(cluster.Standby);
+        undo();
+        var undone = _client.Now;
+        var after = Watch(last =>
+            _client.AnsweredFor(undone) > (last.IsCritical ? AllClearLimit + Quiet : Quiet) || last.At - undone > 60);
+        var failed = _client.FailuresSince(before);
+        var score = new TruthScore(cluster.Site, draw) { FailedRequests = failed.Count };
+        List<Reading> all = [.. held, .. after];
+        Forbid(score, "no status", all.Where(one => one.Status is "").Skip(3));
+        Forbid(score, "no service a minute after the repair", after.TakeLast(1).Where(_ => _client.AnsweredFor(undone) <= Quiet));
+        if (draw.SeenBy is not { } sight)
+        {
+            Forbid(score, "critical", all.Where(one => one.IsCritical));
+            Forbid(score, "the VIP moved", all.Where(one => !one.Holders.SequenceEqual([cluster.Owner])));
+            Forbid(score, "it cost requests", failed.Select(at => all.Find(one => one.At >= at) ?? all[^1]));
+            return score;
+        }
+
+        // Two holders are a split-brain, which is critical whatever the client gets.
+        var lastBad = failed.Concat(all.Where(one => one.Holders.Length > 1).Select(one => one.At)).Append(began).Order().ToList();
+        Forbid(score, $"critical {AllClearLimit} s after the outage",
+            all.Where(one => one.IsCritical && one.At - lastBad.FindLast(at => at <= one.At) > AllClearLimit));
+        return failed is [] ? score : JudgeOutage(score, sight, all, failed.FindAll(at => at >= began), undone) with
+        {
+            EndedByMove = endedByMove,
+            TimeToProblem = held.Find(one => one.HasProblem && one.AnsweredAt >= failed[0])?.AnsweredAt - failed[0],
+        };
     }
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>True: the client is answered, and the status has no critical problem.</summary>
-    private bool Look(TruthScore score)
-    {
-        var asked = _clock.Elapsed;
-        var answered = _client.Run(() => Get(cluster.Vip));
-        if (answered != _answered)
-            (_answered, _changedAt) = (answered, asked);
-        var now = _clock.Elapsed;
-        var status = cluster.Status();
-        var (isCritical, span) = (status.Contains("critical:", StringComparison.Ordinal), now - _lookedAt);
+    private static void Forbid(TruthScore score, string rule, IEnumerable<Reading> readings) =>
+        score.Failures.AddRange(readings.Take(1).Select(one => (rule, one.Status)));
 
-        // Without a client check, an outage that spares ARP looks like a firewall that only drops ping, which is a warning.
-        isCritical |= !hasCheck && status.Contains($"{cluster.Vip} may not be served", StringComparison.Ordinal);
-        _lookedAt = now;
-        score.Outage += answered ? TimeSpan.Zero : span;
-        if (status.Length == 0 || isCritical != answered)
-            return answered && status.Length > 0;
-        var late = TimeSpan.FromTicks(Math.Clamp((now - _changedAt - Detection).Ticks, 0, span.Ticks));
-        if (answered)
-            (score.FalseAlarm, score.LateFalseAlarm) = (score.FalseAlarm + span, score.LateFalseAlarm + late);
-        else
-            (score.Unreported, score.LateUnreported) = (score.Unreported + span, score.LateUnreported + late);
-        score.WrongStatus ??= late > TimeSpan.Zero ? status : null;
-        return false;
+    /// <summary>For how long an outage had lasted when the status was asked; 0 if it was over when the answer came.</summary>
+    private static double OutageAge(Reading reading, List<double> failed)
+    {
+        var first = failed.FindIndex(at => at >= reading.AnsweredAt);
+        while (first > 0 && failed[first] - failed[first - 1] < Quiet)
+            first--;
+        return first < 0 ? 0 : Math.Max(0, reading.At - failed[first]);
     }
 
-    private static bool Get(IPAddress vip)
+    private TruthScore JudgeOutage(TruthScore score, Sight sight, List<Reading> readings, List<double> failed, double undone)
     {
-        using var socket = new Socket(vip.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
-        try
-        {
-            try
-            {
-                socket.Connect(vip, 80);
-            }
-            catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
-            {
-                if (!socket.Poll(Patience, SelectMode.SelectWrite))
-                    return false;
-            }
-
-            socket.Send("GET / HTTP/1.0\r\n\r\n"u8);
-            var (page, length) = (new byte[1_024], 0);
-            while (socket.Poll(Patience, SelectMode.SelectRead) && socket.Receive(page.AsSpan(length)) is > 0 and var got)
-                length += got;
-            return page.AsSpan(0, length).EndsWith("served\n"u8);
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
+        // After the repair the nodes may be answered a moment before the router is.
+        var claims = readings.FindAll(one =>
+            one.SaysServed && (one.At < undone || one.At > undone + ClaimLimit) && OutageAge(one, failed) > ClaimLimit);
+        if (sight != Sight.Nothing)
+            Forbid(score, $"\"Clients are served\" after {ClaimLimit} s of outage", claims);
+        var due = readings.Where(one => one.At < undone && one.Status is not "" && OutageAge(one, failed) > AlarmLimit);
+        if (sight <= BestTest)
+            Forbid(score, $"not critical after {AlarmLimit} s of outage", due.Where(one => !one.IsCritical));
+        else if (sight == Sight.Ping) // looks like a firewall that only drops ping, which is a warning
+            Forbid(score, $"no problem after {AlarmLimit} s of outage", due.Where(one => !one.HasProblem));
+        return score with { Overclaimed = claims.Count > 0 };
     }
-}
 
-/// <summary>How long the status was wrong during one fault. The late parts are those beyond the detection time.</summary>
-internal sealed class TruthScore
-{
-    public TimeSpan Outage { get; set; }
+    private List<Reading> Watch(Predicate<Reading> isEnough)
+    {
+        var readings = new List<Reading>();
+        Wait.Until(() =>
+        {
+            readings.Add(new(_client.Now, cluster.Status(), _client.Now, cluster.Holders()));
+            return isEnough(readings[^1]);
+        }, cluster.Status, pauseMs: 400);
+        return readings;
+    }
 
-    public TimeSpan Unreported { get; set; }
+    private sealed record Reading(double At, string Status, double AnsweredAt, int[] Holders)
+    {
+        public bool IsCritical => Status.Contains("critical:", StringComparison.Ordinal);
 
-    public TimeSpan LateUnreported { get; set; }
+        public bool HasProblem => IsCritical || Status.Contains("warning:", StringComparison.Ordinal);
 
-    public TimeSpan FalseAlarm { get; set; }
-
-    public TimeSpan LateFalseAlarm { get; set; }
-
-    /// <value>The first one that was late.</value>
-    public string? WrongStatus { get; set; }
+        public bool SaysServed => Status.Contains("Clients are served", StringComparison.Ordinal);
+    }
 }

@@ -1,76 +1,105 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Xunit.Abstractions;
 
 namespace ClusterPortal.Agent.Host.Tests.Verification;
 
-/// <summary>
-/// "./portal soak truth": under faults that no rule knows, the status is critical exactly while a client gets no answer.
-/// </summary>
+/// <summary>"./portal soak truth": the status claims no more than a client gets, and the nodes' tests harm no working site.</summary>
 [Trait("Suite", "extended")]
 public sealed class TruthTests(ITestOutputHelper output)
 {
-    /// <summary>They run side by side, each with its share of the faults.</summary>
-    private static readonly (int Nodes, bool IPv6, bool HasCheck)[] Clusters =
-        [(3, false, true), (3, true, true), (3, false, false), (2, false, true), (2, true, false)];
+    /// <summary>Without TRUTH_DRAWS: changes that bite at once, and whose outcome does not depend on the machine's speed.</summary>
+    private static readonly (string Site, string Draw)[] ShortRun =
+    [
+        ("floating-ip", "ping is dropped"),
+        ("haproxy-pair", "the owner loses its default route"),
+        ("stored-pair", "HAProxy routes by Host"),
+        ("init-ipv4", "the port is limited"),
+        ("init-ipv6", "a firewall on the owner"),
+        ("import-web", "a firewall on the owner"),
+    ];
 
     [RootFact]
-    public async Task The_status_is_critical_exactly_while_a_client_gets_no_answer()
+    public async Task The_status_follows_the_client_and_the_tests_do_no_harm()
     {
-        var (count, seed) = (Setting("TRUTH_FAULTS", 20), Setting("TRUTH_SEED", 1));
+        var (count, seed) = (Setting("TRUTH_DRAWS", 0), Setting("TRUTH_SEED", 1));
         var random = new Random(seed);
-        var plans = Array.ConvertAll(Clusters, _ => new List<TruthFault>());
-        var deck = new List<TruthFault>();
-        for (var i = 0; i < count; i++)
-        {
-            // Drawn without putting back, so that a short run has many kinds.
-            var (nodes, _, hasCheck) = Clusters[i % Clusters.Length];
-            Predicate<TruthFault> fits = fault => (hasCheck || !fault.NeedsCheck) && (nodes > 2 || !fault.NeedsWitness);
-            if (!deck.Exists(fits))
-                deck.AddRange(TruthFault.All(random).OrderBy(_ => random.Next()));
-            plans[i % Clusters.Length].Add(deck.Find(fits)!);
-            deck.RemoveAt(deck.FindIndex(fits));
-        }
+        var plan = count > 0
+            ? Deal(count, random, () => TruthFaults.All(Pick)).Concat(Deal(count, random, () => TruthHarmlessChanges.All(Pick)))
+                .OrderBy(_ => random.Next())
+            : ShortRun.Select(one => (Site: TruthSite.All.Single(site => site.Name == one.Site), Draw: TruthFaults.All(Pick)
+                .Concat(TruthHarmlessChanges.All(Pick)).Single(draw => draw.Name.StartsWith(one.Draw, StringComparison.Ordinal))));
+        var bySite = await Task.WhenAll(plan.GroupBy(one => one.Site, one => one.Draw).Select(draws => Task.Factory.StartNew(
+            () => Play(draws.Key, new(draws), slack: count > 0 ? 0 : 3),
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 
-        var results = new ConcurrentQueue<(TruthFault Fault, TruthScore Score)>();
-        await Task.WhenAll(Clusters.Zip(plans).Where(pair => pair.Second.Count > 0).Select(pair => Task.Factory.StartNew(
-            () => Play(pair.First, pair.Second, results), CancellationToken.None, TaskCreationOptions.LongRunning,
-                TaskScheduler.Default)));
+        var scores = bySite.SelectMany(some => some).OrderBy(one => one.Site.Name, StringComparer.Ordinal).ToList();
+        output.WriteLine(TruthScore.Table(seed, scores));
+        Assert.True(scores.Count > 0, "TRUTH_ONLY matches no \"site: draw\".");
+        Assert.True(scores.Exists(one => one.IsOutage) || scores.TrueForAll(one => one.Draw.SeenBy is null), "No fault was an outage.");
+        Assert.True(scores.TrueForAll(one => one.Failures is []), string.Join('\n', scores.Where(one => one.Failures is not [])));
 
-        output.WriteLine(Figures.Table("truth",
-            $"seed {seed} | faults | outage | outage without a critical problem | beyond the detection time "
-                + "| critical problem without an outage | beyond the detection time",
-            results.GroupBy(one => one.Fault.IsShared, one => one.Score).OrderByDescending(alike => alike.Key).Select(Row)));
-        Assert.Contains(results, one => one.Score.Outage > TimeSpan.Zero || count < Clusters.Length);
-        Assert.Empty(results.Where(one => one.Fault.IsShared && one.Score.WrongStatus is not null).Select(one => one.Fault.Name));
+        string Pick(string[] choices) => choices[random.Next(choices.Length)];
     }
 
     private static int Setting(string name, int usual) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
-    private static string Row(IGrouping<bool, TruthScore> scores)
+    /// <summary>To the sites in turn. Each gets the kind that it has had least, and among those the one that all have had least.</summary>
+    private static List<(TruthSite Site, TruthDraw Draw)> Deal(int count, Random random, Func<List<TruthDraw>> deck)
     {
-        Func<TruthScore, TimeSpan>[] columns =
-            [s => s.Outage, s => s.Unreported, s => s.LateUnreported, s => s.FalseAlarm, s => s.LateFalseAlarm];
-        return $"{(scores.Key ? "an observer shares the client's path" : "the client's path alone")} | {scores.Count()} | "
-            + string.Join(" | ", columns.Select(column => Seconds(TimeSpan.FromTicks(scores.Sum(score => column(score).Ticks)))));
+        var only = (Environment.GetEnvironmentVariable("TRUTH_ONLY") ?? "").Split('|');
+        var dealt = new List<(TruthSite Site, int Kind, TruthDraw Draw)>();
+
+        // The filter may name a detail that few decks have, or nothing at all.
+        for (var turn = 0; dealt.Count < count && turn < count * 500; turn++)
+        {
+            var site = TruthSite.All[turn % TruthSite.All.Count];
+            var (kind, draw) = deck().Index().Where(one => one.Item.Fits(site)
+                    && only.Any(text => $"{site.Name}: {one.Item.Name}".Contains(text, StringComparison.OrdinalIgnoreCase)))
+                .OrderBy(one => (dealt.Count(had => had.Kind == one.Index && had.Site == site), dealt.Count(had => had.Kind == one.Index),
+                    random.Next())).FirstOrDefault();
+            if (draw is not null)
+                dealt.Add((site, kind, draw));
+        }
+
+        return dealt.ConvertAll(one => (one.Site, one.Draw));
     }
 
-    private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("0.0 's'", CultureInfo.InvariantCulture);
-
-    private void Play((int Nodes, bool IPv6, bool HasCheck) kind, List<TruthFault> faults,
-        ConcurrentQueue<(TruthFault, TruthScore)> results)
+    /// <summary>A site that does not recover fails its draw and is built again, so that it does not spoil the next ones.</summary>
+    private List<TruthScore> Play(TruthSite site, Queue<TruthDraw> draws, double slack)
     {
-        using var cluster = new TruthCluster(kind.Nodes, kind.IPv6, kind.HasCheck);
-        using var judge = new TruthJudge(cluster, kind.HasCheck);
-        foreach (var fault in faults)
+        var scores = new List<TruthScore>();
+        while (draws.Count > 0)
         {
-            cluster.WaitUntilServed();
-            var score = judge.Try(fault);
-            results.Enqueue((fault, score));
-            output.WriteLine($"{kind.Nodes} nodes, {cluster.Vip}, {(kind.HasCheck ? "HTTP check" : "no check")}: {fault.Name}: outage "
-                + $"{Seconds(score.Outage)}, unreported {Seconds(score.Unreported)}, false alarm {Seconds(score.FalseAlarm)}"
-                + (fault.IsShared && score.WrongStatus is { } status ? "\n" + status : ""));
+            try
+            {
+                using var cluster = new TruthCluster(site);
+                using var judge = new TruthJudge(cluster, slack);
+                if (!judge.Settles(patience: 90))
+                    throw new TimeoutException($"The new site is not healthy and served.\n{cluster.Status()}\n{cluster.Logs()}");
+                for (var isCalm = true; isCalm && draws.Count > 0;)
+                {
+                    var score = judge.Try(draws.Peek());
+                    var said = cluster.Command(cluster.Reader, $"cleanup {cluster.Topology.Groups[0].Name}", exitCode: null);
+                    isCalm = judge.Settles(patience: 40);
+                    if (!isCalm)
+                        score.Failures.Add(("not healthy and served 40 s after cleanup", said + cluster.Status()));
+                    Record(score);
+                }
+            }
+            catch (Exception e) when (draws.Count > 0)
+            {
+                Record(new(site, draws.Peek()) { Failures = [("it could not be played", e.ToString())] });
+            }
+        }
+
+        return scores;
+
+        void Record(TruthScore score)
+        {
+            draws.Dequeue();
+            scores.Add(score);
+            output.WriteLine(score + string.Concat(score.Failures.Select(one => $"\n-- {one.Rule}:\n{one.Status}")));
         }
     }
 }
