@@ -33,12 +33,16 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
     /// <summary>A node that has lost its peer asks every second, to notice a split and its end soon.</summary>
     private const int MostPerLoneRound = 64;
 
+    /// <summary>After so long without a sign of the peer it is off, perhaps for days, and a few VIPs stand for all.</summary>
+    private static readonly TimeSpan LoneSearch = TimeSpan.FromSeconds(40);
+
     private readonly Worker _worker = new("neighbours");
     private readonly Queue<InterfaceAddress> _turns = new();
     private readonly HashSet<InterfaceAddress> _suspects = [];
     private readonly Dictionary<InterfaceAddress, string> _told = [];
     private IReadOnlyList<string> _warnings = [];
     private Instant _turnAt = Instant.Past;
+    private Instant _peerSeenAt = LeaseClock.Now;
 
     /// <summary>Words for the report, e.g. <c>duplicate-address 10.0.0.50: 02:00:00:00:00:07</c>. Readable from any thread.</summary>
     public IReadOnlyList<string> Warnings => [.. Volatile.Read(ref _warnings), .. Foreign?.Warnings ?? [], .. Networks?.Warnings ?? []];
@@ -78,8 +82,10 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
 
     private void Ask()
     {
+        if (Split is not { IsAlone: true, Claims: [] })
+            _peerSeenAt = LeaseClock.Now;
         List<InterfaceAddress> round = _suspects.Count > 0 ? [.. _suspects]
-            : Split is { IsAlone: true } ? NextTurn(MostPerLoneRound)
+            : Split is { IsAlone: true } ? NextTurn(LeaseClock.Now < _peerSeenAt + LoneSearch ? MostPerLoneRound : MostPerRound)
             : LeaseClock.Now >= _turnAt ? [.. NextTurn(MostPerRound).Union(_told.Keys.Take(MostPerLoneRound))] : [];
         foreach (var same in round.GroupBy(a => a.Interface, StringComparer.Ordinal))
         {
@@ -96,7 +102,7 @@ public sealed partial class DuplicateWatch(IKernel kernel, AddressKeeper keeper,
             [.. _told.Take(AddressEvents.MostListed)
                 .Select(told => NodeWarning.Of(NodeWarning.DuplicateAddress, $"{told.Key.Address}: {told.Value}"))]);
         var next = LeaseClock.Now + Confirmation;
-        _worker.PostAt(_suspects.Count > 0 ? next : Instant.Min(next, _turnAt), Ask);
+        _worker.PostAt(_suspects.Count > 0 || Split is { IsAlone: true } ? next : Instant.Min(next, _turnAt), Ask);
     }
 
     private List<InterfaceAddress> NextTurn(int most)
